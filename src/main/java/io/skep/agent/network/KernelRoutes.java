@@ -52,7 +52,9 @@ final class KernelRoutes {
     List<String> backends = new ArrayList<>();
     if (!wanted.virtualIp().isEmpty() && !clients.isEmpty()) {
       TablePlace place = new TablePlace(clients.getFirst().pid(), VirtualIps.TABLE);
-      backends.addAll(targets(place, "vips", wanted.virtualIp(), "vip_" + wanted.virtualIp()));
+      String vip = wanted.virtualIp();
+      Pattern task = Pattern.compile("\\b" + Pattern.quote(vip) + " \\. \\w+ : ([0-9.]+)");
+      backends.addAll(addresses(task, listed(place, "vips", vip, "map %s tasks")));
     }
     var there = is.devices().get(device);
     boolean up = there != null && there.path("flags").toString().contains("\"UP\"");
@@ -65,23 +67,28 @@ final class KernelRoutes {
     List<Integer> nodes = new ArrayList<>();
     String key = wanted.protocol() + " . " + wanted.port();
     String chain = "all_" + wanted.protocol() + "_" + wanted.port();
-    for (String target : targets(new TablePlace(0, Mesh.TABLE), "published", key, chain)) {
+    String rules = listed(new TablePlace(0, Mesh.TABLE), "published", key, "chain %s " + chain);
+    for (String target : addresses(TARGET, rules)) {
       MeshAddresses.node(target).ifPresentOrElse(nodes::add, () -> here.add(target));
     }
     return new PortRoutes(here, nodes);
   }
 
-  /** The addresses in a chain, if an element of the map leads there. */
-  private List<String> targets(TablePlace place, String map, String key, String chain)
+  /**
+   * Prints a chain or map, if an element of another map leads there.
+   *
+   * @param what its kind, {@code %s} for the table, and its name
+   */
+  private String listed(TablePlace place, String map, String key, String what)
       throws InterruptedException {
     String element = "nft get element %s %s '{ %s }'".formatted(place.table(), map, key);
-    String rules = "nft list chain %s %s".formatted(place.table(), chain);
+    String rules = "nft list " + what.formatted(place.table());
     Shell.Output output =
         shell.run("{ %s; } >/dev/null && %s\n".formatted(place.in(element), place.in(rules)));
-    return TARGET
-        .matcher(output.text())
-        .results()
-        .map((MatchResult found) -> found.group(1))
-        .toList();
+    return output.text();
+  }
+
+  private static List<String> addresses(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map((MatchResult found) -> found.group(1)).toList();
   }
 }

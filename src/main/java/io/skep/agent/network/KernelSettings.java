@@ -93,6 +93,7 @@ final class KernelSettings {
     // The kernel removes the rules of a device with it, and does not count that as a change.
     boolean isMeshNew = alignment.creates(MeshAddresses.DEVICE);
     StringBuilder after = new StringBuilder();
+    RulesetChanges edits = new RulesetChanges();
     Map<TablePlace, AppliedTable> tables = new HashMap<>();
     wanted
         .tables()
@@ -103,8 +104,9 @@ final class KernelSettings {
               boolean same =
                   (count == old.changes() || isSame(old.sum(), is.sum(place)))
                       && !(isMeshNew && place.table().equals(Mesh.REPLIES_TABLE));
-              table(alignment, place, table, old, same, wanted);
-              boolean kept = same && table.equals(old.ruleset());
+              String commands = same ? edits.between(old.ruleset(), table) : table.whole();
+              table(alignment, place, commands, old, same, wanted);
+              boolean kept = commands.isEmpty();
               String sum = is.sum(place).isEmpty() ? old.sum() : is.sum(place);
               tables.put(place, new AppliedTable(table, count, kept ? sum : ""));
               after.append(Connections.newlyReachable(place, old.ruleset(), table));
@@ -123,7 +125,7 @@ final class KernelSettings {
   private static void table(
       Alignment alignment,
       TablePlace place,
-      Ruleset table,
+      String commands,
       AppliedTable old,
       boolean same,
       WantedNetworks wanted) {
@@ -132,7 +134,7 @@ final class KernelSettings {
     if (isNew && !first.isEmpty()) {
       alignment.correct(place, first);
     }
-    String commands = same && !isNew ? table.changesFrom(old.ruleset()) : table.whole();
+
     // Without a checksum, the change may as well be one of the engine in a table of its own.
     boolean isUnclear = !isNew && !same && place.pid() == 0 && old.sum().isEmpty();
     if (!commands.isEmpty()) {

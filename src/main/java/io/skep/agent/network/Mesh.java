@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -298,9 +300,15 @@ final class Mesh {
       table.rule(
           chain,
           "meta nfproto %s meta l4proto %s dnat %s to %s"
-              .formatted(
-                  ip.equals("ip") ? "ipv4" : "ipv6", port.protocol(), ip, VirtualIps.oneOf(tasks)));
+              .formatted(ip.equals("ip") ? "ipv4" : "ipv6", port.protocol(), ip, oneOf(tasks)));
     }
+  }
+
+  /** An expression that chooses one of these values at random for each connection. */
+  private static String oneOf(List<String> values) {
+    return IntStream.range(0, values.size())
+        .mapToObj(i -> i + " : " + values.get(i))
+        .collect(Collectors.joining(", ", "numgen random mod " + values.size() + " map { ", " }"));
   }
 
   private static String hooks(int port) {

@@ -45,6 +45,10 @@ record Ruleset(
       chains.computeIfAbsent(chain, key -> new ArrayList<>());
     }
 
+    boolean has(String chain) {
+      return chains.containsKey(chain);
+    }
+
     void element(String set, String key) {
       element(set, key, "");
     }
@@ -102,8 +106,13 @@ record Ruleset(
   }
 
   private static Map<String, String> without(Map<String, String> all, Map<String, String> equal) {
-    Map<String, String> rest = new TreeMap<>(all);
-    rest.entrySet().removeIf(each -> each.getValue().equals(equal.get(each.getKey())));
+    Map<String, String> rest = new TreeMap<>();
+    all.forEach(
+        (key, value) -> {
+          if (!value.equals(equal.get(key))) {
+            rest.put(key, value);
+          }
+        });
     return rest;
   }
 

@@ -6,22 +6,28 @@ import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Builds the rules inside a container's network namespace that replace a service's virtual IP by
  * the address of one of its tasks. There they work without help of the host's firewall, and the
  * tasks see the client's own address.
+ *
+ * <p>All services share one map from a virtual IP and a number to a task. {@code nft} reads all
+ * chains and maps before each change, so with one for each service, changes would get slow.
  */
 final class VirtualIps {
   /** The table in each container. */
   static final String TABLE = "inet skep";
 
+  /** Tasks are numbered in the connection's mark, from a value that other programs hardly use. */
+  private static final int FIRST_TASK = 0x5300_0000;
+
   private static final String DECLARED =
       """
       map vips { type ipv4_addr : verdict; }
       map vips6 { type ipv6_addr : verdict; }
+      map tasks { type ipv4_addr . mark : ipv4_addr; }
+      map tasks6 { type ipv6_addr . mark : ipv6_addr; }
       set idle { type ipv4_addr; }
       set idle6 { type ipv6_addr; }
       """;
@@ -92,15 +98,14 @@ final class VirtualIps {
       table.element("idle" + version, vip);
       return;
     }
-    String chain = "vip_" + vip.replace(':', '-');
-    table.rule(chain, "dnat ip" + version + " to " + oneOf(tasks));
+    String chain = "one" + version + "_of_" + tasks.size();
+    if (!table.has(chain)) {
+      table.rule(chain, "ct mark set numgen random mod " + tasks.size() + " offset " + FIRST_TASK);
+      table.rule(chain, "dnat ip%1$s to ip%1$s daddr . ct mark map @tasks%1$s".formatted(version));
+    }
+    for (int i = 0; i < tasks.size(); i++) {
+      table.element("tasks" + version, vip + " . " + (FIRST_TASK + i), tasks.get(i));
+    }
     table.element("vips" + version, vip, "goto " + chain);
-  }
-
-  /** An expression that chooses one of these values at random for each connection. */
-  static String oneOf(List<String> values) {
-    return IntStream.range(0, values.size())
-        .mapToObj(i -> i + " : " + values.get(i))
-        .collect(Collectors.joining(", ", "numgen random mod " + values.size() + " map { ", " }"));
   }
 }
