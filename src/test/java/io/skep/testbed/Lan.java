@@ -121,6 +121,35 @@ public final class Lan implements AutoCloseable {
     return new NetworkNamespace(Path.of("/proc/" + namespace.pid() + "/ns/net"));
   }
 
+  /**
+   * Moves a host behind a router that gives its connections another address and random ports, and
+   * forwards no port to it.
+   *
+   * @return the address that other hosts see
+   */
+  public synchronized String hideBehindNat(EngineHost host) {
+    outside();
+    String seen = "10.202.0.253";
+    String router =
+        """
+    ip addr add 10.203.0.1/24 dev br0
+    ip addr add %1$s/24 dev br0
+    echo 1 >/proc/sys/net/ipv4/ip_forward
+    echo 0 | tee /proc/sys/net/ipv4/conf/*/send_redirects
+    nft 'table ip nat { chain out { type nat hook postrouting priority 100;
+      ip saddr 10.203.0.2 snat to %1$s random; }; }'
+    """;
+    tool("sh", "-ec", router.formatted(seen)).run();
+    String moved =
+        """
+    ip -4 addr flush dev eth0
+    ip addr add 10.203.0.2/24 dev eth0
+    ip route add 10.202.0.0/24 via 10.203.0.1
+    """;
+    Ran.of(LIMIT, host.inside(List.of("sh", "-ec", moved))).orThrow();
+    return seen;
+  }
+
   /** Connects a host that has just started. */
   synchronized void plug(String host, long init) {
     String port = port(host);

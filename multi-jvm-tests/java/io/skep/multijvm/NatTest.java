@@ -1,0 +1,61 @@
+package io.skep.multijvm;
+
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.DockerCli;
+import io.skep.testbed.EngineHost;
+import io.skep.testbed.EngineTest;
+import io.skep.testbed.SkepDaemon;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A worker behind a router that forwards no port to it takes part in encrypted networks. */
+@EngineTest
+final class NatTest {
+  private static final Duration SOON = Duration.ofSeconds(90);
+
+  @Test
+  void containersReachEachOtherInBothDirectionsAlsoWithNewKeys() {
+    try (HostSwarm swarm = HostSwarm.start("open", 1);
+        EngineHost hidden = EngineHost.start("hidden", swarm.lan(), "", 0)) {
+      String seen = swarm.lan().hideBehindNat(hidden);
+      DockerCli docker = swarm.docker(0);
+      String token = docker.ok("swarm", "join-token", "-q", "worker");
+      String manager = swarm.host(0).address() + ":2377";
+      SkepDaemon.start(hidden)
+          .docker()
+          .ok("swarm", "join", "--token", token, "--advertise-addr", seen, manager);
+      docker.ok("network", "create", "-d", "overlay", "--opt", "encrypted", "sealed");
+      for (String role : List.of("manager", "worker")) {
+        String create =
+            "service create -q -d --name %1$s --network sealed --constraint node.role==%1$s";
+        docker.ok((create.formatted(role) + " busybox sleep 1000").split(" "));
+      }
+
+      awaitAnswer(swarm.host(0), "worker");
+      awaitAnswer(hidden, "manager");
+
+      String key = swarm.run(0, "wg show skepwg public-key").out();
+      swarm.daemon(0).stop();
+      swarm.run(0, "ip link del skepwg"); // as a reboot does: the key goes with the device
+      swarm.daemon(0).restart();
+      await()
+          .atMost(SOON)
+          .until(() -> !swarm.run(0, "wg show skepwg public-key").out().equals(key));
+      awaitAnswer(swarm.host(0), "worker");
+    }
+  }
+
+  private static void awaitAnswer(EngineHost from, String service) {
+    DockerCli engine = from.docker();
+    await(service)
+        .atMost(SOON)
+        .until(
+            () ->
+                engine
+                        .run("exec", engine.ok("ps", "-q"), "ping", "-c1", "-W1", "-s1300", service)
+                        .exit()
+                    == 0);
+  }
+}
