@@ -30,11 +30,15 @@ public final class EventTree implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EventTree.class);
   private static final long RETRY_NANOS = 1_000_000_000;
 
+  /** How long events gather before they are hashed, unless somebody waits for them. */
+  private static final long GATHER_MILLIS = 100;
+
   private final EventLog log;
   private final TreeFiles files;
   private final SignerKey signer;
   private final EventLog.Subscription subscription;
   private String trouble = "";
+  private long wanted;
   private volatile boolean closed;
 
   private EventTree(EventLog log, TreeFiles files, SignerKey signer) {
@@ -80,9 +84,22 @@ public final class EventTree implements AutoCloseable {
         requireSame(events.getFirst().index(), leaves.getFirst());
       }
       add(leaves.subList((int) known, leaves.size()));
+      gather();
     } catch (RuntimeException e) {
       report(String.valueOf(e.getMessage()));
       throw e;
+    }
+  }
+
+  /** Pauses, as waking this thread and writing a file for each commit would slow down writes. */
+  private synchronized void gather() {
+    long size = files.range().size();
+    if (!closed && wanted <= size && log.lastIndex() - size < TilePath.WIDTH) {
+      try {
+        TimeUnit.MILLISECONDS.timedWait(this, GATHER_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
@@ -144,6 +161,8 @@ public final class EventTree implements AutoCloseable {
    */
   public synchronized SignedTree signed(Duration limit) throws InterruptedException {
     long expected = log.lastIndex();
+    wanted = expected;
+    notifyAll();
     long deadline = System.nanoTime() + limit.toNanos();
     while (files.range().size() < expected || !trouble.isEmpty()) {
       long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
