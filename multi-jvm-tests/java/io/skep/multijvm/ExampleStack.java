@@ -293,7 +293,19 @@ public final class ExampleStack implements Callable<Integer> {
     for (Member member : swarm.members()) {
       soon(
           () -> {
-            assertThat(member.host().docker().ok("ps", "-aq", "--filter", "name=notes_")).isEmpty();
+            assertThat(
+                    member
+                        .host()
+                        .docker()
+                        .ok(
+                            "ps",
+                            "-a",
+                            "--filter",
+                            "name=notes_",
+                            "--format",
+                            "{{.Names}} {{.Status}}"))
+                .as(member.name())
+                .isEmpty();
             assertThat(member.shell(left).out()).isEmpty();
           });
     }

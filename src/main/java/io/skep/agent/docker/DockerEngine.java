@@ -136,6 +136,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public String create(ContainerRequest request) {
+    api.requireListening();
     boolean plain = request.made().isEmpty() && request.overlays().isEmpty() && !request.mesh();
     return plain ? createIn(request) : made.alone(() -> createIn(request));
   }
@@ -244,6 +245,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public void start(String container) {
+    api.requireListening();
     api.post(path(container, "/start"), QueryString.NONE, null);
   }
 

@@ -175,6 +175,16 @@ final class EngineApi implements Closeable {
     };
   }
 
+  /**
+   * Throws if the engine is shutting down. It would still begin to start a container, and leave its
+   * file system mounted, so that no later engine could remove the container.
+   */
+  void requireListening() {
+    if (!isListening()) {
+      throw EngineException.unavailable("the engine is stopping or has stopped");
+    }
+  }
+
   private boolean isListening() {
     SocketAddress address =
         "unix".equals(engine.getScheme())
