@@ -94,15 +94,15 @@ public record Subnet(
     Instant since = null;
     for (long tried = 0, at = cursor; tried < range.size(); tried++) {
       at = after(at);
-      if (isFree(at) && !reserved.test(text(at))) {
-        Instant free = released.get(at);
+      Instant free = released.get(at);
+      if ((free == null || since == null || free.isBefore(since))
+          && isFree(at)
+          && !reserved.test(text(at))) {
         if (free == null || free.plus(REST).isBefore(now)) {
           return Optional.of(text(at));
         }
-        if (since == null || free.isBefore(since)) {
-          rested = text(at);
-          since = free;
-        }
+        rested = text(at);
+        since = free;
       }
     }
     return Optional.ofNullable(rested);

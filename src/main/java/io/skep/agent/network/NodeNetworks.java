@@ -37,6 +37,11 @@ public final class NodeNetworks implements ContainerNetworks {
   /** The same if changes are told, as a few settings have no messages. */
   private static final Duration RARE_CHECK = Duration.ofSeconds(15);
 
+  /**
+   * The least pause between rounds if only services change, as during the deployment of a stack.
+   */
+  private static final Duration GATHER = Duration.ofMillis(500);
+
   /** The pause after a round that failed. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -77,6 +82,9 @@ public final class NodeNetworks implements ContainerNetworks {
 
   /** Whether the kernel's settings have changed since they were last read. */
   private boolean touched;
+
+  /** Whether services have changed since the last round began. */
+  private boolean gathering;
 
   /** When they were last read. */
   private long looked;
@@ -134,13 +142,24 @@ public final class NodeNetworks implements ContainerNetworks {
 
   @Override
   public synchronized void update(NetworkUpdate update) {
+    boolean onlyServices =
+        !update.complete()
+            && update.tasks().isEmpty()
+            && update.nodes().isEmpty()
+            && update.networks().isEmpty()
+            && arriving.services().keySet().containsAll(update.removed());
     arriving = arriving.with(update);
     if (update.complete()) {
       told = -1; // It may come from a new leader, who does not know what this node has applied.
     }
     if (!update.more()) {
       state = arriving;
-      ask();
+      if (!onlyServices) {
+        ask();
+      } else if (!gathering) {
+        gathering = true;
+        notifyAll();
+      }
     }
   }
 
@@ -247,7 +266,7 @@ public final class NodeNetworks implements ContainerNetworks {
     long begin = System.nanoTime();
     try {
       while (!closed && asked <= rounds) {
-        Duration limit = touched && most.compareTo(RETRY) > 0 ? RETRY : most;
+        Duration limit = gathering ? GATHER : touched && most.compareTo(RETRY) > 0 ? RETRY : most;
         long left = (begin + limit.toNanos() - System.nanoTime()) / 1_000_000;
         if (left <= 0) {
           break;
@@ -266,7 +285,8 @@ public final class NodeNetworks implements ContainerNetworks {
       NetworkState now;
       boolean look;
       synchronized (this) {
-        number = asked;
+        number = gathering ? ++asked : asked;
+        gathering = false;
         now = state;
         // News are passed on at once. What others have changed is looked for afterwards.
         look = number == done || System.nanoTime() - looked > CHECK.toNanos();

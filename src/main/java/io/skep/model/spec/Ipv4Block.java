@@ -54,8 +54,13 @@ public record Ipv4Block(long base, int bits) {
 
   /** Formats an address. */
   public static String text(long address) {
-    return "%d.%d.%d.%d"
-        .formatted(address >> 24 & 0xff, address >> 16 & 0xff, address >> 8 & 0xff, address & 0xff);
+    return (address >> 24 & 0xff)
+        + "."
+        + (address >> 16 & 0xff)
+        + "."
+        + (address >> 8 & 0xff)
+        + "."
+        + (address & 0xff);
   }
 
   private static long mask(int bits) {
