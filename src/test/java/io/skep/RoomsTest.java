@@ -47,6 +47,7 @@ final class RoomsTest {
   static {
     allow("model");
     allow("access", "model");
+    allow("timer");
     allow("entity", "model");
     for (String kind : KINDS) {
       allow(kind, "model", "entity");

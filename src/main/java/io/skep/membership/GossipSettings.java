@@ -20,6 +20,9 @@ public record GossipSettings(
    */
   public static GossipSettings defaults() {
     return new GossipSettings(
-        Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(5), Duration.ofHours(1));
+        Duration.ofSeconds(1),
+        Duration.ofMillis(1_500),
+        Duration.ofSeconds(5),
+        Duration.ofHours(1));
   }
 }

@@ -1,0 +1,192 @@
+package io.skep.timer;
+
+import com.typesafe.config.Config;
+import java.io.Closeable;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.AbstractScheduler;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.Scheduler;
+import org.apache.pekko.actor.SchedulerException;
+import org.apache.pekko.actor.SchedulerTask;
+import org.apache.pekko.event.LoggingAdapter;
+import org.jspecify.annotations.Nullable;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.duration.FiniteDuration;
+
+/**
+ * A scheduler for Pekko that sleeps until the next timer is due. Pekko's own wakes at each tick.
+ *
+ * <p>A timer is never early, and at most {@code pekko.scheduler.tick-duration} late: deadlines are
+ * rounded up to multiples of it, so that timers fire together. Thread-safe.
+ */
+public final class TicklessScheduler extends AbstractScheduler implements Closeable {
+  private static final long LONGEST_NANOS = Long.MAX_VALUE / 4;
+
+  private final ScheduledThreadPoolExecutor thread;
+  private final LoggingAdapter log;
+  private final long tickNanos;
+  private final Set<Timer> runOnClose = ConcurrentHashMap.newKeySet();
+
+  /** Called by Pekko if {@code pekko.scheduler.implementation} names this class. */
+  public TicklessScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
+    this.log = log;
+    this.tickNanos = config.getDuration("pekko.scheduler.tick-duration").toNanos();
+    this.thread = new ScheduledThreadPoolExecutor(1, threads);
+    thread.setRemoveOnCancelPolicy(true);
+    thread.prestartCoreThread();
+  }
+
+  @Override
+  public double maxFrequency() {
+    return 1e9 / tickNanos;
+  }
+
+  /** Throws {@link IllegalStateException} after {@link #close}. */
+  @Override
+  public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
+    return start(new Timer(task, executor, 0), delay);
+  }
+
+  /** Repeats a task at a fixed rate, until it throws. Runs do not overlap. */
+  @Override
+  @SuppressWarnings("deprecation") // Pekko's scheduleAtFixedRate calls it
+  public Cancellable schedule(
+      FiniteDuration first, FiniteDuration interval, Runnable task, ExecutionContext executor) {
+    requirePositive(interval);
+    return start(new Timer(task, executor, interval.toNanos()), first);
+  }
+
+  @Override
+  public Cancellable scheduleWithFixedDelay(
+      FiniteDuration first, FiniteDuration delay, Runnable task, ExecutionContext executor) {
+    requirePositive(delay);
+    return super.scheduleWithFixedDelay(first, delay, task, executor);
+  }
+
+  private static void requirePositive(FiniteDuration interval) {
+    if (interval.toNanos() <= 0) {
+      throw new IllegalArgumentException("interval: " + interval + " (expected: > 0)");
+    }
+  }
+
+  private Cancellable start(Timer timer, FiniteDuration delay) {
+    if (timer.task instanceof Scheduler.TaskRunOnClose) {
+      runOnClose.add(timer);
+    }
+    if (!timer.plan(System.nanoTime() + Math.min(delay.toNanos(), LONGEST_NANOS))) {
+      String why = "cannot enqueue after timer shutdown";
+      throw new IllegalStateException(why, new SchedulerException(why)); // as Pekko expects it
+    }
+    return timer;
+  }
+
+  /** Drops all timers, except that it runs those that ask for it, such as timeouts of asks. */
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    for (Timer timer : runOnClose) {
+      if (timer.end(State.FIRED)) {
+        timer.run();
+      }
+    }
+  }
+
+  private enum State {
+    WAITING,
+    FIRED,
+    CANCELLED
+  }
+
+  private final class Timer implements Cancellable {
+    private final Runnable task;
+    private final ExecutionContext executor;
+
+    /** Zero if it fires once. */
+    private final long intervalNanos;
+
+    private volatile State state = State.WAITING;
+    private @Nullable Future<?> planned;
+
+    Timer(Runnable task, ExecutionContext executor, long intervalNanos) {
+      this.task = task;
+      this.executor = executor;
+      this.intervalNanos = intervalNanos;
+    }
+
+    /** Returns false if the scheduler is closed. */
+    synchronized boolean plan(long due) {
+      long left = due - System.nanoTime();
+      try {
+        if (state == State.WAITING) {
+          planned =
+              thread.schedule(
+                  () -> fire(due),
+                  left <= 0 ? 0 : left + Math.floorMod(-due, tickNanos),
+                  TimeUnit.NANOSECONDS);
+        }
+        return true;
+      } catch (RejectedExecutionException closed) {
+        return false;
+      }
+    }
+
+    private void fire(long due) {
+      if (intervalNanos > 0) {
+        executor.execute(
+            () -> {
+              if (!isCancelled() && run()) {
+                plan(due + intervalNanos);
+              }
+            });
+      } else if (end(State.FIRED)) {
+        executor.execute(task);
+      }
+    }
+
+    /** Returns whether the task has ended normally. */
+    boolean run() {
+      try {
+        task.run();
+        return true;
+      } catch (SchedulerException receiverHasStopped) {
+        return false;
+      } catch (RuntimeException e) {
+        log.error(e, "the task of a timer failed");
+        return false;
+      }
+    }
+
+    /** Returns false if the timer has ended before. */
+    synchronized boolean end(State how) {
+      if (state != State.WAITING) {
+        return false;
+      }
+      state = how;
+      runOnClose.remove(this);
+      if (how == State.CANCELLED && planned != null) {
+        planned.cancel(false);
+      }
+      return true;
+    }
+
+    @Override
+    public boolean cancel() {
+      boolean cancelled = end(State.CANCELLED);
+      if (cancelled && task instanceof SchedulerTask interested) {
+        interested.cancelled();
+      }
+      return cancelled;
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return state == State.CANCELLED;
+    }
+  }
+}
