@@ -13,6 +13,7 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
@@ -32,32 +33,45 @@ public final class ObjectLookup {
    * Returns the service; throws {@link ApiException} 404 if there is none, 400 if several match.
    */
   public static Found<ServiceId, Service> service(SwarmView view, String asked) {
-    return find(
-        EntityKind.SERVICE,
-        asked,
-        view.services(),
-        ServiceId::value,
-        (id, s) -> s.name().equals(asked));
+    return exact(view.services(), ServiceId::new, asked)
+        .or(
+            () ->
+                view.serviceNamed(asked)
+                    .flatMap(id -> exact(view.services(), ServiceId::new, id.value())))
+        .orElseGet(
+            () ->
+                find(
+                    EntityKind.SERVICE,
+                    asked,
+                    view.services(),
+                    ServiceId::value,
+                    (id, s) -> false));
   }
 
   /** Returns the node; throws {@link ApiException} 404 if there is none, 400 if several match. */
   public static Found<NodeId, Node> node(SwarmView view, String asked) {
-    return find(
-        EntityKind.NODE,
-        asked,
-        view.nodes(),
-        NodeId::value,
-        (id, node) -> hostname(node).equals(asked));
+    return exact(view.nodes(), NodeId::new, asked)
+        .orElseGet(
+            () ->
+                find(
+                    EntityKind.NODE,
+                    asked,
+                    view.nodes(),
+                    NodeId::value,
+                    (id, node) -> hostname(node).equals(asked)));
   }
 
   /** Returns the task; throws {@link ApiException} 404 if there is none, 400 if several match. */
   public static Found<TaskId, Task> task(SwarmView view, String asked) {
-    return find(
-        EntityKind.TASK,
-        asked,
-        view.tasks(),
-        TaskId::value,
-        (id, task) -> taskName(id, task).equals(asked));
+    return exact(view.tasks(), TaskId::new, asked)
+        .orElseGet(
+            () ->
+                find(
+                    EntityKind.TASK,
+                    asked,
+                    view.tasks(),
+                    TaskId::value,
+                    (id, task) -> taskName(id, task).equals(asked)));
   }
 
   public static String hostname(Node node) {
@@ -73,6 +87,16 @@ public final class ObjectLookup {
     return task.serviceName() + "." + slot + "." + id;
   }
 
+  /** Returns the object with this id, in a time that does not depend on how many there are. */
+  public static <K, T> Optional<Found<K, T>> exact(
+      Map<K, Versioned<T>> all, Function<String, K> key, String asked) {
+    return Optional.of(asked)
+        .filter(text -> !text.isEmpty())
+        .map(key)
+        .flatMap(id -> Optional.ofNullable(all.get(id)).map(entry -> new Found<>(id, entry)));
+  }
+
+  /** Searches all objects; throws {@link ApiException} 404 if none matches, 400 if several do. */
   public static <K, T> Found<K, T> find(
       EntityKind kind,
       String asked,

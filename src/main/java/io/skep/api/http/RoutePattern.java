@@ -29,6 +29,10 @@ record RoutePattern(List<String> segments) {
 
   /** The values of the named parts if the path matches; else empty. */
   Optional<Map<String, String>> match(List<String> path) {
+    String first = segments.getFirst();
+    if (path.isEmpty() || (!first.startsWith("{") && !first.equals(path.getFirst()))) {
+      return Optional.empty();
+    }
     int extra = path.size() - segments.size();
     if (extra < 0 || (extra > 0 && segments.stream().noneMatch(RoutePattern::spans))) {
       return Optional.empty();

@@ -3,13 +3,47 @@ package io.skep.api.json;
 import io.skep.api.http.ApiResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Creates responses from objects that are already encoded as JSON. */
 public final class ByteLists {
   private static final Optional<String> JSON = Optional.of("application/json");
 
+  /** Longer lists are streamed. */
+  private static final int LONG = 20_000;
+
+  private static final int PIECE = 200;
+
   private ByteLists() {}
+
+  /** Whether {@link #array(List, Function)} streams this list. */
+  public static boolean isLong(List<?> objects) {
+    return objects.size() > LONG;
+  }
+
+  /**
+   * A response with an array. A long one is encoded piece by piece, as fast as the client reads.
+   */
+  public static <T> ApiResponse array(List<T> objects, Function<T, byte[]> json) {
+    if (!isLong(objects)) {
+      return array(objects.stream().map(json).toList());
+    }
+    return ApiResponse.stream(
+        200,
+        JSON,
+        Source.from(objects)
+            .map(each -> ByteString.fromArrayUnsafe(json.apply(each)))
+            .intersperse(
+                ByteString.fromString("["),
+                ByteString.fromString(","),
+                ByteString.fromString("]\n"))
+            .grouped(PIECE)
+            .map(
+                pieces ->
+                    pieces.stream().reduce(ByteString.emptyByteString(), ByteString::concat)));
+  }
 
   /** A response with one object, followed by a newline, as Go's encoder writes it. */
   public static ApiResponse one(byte[] object) {

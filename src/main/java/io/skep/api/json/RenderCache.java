@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class RenderCache<K extends Comparable<K>, T> {
   private static final int SPARE = 1024;
 
+  /** The cache starts anew when it has this many objects, which may have been removed long ago. */
+  private static final int MOST = 25_000;
+
   /** Encodes an object as JSON. */
   @FunctionalInterface
   public interface Renderer<K, T> {
@@ -45,6 +48,9 @@ public final class RenderCache<K extends Comparable<K>, T> {
       return known.bytes();
     }
     byte[] bytes = renderer.render(view, id, entry);
+    if (rendered.size() >= MOST) {
+      rendered.clear();
+    }
     rendered.put(id, new Rendered<>(entry, bytes));
     return bytes;
   }

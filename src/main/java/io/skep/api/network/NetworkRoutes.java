@@ -217,12 +217,15 @@ public final class NetworkRoutes {
   }
 
   public static Found<NetworkId, Network> find(SwarmView view, String asked) {
-    return ObjectLookup.find(
-        EntityKind.NETWORK,
-        asked,
-        view.shared().networks(),
-        NetworkId::value,
-        (id, network) -> network.name().equals(asked));
+    return ObjectLookup.exact(view.shared().networks(), NetworkId::new, asked)
+        .orElseGet(
+            () ->
+                ObjectLookup.find(
+                    EntityKind.NETWORK,
+                    asked,
+                    view.shared().networks(),
+                    NetworkId::value,
+                    (id, network) -> network.name().equals(asked)));
   }
 
   private CompletionStage<ApiResponse> create(ApiRequest request) {

@@ -118,12 +118,21 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   }
 
   private Found<K, SealedPayload> find(SwarmView view, String asked) {
-    return ObjectLookup.find(
-        kind.entity(),
-        asked,
-        kind.all(view),
-        Object::toString,
-        (id, object) -> object.name().equals(asked));
+    return ObjectLookup.exact(kind.all(view), kind::id, asked)
+        .or(
+            () ->
+                view.shared()
+                    .named(kind.entity(), asked)
+                    .flatMap(id -> ObjectLookup.exact(kind.all(view), kind::id, id))
+                    .filter(found -> found.value().name().equals(asked)))
+        .orElseGet(
+            () ->
+                ObjectLookup.find(
+                    kind.entity(),
+                    asked,
+                    kind.all(view),
+                    Object::toString,
+                    (id, object) -> object.name().equals(asked)));
   }
 
   private record Created(@com.fasterxml.jackson.annotation.JsonProperty("ID") String id) {}

@@ -12,6 +12,8 @@ import io.skep.api.json.ByteLists;
 import io.skep.api.json.RenderCache;
 import io.skep.api.service.NewerFields;
 import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.SpecDrift;
@@ -26,6 +28,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lists and shows tasks. */
 public final class TaskRoutes {
@@ -48,29 +52,49 @@ public final class TaskRoutes {
     FilterSet filters = new FilterSet(request.filters(500));
     SwarmView view = source.get();
     filters.accepting(FILTERS);
-    List<String> services =
+    Set<ServiceId> services =
         filters.of("service").stream()
-            .map(s -> ObjectLookup.service(view, s).id().value())
-            .toList();
-    List<String> nodes =
-        filters.of("node").stream().map(n -> ObjectLookup.node(view, n).id().value()).toList();
+            .map(s -> ObjectLookup.service(view, s).id())
+            .collect(Collectors.toSet());
+    Set<NodeId> nodes =
+        filters.of("node").stream()
+            .map(n -> ObjectLookup.node(view, n).id())
+            .collect(Collectors.toSet());
     Set<TaskState> desired = desired(filters);
-    List<byte[]> tasks = new ArrayList<>();
-    for (Map.Entry<TaskId, Versioned<Task>> each : cache.inOrder(view.tasks())) {
+    List<Map.Entry<TaskId, Versioned<Task>>> tasks = new ArrayList<>();
+    for (Map.Entry<TaskId, Versioned<Task>> each : candidates(view, services, nodes)) {
       Task task = each.getValue().value();
-      boolean passes =
-          (services.isEmpty() || services.contains(task.serviceId().value()))
-              && (nodes.isEmpty()
-                  || (task.nodeId() != null && nodes.contains(task.nodeId().value())))
-              && (desired.isEmpty() || desired.contains(task.desired()))
-              && passes(filters, each.getKey(), task)
-              && (!filters.has(UP_TO_DATE) || isUpToDate(view, task));
-      if (passes) {
-        byte[] json = cache.bytes(view, each.getKey(), each.getValue());
-        tasks.add(NewerFields.shown(json, task, request.version()));
+      if ((services.isEmpty() || services.contains(task.serviceId()))
+          && (desired.isEmpty() || desired.contains(task.desired()))
+          && passes(filters, each.getKey(), task)
+          && (!filters.has(UP_TO_DATE) || isUpToDate(view, task))) {
+        tasks.add(each);
       }
     }
-    return CompletableFuture.completedFuture(ByteLists.array(tasks));
+    RenderCache.Renderer<TaskId, Task> json =
+        ByteLists.isLong(tasks) ? TaskJson::render : cache::bytes;
+    return CompletableFuture.completedFuture(
+        ByteLists.array(
+            tasks,
+            each ->
+                NewerFields.shown(
+                    json.render(view, each.getKey(), each.getValue()),
+                    each.getValue().value(),
+                    request.version())));
+  }
+
+  /** The tasks on these nodes; without nodes those of the services; without both all. By id. */
+  private List<Map.Entry<TaskId, Versioned<Task>>> candidates(
+      SwarmView view, Set<ServiceId> services, Set<NodeId> nodes) {
+    if (services.isEmpty() && nodes.isEmpty()) {
+      return cache.inOrder(view.tasks());
+    }
+    Stream<Set<TaskId>> ids =
+        nodes.isEmpty() ? services.stream().map(view::tasksOf) : nodes.stream().map(view::tasksOn);
+    return ids.flatMap(Set::stream)
+        .sorted()
+        .map(id -> Map.entry(id, view.task(id).orElseThrow()))
+        .toList();
   }
 
   private static boolean passes(FilterSet filters, TaskId id, Task task) {

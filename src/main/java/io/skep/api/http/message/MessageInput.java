@@ -14,10 +14,11 @@ public final class MessageInput {
   /** Largest message head in bytes, the same as in Go. */
   public static final int LARGEST_HEAD = 1 << 20;
 
+  private static final int FIRST_BUFFER = 2 * 1024;
   private static final int BUFFER = 32 * 1024;
 
   private final Duplex source;
-  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER).flip();
+  private ByteBuffer buffer = ByteBuffer.allocate(FIRST_BUFFER).flip();
 
   /** Reads from this connection, which must not be read by anything else. */
   public MessageInput(Duplex source) {
@@ -30,6 +31,9 @@ public final class MessageInput {
   }
 
   private boolean fill() throws IOException {
+    if (buffer.limit() == FIRST_BUFFER && buffer.capacity() < BUFFER) {
+      buffer = ByteBuffer.allocate(BUFFER);
+    }
     buffer.clear();
     int read;
     try {
