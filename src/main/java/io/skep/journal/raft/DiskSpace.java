@@ -1,8 +1,10 @@
 package io.skep.journal.raft;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +17,9 @@ final class DiskSpace {
 
   private final Path dir;
   private final long reserveBytes;
+
+  /** Kept, as finding it reads the table of all mounts. */
+  private volatile @Nullable FileStore store;
 
   DiskSpace(Path dir, long reserveBytes) {
     this.dir = dir;
@@ -47,7 +52,12 @@ final class DiskSpace {
 
   private boolean hasFree(long bytes) {
     try {
-      return Files.getFileStore(dir).getUsableSpace() >= bytes;
+      FileStore known = store;
+      if (known == null) {
+        known = Files.getFileStore(dir);
+        store = known;
+      }
+      return known.getUsableSpace() >= bytes;
     } catch (IOException e) {
       LOG.warn("cannot ask for the free space of {}", dir, e);
       return true;

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Combines all waiting writes into one Raft entry.
  *
  * <p>At most two entries are in flight: with one, the log would be idle while an entry is applied;
- * with more, the entries would be small. If an entry has no result, for example because leadership
- * was lost or the member stopped, its writes are retried in their original order. If they were
- * committed after all, the state machine recognizes them by their sequence numbers. A write only
- * fails if another process has opened a newer term, or if the journal is unavailable.
+ * with more, the entries would be small. The second must be worth it, since an entry costs the
+ * managers more than many small writes in it. If an entry has no result, for example because
+ * leadership was lost or the member stopped, its writes are retried in their original order. If
+ * they were committed after all, the state machine recognizes them by their sequence numbers. A
+ * write only fails if another process has opened a newer term, or if the journal is unavailable.
  */
 final class GroupCommit {
   private static final int ENTRIES_UNDER_WAY = 2;
@@ -52,8 +53,9 @@ final class GroupCommit {
    *
    * @param entryBytes the maximum size of an entry, unless a single write is larger
    * @param waitingBytes the maximum size of all waiting writes; more are refused as overload
+   * @param overlapBytes how much must wait for a second entry to be sent while one is in flight
    */
-  record Limits(int entryBytes, long waitingBytes) {}
+  record Limits(int entryBytes, long waitingBytes, int overlapBytes) {}
 
   /** An entry in flight. */
   private record Batch(
@@ -203,7 +205,10 @@ final class GroupCommit {
   }
 
   private synchronized @Nullable Batch take() {
-    if (log == null || retryPlanned || waiting.isEmpty() || underWay.size() >= ENTRIES_UNDER_WAY) {
+    if (log == null
+        || retryPlanned
+        || waiting.isEmpty()
+        || underWay.size() >= (waiting.bytes() < limits.overlapBytes() ? 1 : ENTRIES_UNDER_WAY)) {
       pumping = false;
       return null;
     }

@@ -27,6 +27,7 @@ import org.slf4j.event.Level;
 final class JournalServer implements JournalStateMachine.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalServer.class);
   private static final long WATCH_MILLIS = 250;
+  private static final int OVERLAP_BYTES = 32 * 1024;
   private static final long HAND_OVER_MILLIS = 1_500;
 
   private final RaftJournalConfig config;
@@ -65,7 +66,8 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     this.commit =
         new GroupCommit(
             incarnation,
-            new GroupCommit.Limits(config.limits().entryBytes(), config.limits().waitingBytes()),
+            new GroupCommit.Limits(
+                config.limits().entryBytes(), config.limits().waitingBytes(), OVERLAP_BYTES),
             threads.commits());
     this.term =
         new LeaderTerm(

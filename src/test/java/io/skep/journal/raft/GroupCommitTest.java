@@ -25,7 +25,7 @@ final class GroupCommitTest {
   private final UUID process = UUID.randomUUID();
   private final java.util.concurrent.ExecutorService thread = Executors.newSingleThreadExecutor();
   private final GroupCommit commit =
-      new GroupCommit(process, new GroupCommit.Limits(1_000, 10_000), thread);
+      new GroupCommit(process, new GroupCommit.Limits(1_000, 10_000, 0), thread);
   private final List<Submitted> log = java.util.Collections.synchronizedList(new ArrayList<>());
 
   private record Submitted(LogEntry entry, CompletableFuture<List<OperationResult>> answer) {
@@ -221,5 +221,25 @@ final class GroupCommitTest {
 
   private static int size(LogEntry entry) {
     return entry.operations().stream().mapToInt(one -> LogEntry.encode(one).length).sum();
+  }
+
+  @Test
+  void aSecondEntryIsSentOnlyIfEnoughWaits() {
+    var thrifty = new GroupCommit(process, new GroupCommit.Limits(1_000, 10_000, 100), thread);
+    var entries = new ArrayList<byte[]>();
+    thrifty.open(
+        1,
+        false,
+        entry -> {
+          entries.add(entry);
+          return new CompletableFuture<>();
+        });
+
+    var _ = thrifty.offer(new byte[60]);
+    var _ = thrifty.offer(new byte[60]);
+    assertThat(entries).hasSize(1);
+
+    var _ = thrifty.offer(new byte[60]);
+    assertThat(entries).hasSize(2);
   }
 }
