@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -65,7 +67,11 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     }
   }
 
+  /** Beyond this many idle entities, those that were not used for longest are passivated early. */
+  private static final int MOST_IDLE = 20_000;
+
   private final int maximumWaiting;
+  private final SequencedSet<Resident> idle = new LinkedHashSet<>();
   private final PendingAnswers open;
   private final ActorRef<Decided> answers;
   private final Map<String, Resident> residents = new HashMap<>();
@@ -141,6 +147,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
 
   private void order(Resident resident, Route route) {
     long number = ++lastNumber;
+    idle.remove(resident);
     resident.open.put(number, route.answer());
     byOrder.put(number, resident);
     resident.actor.tell(new Order<>(number, route.command(), route.meta(), answers));
@@ -153,6 +160,9 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
       if (answer != null) {
         answer.complete(answered.decided().outcome());
       }
+      if (resident.open.isEmpty() && idle.add(resident) && idle.size() > MOST_IDLE) {
+        passivate(idle.getFirst());
+      }
     }
     return this;
   }
@@ -160,12 +170,17 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private Behavior<Message> passivateIdle() {
     for (Resident resident : residents.values()) {
       if (!resident.used && !resident.ending && resident.open.isEmpty()) {
-        resident.ending = true;
-        resident.actor.tell(new Passivate<>());
+        passivate(resident);
       }
       resident.used = false;
     }
     return this;
+  }
+
+  private void passivate(Resident resident) {
+    idle.remove(resident);
+    resident.ending = true;
+    resident.actor.tell(new Passivate<>());
   }
 
   private Behavior<Message> ended(ActorRef<Void> actor, @Nullable Throwable why) {
@@ -174,6 +189,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
       return this;
     }
     residents.remove(gone.key);
+    idle.remove(gone);
     CommandResult lost = new CommandResult.Unavailable(reason(why));
     gone.open.forEach(
         (number, answer) -> {

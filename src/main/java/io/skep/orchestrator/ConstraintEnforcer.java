@@ -112,7 +112,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
       case NodeEvent.NetworksRepaired repaired -> Set.of();
       case NodeEvent changed -> Set.of(new NodeId(event.id()));
       case TaskEvent.TaskAssigned assigned ->
-          after.nodes().containsKey(assigned.nodeId()) ? Set.of() : Set.of(assigned.nodeId());
+          Eligibility.isOutdated(after, assigned) ? Set.of(assigned.nodeId()) : Set.of();
       default -> Set.of();
     };
   }

@@ -1,11 +1,15 @@
 package io.skep.orchestrator;
 
 import io.skep.entity.node.Node;
+import io.skep.entity.task.SchedulingRound;
+import io.skep.entity.task.TaskEvent;
 import io.skep.model.NodeId;
 import io.skep.model.constraint.ConstrainedNode;
 import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.Placement;
 import io.skep.scheduler.NodeFacts;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,5 +24,12 @@ final class Eligibility {
     }
     ConstrainedNode facts = NodeFacts.of(id, node);
     return constraints.stream().allMatch(text -> Constraint.lenient(text).matches(facts));
+  }
+
+  /** Whether the node of a task has changed or gone since the scheduler chose it. */
+  static boolean isOutdated(SwarmView view, TaskEvent.TaskAssigned assigned) {
+    Versioned<Node> node = view.nodes().get(assigned.nodeId());
+    SchedulingRound round = assigned.round();
+    return node == null || (round != null && node.index() > round.seen());
   }
 }

@@ -6,17 +6,17 @@ import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.state.LiveView;
-import io.skep.state.LoggedEvent;
-import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.Behavior;
@@ -41,6 +41,21 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
   /** How long to wait before planning again, after a plan that had no effect. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** With this many commands under way, only plans of up to {@link #SMALL} commands begin. */
+  private static final int WINDOW = 2 * Batches.SIZE;
+
+  private static final int SMALL = 20;
+
+  /**
+   * A plan looks at all tasks of its object, and each event of a task asks for a new one. With more
+   * tasks than this, planning pauses for {@link #REST} times as long as it took, so that changes
+   * gather.
+   */
+  private static final int MANY_TASKS = 2_000;
+
+  private static final int REST = 9;
+  private static final Duration LONGEST_REST = Duration.ofSeconds(2);
+
   /**
    * Also used by the callbacks of commands, on whose threads the actor's own log must not be used.
    */
@@ -49,7 +64,7 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
   /** The messages that the actor receives. */
   sealed interface Message<K> {}
 
-  private record Changed<K>(SwarmView view, List<LoggedEvent> events) implements Message<K> {}
+  private record Touched<K>(Set<K> keys) implements Message<K> {}
 
   private record Flush<K>() implements Message<K> {}
 
@@ -69,8 +84,14 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
   private final TimerScheduler<Message<K>> timers;
   private final ViewListener listener;
   private final Set<K> dirty = new LinkedHashSet<>();
-  private final Set<K> inFlight = new HashSet<>();
-  private SwarmView seen;
+
+  /** The keys whose plans are being executed, each with the size of its batches. */
+  private final Map<K, Integer> inFlight = new HashMap<>();
+
+  /** The keys with large plans that wait for room, in order. They are planned again then. */
+  private final SequencedSet<K> postponed = new LinkedHashSet<>();
+
+  private int underWay;
   private boolean flushing;
 
   private PlanExecutor(
@@ -88,9 +109,10 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
     this.committed = committed;
     this.clock = clock;
     this.timers = timers;
-    this.listener = (view, events) -> context.getSelf().tell(new Changed<>(view, events));
-    this.seen = live.listen(listener);
-    dirty.addAll(planner.all(seen));
+    TouchedKeys<K> touched =
+        new TouchedKeys<>(planner, keys -> context.getSelf().tell(new Touched<>(keys)));
+    this.listener = touched;
+    dirty.addAll(planner.all(touched.follow(live)));
     flushSoon();
   }
 
@@ -129,7 +151,10 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
 
   private Behavior<Message<K>> receive(Message<K> message) {
     switch (message) {
-      case Changed<K> changed -> follow(changed);
+      case Touched<K> touched -> {
+        dirty.addAll(touched.keys());
+        flushSoon();
+      }
       case Flush<K> flush -> flush();
       case Due<K> due -> {
         dirty.add(due.key());
@@ -140,14 +165,6 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
       case Executed<K> executed -> conclude(executed);
     }
     return this;
-  }
-
-  private void follow(Changed<K> changed) {
-    for (LoggedEvent event : changed.events()) {
-      dirty.addAll(planner.touched(seen, changed.view(), event));
-    }
-    seen = changed.view();
-    flushSoon();
   }
 
   /**
@@ -161,18 +178,24 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
   }
 
   private void flush() {
-    flushing = false;
-    List<K> ready = dirty.stream().filter(key -> !inFlight.contains(key)).toList();
-    ready.forEach(
-        key -> {
-          dirty.remove(key);
-          plan(key);
-        });
+    long begun = System.nanoTime();
+    List<K> ready =
+        dirty.stream()
+            .filter(key -> !inFlight.containsKey(key) && !postponed.contains(key))
+            .toList();
+    ready.forEach(this::plan);
+    flushing = !ready.isEmpty() && live.current().tasks().size() > MANY_TASKS;
+    if (flushing) {
+      timers.startSingleTimer(
+          new Flush<>(),
+          Duration.ofNanos(Math.min(REST * (System.nanoTime() - begun), LONGEST_REST.toNanos())));
+    }
   }
 
   private void plan(K key) {
     Instant now = clock.instant();
     timers.cancel(key);
+    dirty.remove(key);
     Plan plan;
     try {
       plan = planner.plan(live.current(), key, now);
@@ -190,7 +213,17 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
       }
       return;
     }
-    inFlight.add(key);
+    execute(key, plan);
+  }
+
+  private void execute(K key, Plan plan) {
+    int batch = Math.min(plan.orders().size(), Batches.SIZE);
+    if (batch > SMALL && underWay >= WINDOW) {
+      postponed.add(key);
+      return;
+    }
+    inFlight.put(key, batch);
+    underWay += batch;
     List<PlannedCommand> creating = plan.orders().stream().filter(PlannedCommand::creates).toList();
     getContext()
         .pipeToSelf(
@@ -212,7 +245,10 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
 
   /** Plans again at once, or after a while if the last plan had no effect. */
   private void conclude(Executed<K> executed) {
-    inFlight.remove(executed.key());
+    underWay -= Objects.requireNonNullElse(inFlight.remove(executed.key()), 0);
+    while (underWay < WINDOW && !postponed.isEmpty()) {
+      plan(postponed.removeFirst());
+    }
     if (executed.changed()) {
       dirty.add(executed.key());
       flushSoon();
@@ -236,14 +272,8 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
 
   /** Sends the commands; completes with whether any of them had an effect. */
   private CompletionStage<Boolean> carryOut(List<PlannedCommand> orders) {
-    CompletionStage<Boolean> changed = CompletableFuture.completedFuture(false);
-    for (PlannedCommand plannedCommand : orders) {
-      changed =
-          changed.thenCombine(
-              give(plannedCommand),
-              (any, commandResult) -> note(plannedCommand, commandResult) || any);
-    }
-    return changed;
+    return Batches.send(orders, order -> give(order).thenApply(result -> note(order, result)))
+        .thenApply(changed -> changed.contains(true));
   }
 
   private CompletionStage<CommandResult> give(PlannedCommand plannedCommand) {

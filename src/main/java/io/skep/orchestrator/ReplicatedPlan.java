@@ -40,7 +40,7 @@ final class ReplicatedPlan {
     Set<Long> added = add(keptNumbers, wanted);
     List<SlotTasks> refilled =
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();
-    vacant.stream().filter(slot -> !refilled.contains(slot)).forEach(this::remove);
+    vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
     kept.forEach(slot -> restartSupervisor.tend(slot, rollingUpdate.isStartFirst()));
     rollingUpdate.draft(kept, refilled);
   }

@@ -27,10 +27,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -163,45 +166,50 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
       return;
     }
     inFlight = true;
-    CompletionStage<List<TaskId>> unplaced = CompletableFuture.completedFuture(new ArrayList<>());
-    int turn = 0;
-    for (Placed placed : found.placed()) {
-      unplaced =
-          unplaced.thenCombine(
-              assigned(placed, assign(placed, new SchedulingRound(seen.index(), turn++), now), now),
-              (list, commandResult) -> note(list, placed, commandResult));
+    SwarmView view = seen;
+    List<Placed> placed = found.placed();
+    List<Integer> turns =
+        IntStream.range(0, placed.size()).boxed().collect(Collectors.toCollection(ArrayList::new));
+    if (turns.size() > Batches.SIZE) {
+      // A node then gets its tasks in one message, and not one in each batch.
+      turns.sort(Comparator.comparing(turn -> placed.get(turn).node()));
     }
-    for (Waiting waiting : found.waiting()) {
-      unplaced =
-          unplaced.thenCombine(
-              command(waiting.task(), explain(waiting, now), now), (list, commandResult) -> list);
-    }
+    CompletionStage<List<TaskId>> unplaced =
+        Batches.send(turns, turn -> assigned(view, placed.get(turn), turn, now))
+            .thenCombine(
+                Batches.send(
+                    found.waiting(),
+                    waiting -> command(view, waiting.task(), explain(waiting, now), now)),
+                (results, explained) -> results.stream().flatMap(Optional::stream).toList());
     getContext()
         .pipeToSelf(unplaced, (list, failure) -> new Executed(list == null ? List.of() : list));
   }
 
-  private static List<TaskId> note(
-      List<TaskId> unplaced, Placed placed, CommandResult commandResult) {
-    if (!(commandResult instanceof CommandResult.Done)) {
-      if (noAddress(commandResult).isEmpty()) {
-        LOG.warn(
-            "task {} not assigned to node {}: {}", placed.task(), placed.node(), commandResult);
-      }
-      unplaced.add(placed.task());
+  private static Optional<TaskId> unplaced(Placed placed, CommandResult commandResult) {
+    if (commandResult instanceof CommandResult.Done) {
+      return Optional.empty();
     }
-    return unplaced;
+    if (noAddress(commandResult).isEmpty()) {
+      LOG.warn("task {} not assigned to node {}: {}", placed.task(), placed.node(), commandResult);
+    }
+    return Optional.of(placed.task());
   }
 
-  /** Assigns a task, or sets the reason if one of its networks has no address left. */
-  private CompletionStage<CommandResult> assigned(Placed placed, TaskCommand command, Instant now) {
-    return command(placed.task(), command, now)
+  /**
+   * Assigns a task, or sets the reason if one of its networks has no address left. Completes with
+   * the task if it was not assigned.
+   */
+  private CompletionStage<Optional<TaskId>> assigned(
+      SwarmView view, Placed placed, int turn, Instant now) {
+    return command(
+            view, placed.task(), assign(placed, new SchedulingRound(view.index(), turn), now), now)
         .thenCompose(
             commandResult ->
                 noAddress(commandResult)
                     .map(why -> new Waiting(placed.task(), why))
-                    .map(waiting -> command(waiting.task(), explain(waiting, now), now))
+                    .map(waiting -> command(view, waiting.task(), explain(waiting, now), now))
                     .orElseGet(() -> CompletableFuture.completedFuture(commandResult))
-                    .thenApply(explained -> commandResult));
+                    .thenApply(explained -> unplaced(placed, commandResult)));
   }
 
   private static Optional<String> noAddress(CommandResult commandResult) {
@@ -210,8 +218,9 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
         : Optional.empty();
   }
 
-  private CompletionStage<CommandResult> command(TaskId task, TaskCommand command, Instant now) {
-    long cause = seen.task(task).map(Versioned::desiredIndex).orElse(seen.index());
+  private CompletionStage<CommandResult> command(
+      SwarmView view, TaskId task, TaskCommand command, Instant now) {
+    long cause = view.task(task).map(Versioned::desiredIndex).orElse(view.index());
     return commands.task(task, command, new Meta(now, PRINCIPAL, Cause.event(cause)));
   }
 

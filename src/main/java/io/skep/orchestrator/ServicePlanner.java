@@ -76,7 +76,8 @@ public final class ServicePlanner implements Planner<ServiceId> {
     return switch (event.recorded().event()) {
       case ServiceEvent changed -> Set.of(new ServiceId(event.id()));
       case TaskEvent.TaskCreated created -> Set.of(created.serviceId());
-      case TaskEvent.TaskAssigned assigned -> Set.of();
+      case TaskEvent.TaskAssigned assigned ->
+          Eligibility.isOutdated(after, assigned) ? serviceOf(before, after, event) : Set.of();
       case TaskEvent.TaskStatusChanged changed -> byStatus(after, event, changed);
       case TaskEvent changed -> serviceOf(before, after, event);
       case NodeEvent.ManagerStatusChanged changed -> Set.of();

@@ -112,7 +112,10 @@ public final class TaskReaper implements Planner<ServiceId> {
       case TaskEvent.TaskCreated created -> Set.of(created.serviceId());
       case TaskEvent.TaskDesired desired -> serviceOf(after, event);
       case TaskEvent.TaskStatusChanged changed -> serviceOf(after, event);
-      case ServiceEvent changed -> Set.of(new ServiceId(event.id()));
+      case ServiceEvent changed ->
+          after.tasksOf(new ServiceId(event.id())).isEmpty()
+              ? Set.of()
+              : Set.of(new ServiceId(event.id()));
       case ClusterEvent.SwarmUpdated updated -> all(after);
       default -> Set.of();
     };

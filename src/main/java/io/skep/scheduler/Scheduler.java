@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +98,12 @@ public final class Scheduler {
       load.describe(node);
     } else {
       NodeInfo fresh = new NodeInfo(id, node);
-      claims.values().stream().filter(claim -> claim.node().equals(id)).forEach(fresh::add);
+      // Nothing is reserved on a new node but what the view has.
+      Stream<Claim> all =
+          load == null
+              ? view.tasksOn(id).stream().filter(claims::containsKey).map(claims::get)
+              : claims.values().stream();
+      all.filter(claim -> claim.node().equals(id)).forEach(fresh::add);
       nodes.put(id, fresh);
     }
   }

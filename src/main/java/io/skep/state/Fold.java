@@ -182,7 +182,12 @@ final class Fold {
     TaskId id = new TaskId(logged.id());
     Versioned<Task> before = v.tasks().get(id);
     Task old = valueOf(before);
-    Task after = new TaskDecider(id.value()).apply(old, event, meta);
+    Task after =
+        new TaskDecider(id.value())
+            .apply(
+                old,
+                event instanceof TaskEvent.TaskCreated first ? sharing(v, first) : event,
+                meta);
     boolean gone = after.removed();
     boolean desired = !(event instanceof TaskEvent.TaskStatusChanged);
     ServiceId oldService = old == null ? null : old.serviceId();
@@ -200,6 +205,29 @@ final class Fold {
         byNode,
         event instanceof TaskEvent.TaskCreated created ? restarts(v, created, meta) : v.restarts(),
         gone ? settled(v.removals(), after, byService, byNode) : v.removals());
+  }
+
+  /** Returns an equal event that uses the objects of its service, so that tasks have no copies. */
+  private static TaskEvent sharing(SwarmView v, TaskEvent.TaskCreated e) {
+    Service service = valueOf(v.services().get(e.serviceId()));
+    return service == null
+        ? e
+        : new TaskEvent.TaskCreated(
+            same(e.serviceId(), v.serviceNames().get(service.name())),
+            same(e.serviceName(), service.name()),
+            e.serviceLabels(),
+            e.slot(),
+            e.nodeId(),
+            e.revision(),
+            same(e.spec(), service.spec().taskTemplate()),
+            e.endpoint(),
+            e.desired(),
+            e.notBefore(),
+            e.replaces());
+  }
+
+  private static <T> T same(T own, @Nullable T shared) {
+    return shared != null && shared.equals(own) ? shared : own;
   }
 
   /** Drops the removals of a service and a node that have no tasks left. */

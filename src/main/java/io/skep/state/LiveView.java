@@ -1,9 +1,12 @@
 package io.skep.state;
 
+import io.skep.entity.node.ManagerStatus;
+import io.skep.model.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +35,7 @@ public final class LiveView {
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
   private final List<ViewListener> listeners = new ArrayList<>();
   private final ViewSnapshots past;
+  private final ManagerNodes managers;
   private volatile SwarmView current;
   private boolean ended;
 
@@ -43,7 +47,13 @@ public final class LiveView {
   /** Creates a view that starts with the newest one of the archive. May read from disk. */
   public LiveView(ViewArchive archive) {
     this.current = archive.newest();
+    this.managers = new ManagerNodes(current);
     this.past = new ViewSnapshots(archive, MILESTONE, MILESTONES, TASKS);
+  }
+
+  /** Returns the managers, sorted by id; at least as new as those in {@link #current}. */
+  public Map<NodeId, ManagerStatus> managers() {
+    return managers.all();
   }
 
   /** Returns the latest view. */
@@ -88,6 +98,7 @@ public final class LiveView {
     }
     SwarmView next = current.applyAll(events);
     past.passed(next, events);
+    managers.follow(next, events);
     List<ViewListener> told;
     List<Waiter> due;
     synchronized (this) {

@@ -9,7 +9,9 @@ import io.skep.entity.cluster.ClusterEvent.SwarmInitialized;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.task.SchedulingRound;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskCommand;
 import io.skep.model.Cause;
 import io.skep.model.ClusterId;
 import io.skep.model.IdSource;
@@ -297,5 +299,42 @@ final class OrchestratorTest {
     assertThat(all.complete()).isTrue();
     assertThat(all.tasks()).extracting(AssignedTask::id).containsExactly(task.id());
     assertThat(commands.size()).as("nothing is written by a change of leaders").isEqualTo(events);
+  }
+
+  @Test
+  void largeServicesTakeTurnsAndEachSlotGetsOneTask() {
+    start(RARELY);
+    register();
+    for (int i = 0; i < 5; i++) {
+      create(Specs.replicated("web" + i, 700).build());
+    }
+
+    while (told.size() < 3_500) {
+      next();
+    }
+
+    assertThat(told.values().stream().map(task -> task.serviceName() + "." + task.slot()))
+        .doesNotHaveDuplicates();
+    assertThat(live.current().tasks()).hasSize(3_500);
+  }
+
+  @Test
+  void aTaskIsReplacedIfItsNodeWentDownAfterTheSchedulerChoseIt() {
+    start(RARELY);
+    create(Specs.replicated("web", 1).build());
+    await()
+        .until(
+            () ->
+                live.current().tasks().values().stream()
+                    .anyMatch(task -> task.value().status().err() != null));
+    TaskId id = live.current().tasks().keySet().iterator().next();
+    TaskStatus assigned = new TaskStatus(Instant.now(), TaskState.ASSIGNED, "", null, null, null);
+
+    commands.task(
+        id,
+        new TaskCommand.AssignTask(node, assigned, null, new SchedulingRound(1, 0), null),
+        user());
+
+    await().until(() -> task(id).desired() == TaskState.SHUTDOWN);
   }
 }

@@ -45,6 +45,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   /** How long a start waits for a database that has not responded yet. */
   private static final Duration LOG_WAIT = Duration.ofSeconds(10);
 
+  private static final int TASKS_PER_DISTANCE = 10_000;
   private static final Duration POLL = Duration.ofMillis(10);
 
   private final Path folder;
@@ -74,7 +75,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   /**
    * Limits for the number of checkpoints, and what they may cost.
    *
-   * @param distance the number of events between two checkpoints
+   * @param distance the number of events between two checkpoints, for each 10,000 tasks
    * @param bytes the maximum size of all files; if it is exceeded, every other one is deleted
    * @param rest a checkpoint is followed by a pause of this many times its duration
    */
@@ -200,13 +201,18 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     // They still have what the retention has removed from the log.
     files.headMap(view.horizon().index()).values().forEach(this::forget);
     long newest = files.isEmpty() ? 0 : files.lastKey();
-    if (view.index() - newest >= limits.distance()
+    if (view.index() - newest >= distance(view)
         && System.nanoTime() - notBefore >= 0
         && settled.getAsBoolean()
         && !writer.isShutdown()
         && writing.compareAndSet(false, true)) {
       writer.execute(() -> write(view, latest));
     }
+  }
+
+  /** Grows with the view, so that the cost of checkpoints for each event does not. */
+  private long distance(SwarmView view) {
+    return limits.distance() * Math.max(1, view.tasks().size() / TASKS_PER_DISTANCE);
   }
 
   private void write(SwarmView view, Instant latest) {

@@ -1,0 +1,40 @@
+package io.skep.orchestrator;
+
+import io.skep.state.LiveView;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.ViewListener;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Reports the objects whose plans may have changed, and wakes nobody if there are none. */
+final class TouchedKeys<K> implements ViewListener {
+  private final Planner<K> planner;
+  private final Consumer<Set<K>> report;
+  private SwarmView seen = SwarmView.empty();
+
+  TouchedKeys(Planner<K> planner, Consumer<Set<K>> report) {
+    this.planner = planner;
+    this.report = report;
+  }
+
+  /** Starts to listen, and returns the view from which on changes are reported. */
+  synchronized SwarmView follow(LiveView live) {
+    seen = live.listen(this);
+    return seen;
+  }
+
+  @Override
+  public synchronized void changed(SwarmView view, List<LoggedEvent> events) {
+    Set<K> keys = new LinkedHashSet<>();
+    for (LoggedEvent event : events) {
+      keys.addAll(planner.touched(seen, view, event));
+    }
+    seen = view;
+    if (!keys.isEmpty()) {
+      report.accept(keys);
+    }
+  }
+}
