@@ -14,6 +14,7 @@ import io.skep.protocol.AgentMessage.Dispatched;
 import io.skep.protocol.AgentMessage.ReportsStored;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.Frame;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -168,6 +169,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     return newReceiveBuilder()
         .onMessage(Dispatched.class, it -> connect(it.dispatcher()))
         .onMessage(Again.class, this::onAgain)
+        .onMessage(AgentMessage.Paced.class, it -> onPaced(it.pace()))
         .onMessage(AgentEvent.DispatcherGone.class, this::onDispatcherGone)
         .onMessage(Assignments.class, order -> onOrders(fence.take(order)))
         .onMessage(AgentEvent.TermKept.class, kept -> onOrders(fence.kept(kept)))
@@ -207,6 +209,16 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     fence.reset();
     managers.connect(dispatcher);
     return this;
+  }
+
+  private Behavior<AgentMessage> onPaced(Frame.Pace pace) {
+    return Behaviors.withTimers(
+        timers -> {
+          pace.repeat(timers, Tick.HEARTBEAT, settings.heartbeat());
+          pace.repeat(timers, Tick.RESEND, settings.resend());
+          pace.repeat(timers, Tick.REFRESH, settings.describe().multipliedBy(REFRESH));
+          return onTick(Tick.HEARTBEAT);
+        });
   }
 
   private Behavior<AgentMessage> onAgain(Again again) {

@@ -139,6 +139,9 @@ final class AgentSessions {
 
   /** Tells nodes to stop their tasks that get no new connections any more. */
   void releaseDrained(SwarmView view, Instant now) {
+    if (draining.isEmpty()) {
+      return;
+    }
     long applied =
         view.nodes().entrySet().stream()
             .filter(node -> node.getValue().value().isReady())
@@ -174,11 +177,12 @@ final class AgentSessions {
   /** Sends changes of the networks, before the tasks that depend on them. */
   private void tellNetworks(SwarmView before, SwarmView after, List<LoggedEvent> events) {
     if (!NetworkFeed.isNeeded(after) && !NetworkFeed.isNeeded(before)) {
-      // They miss changes from now on.
-      sessions.values().forEach(session -> session.knowsNetworks = false);
       return;
     }
     NetworkUpdate changes = NetworkFeed.changes(before, after, events);
+    if (changes.isEmpty() && NetworkFeed.isNeeded(before) && NetworkFeed.isNeeded(after)) {
+      return;
+    }
     NetworkUpdate all =
         sessions.values().stream().allMatch(session -> session.knowsNetworks)
             ? changes
@@ -189,6 +193,10 @@ final class AgentSessions {
       } else if (!changes.isEmpty()) {
         session.tell(changes);
       }
+    }
+    if (!NetworkFeed.isNeeded(after)) {
+      // They miss changes from now on.
+      sessions.values().forEach(session -> session.knowsNetworks = false);
     }
   }
 

@@ -45,6 +45,10 @@ final class DrainedTasks {
     waiting.put(task, new Waiting(version, now.plus(LIMIT)));
   }
 
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
   boolean contains(TaskId task) {
     return waiting.containsKey(task);
   }

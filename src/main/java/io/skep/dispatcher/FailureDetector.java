@@ -1,6 +1,7 @@
 package io.skep.dispatcher;
 
 import io.skep.model.NodeId;
+import io.skep.protocol.Frame;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,14 @@ final class FailureDetector {
 
   /** After this much silence the host of a node is probed. */
   private static final long SILENT = Duration.ofMillis(1_500).toNanos();
+
+  /** The least silence that counts, for each step by which the heartbeats are slowed down. */
+  private static final long SLOWED = Duration.ofMillis(3_500).toNanos();
+
+  /**
+   * If more nodes are silent, as after a change of the leader, only those about to fail are probed.
+   */
+  private static final int MANY_SILENT = 100;
 
   private static final int MOST_FALLS = 16;
   private static final double SECOND = 1e9;
@@ -65,6 +75,9 @@ final class FailureDetector {
     long heard;
     boolean isNew;
 
+    /** Whether it is still to come over from the previous leader. */
+    boolean inherited;
+
     /** When the node came back, during the hold time before it is ready again; else null. */
     @Nullable Long heldSince;
 
@@ -80,11 +93,20 @@ final class FailureDetector {
   private final FailureDetectorSettings settings;
   private final Map<NodeId, Watched> watched = new HashMap<>();
   private final Map<NodeId, Deque<Long>> falls = new HashMap<>();
+
+  /** The nodes that were away at the last check, or were about to fail. */
+  private final Set<NodeId> failing = new HashSet<>();
+
   private long looked;
+  private Frame.Pace pace = Frame.Pace.NORMAL;
+
+  /** When the last of the nodes that were expected at the start of the term has registered. */
+  private long arrived;
 
   FailureDetector(FailureDetectorSettings settings, long now) {
     this.settings = settings;
     this.looked = now;
+    this.arrived = now;
   }
 
   /** Starts to watch a node that has no session yet; it gets time to register. */
@@ -92,11 +114,30 @@ final class FailureDetector {
     watched.put(node, new Watched(now, true));
   }
 
+  /**
+   * Like {@link #expect}, for a node of the previous leader. Thousands cannot register at once, so
+   * mere silence counts only from when the last of them has arrived.
+   */
+  void inherit(NodeId node, long now) {
+    Watched one = new Watched(now, true);
+    one.inherited = true;
+    watched.put(node, one);
+  }
+
+  /** Sets the pace at which the nodes send heartbeats. */
+  void pace(Frame.Pace next) {
+    pace = next;
+  }
+
   /** Records a message from the node's agent. */
   void heard(NodeId node, long now) {
     Watched one = watched.computeIfAbsent(node, key -> new Watched(now, false));
     one.heard = now;
     one.isNew = false;
+    if (one.inherited) {
+      one.inherited = false;
+      arrived = now;
+    }
     one.absence = null;
   }
 
@@ -111,11 +152,19 @@ final class FailureDetector {
     Set<NodeId> silent = new HashSet<>();
     watched.forEach(
         (node, one) -> {
-          if (one.absence != null || now - one.heard >= SILENT) {
+          if (one.absence != null || now - one.heard >= SILENT + added()) {
             silent.add(node);
           }
         });
+    if (silent.size() > MANY_SILENT) {
+      silent.retainAll(failing);
+    }
     return silent;
+  }
+
+  /** How much longer than normal the interval between heartbeats is. */
+  private long added() {
+    return TimeUnit.SECONDS.toNanos(pace.factor() - 1L);
   }
 
   /** Stops watching a node that left the swarm or was removed. */
@@ -180,9 +229,14 @@ final class FailureDetector {
    */
   List<Fall> look(long now, Set<NodeId> unreachable, Predicate<NodeId> answering, Duration period) {
     pardonStall(now);
+    failing.clear();
     List<Fall> fallen = new ArrayList<>();
     watched.forEach(
         (node, one) -> {
+          if (one.absence != null
+              || verdict(one, now + SILENT, unreachable.contains(node), period) != null) {
+            failing.add(node);
+          }
           Fall fall =
               one.absence != null
                   ? whileAway(node, one.absence, answering, now)
@@ -211,7 +265,7 @@ final class FailureDetector {
       Predicate<NodeId> answering,
       long now,
       Duration period) {
-    String why = verdict(now - one.heard, one.isNew, unreachable, period);
+    String why = verdict(one, now, unreachable, period);
     if (why == null || !answering.test(node)) {
       return why == null ? null : new Fall(node, false, why);
     }
@@ -258,13 +312,15 @@ final class FailureDetector {
     }
   }
 
-  private @Nullable String verdict(
-      long silent, boolean isNew, boolean unreachable, Duration period) {
-    Duration quiet = isNew ? settings.takeover() : settings.quiet();
+  private @Nullable String verdict(Watched one, long now, boolean unreachable, Duration period) {
+    long silent = now - one.heard;
+    Duration quiet =
+        one.isNew ? pace.times(settings.takeover()) : settings.quiet().plusNanos(added());
     if (unreachable && silent >= quiet.toNanos()) {
       return "unreachable by gossip and silent for " + seconds(silent);
     }
-    return silent >= period.multipliedBy(GRACE).toNanos()
+    long counted = one.inherited ? Math.min(silent, now - arrived) : silent;
+    return counted >= Math.max(period.toNanos() * GRACE, SLOWED * (pace.factor() - 1))
         ? "heartbeat failure: silent for " + seconds(silent)
         : null;
   }

@@ -17,6 +17,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.swarm.DispatcherConfig;
+import io.skep.protocol.Frame;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -82,7 +83,7 @@ final class NodeMonitor {
         .forEach(
             (id, node) -> {
               if (!node.value().isDown()) {
-                failureDetector.expect(id, nanos.getAsLong());
+                failureDetector.inherit(id, nanos.getAsLong());
               }
             });
   }
@@ -203,6 +204,7 @@ final class NodeMonitor {
    *     answers
    */
   void look(SwarmView view, Set<NodeId> unreachable, Predicate<NodeId> answering) {
+    failureDetector.pace(Frame.Pace.of(view.nodes().size()));
     Predicate<NodeId> mayReturn = node -> !leaving.contains(node) && answering.test(node);
     long now = nanos.getAsLong();
     for (FailureDetector.Fall fall :

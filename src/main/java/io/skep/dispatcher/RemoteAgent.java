@@ -47,6 +47,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private final TimerScheduler<AgentMessage> timers;
   private final SessionSettings settings;
   private Frame.@Nullable Register asking;
+  private Frame.Pace pace = Frame.Pace.NORMAL;
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private final TreeMap<Long, ActorRef<? super DispatcherMessage.Answer>> asked = new TreeMap<>();
 
@@ -90,7 +91,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
         .onMessage(Admitted.class, this::onAdmitted)
         .onMessage(Reregister.class, again -> onReregister())
         .onMessage(Suspend.class, suspend -> onSuspend())
-        .onMessage(Send.class, word -> send(word.frame()))
+        .onMessage(Send.class, word -> onSend(word.frame()))
         .onMessage(End.class, end -> end(end.why()))
         .onMessage(Tick.class, this::onTick)
         .onSignal(PostStop.class, signal -> closed())
@@ -135,6 +136,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
               new DispatcherMessage.NetworksApplied(
                   node, applied.version(), applied.repairs(), getContext().getSelf()));
       case Frame.Answer answer -> onAnswer(answer);
+      case Frame.Pace confirmed -> onPace(confirmed);
       case Frame.Stop stop -> pass(new DispatcherMessage.Stopping(node));
       case Frame.Assign f -> notTheirs(f);
       case Frame.Networks f -> notTheirs(f);
@@ -147,6 +149,19 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
       case Frame.LogsEnd f -> notTheirs(f);
       case Frame.Ask f -> notTheirs(f);
     };
+  }
+
+  private Behavior<AgentMessage> onSend(Frame frame) {
+    if (frame instanceof Frame.Pace next) {
+      pace = next;
+      heard();
+    }
+    return send(frame);
+  }
+
+  private Behavior<AgentMessage> onPace(Frame.Pace confirmed) {
+    confirmed.repeat(timers, Tick.HEARTBEAT, settings.heartbeat());
+    return this;
   }
 
   private Behavior<AgentMessage> onAsk(AgentMessage.Ask ask) {
@@ -212,7 +227,9 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> onAssignments(Assignments order) {
-    gate.tell(new SessionServer.Settled(getContext().getSelf()));
+    if (order.complete()) {
+      gate.tell(new SessionServer.Settled(getContext().getSelf()));
+    }
     return sendAll(FrameCodec.parts(order));
   }
 
@@ -236,12 +253,12 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> onTick(Tick tick) {
     return switch (tick) {
       case HEARTBEAT -> send(new Frame.Heartbeat(true));
-      case SILENT -> end("silent for " + settings.silence().toMillis() + " ms");
+      case SILENT -> end("silent for " + pace.times(settings.silence()).toMillis() + " ms");
     };
   }
 
   private void heard() {
-    timers.startSingleTimer(Tick.SILENT, settings.silence());
+    timers.startSingleTimer(Tick.SILENT, pace.times(settings.silence()));
   }
 
   private Behavior<AgentMessage> end(String why) {

@@ -8,6 +8,7 @@ import io.skep.dispatcher.SessionEvent.Suspend;
 import io.skep.dispatcher.SessionEvent.Wire;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.node.NodeEvent;
+import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.protocol.AgentAnswer.Unable;
@@ -20,6 +21,7 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +88,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private final Map<NodeId, ActorRef<AgentMessage>> sessions = new HashMap<>();
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private Frame.@Nullable Managers where;
+  private Frame.Pace pace;
   private Frame.Clocks clocks = new Frame.Clocks(List.of());
 
   private SessionServer(
@@ -98,8 +101,11 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     this.live = live;
     this.settings = settings;
     this.registrationLimiter = new RegistrationLimiter(settings.admitted());
-    this.listener = (view, events) -> context.getSelf().tell(new Changed(view, events));
-    live.listen(listener);
+    this.listener =
+        ViewListener.of(
+            EnumSet.of(EntityKind.NODE, EntityKind.SWARM),
+            (view, events) -> context.getSelf().tell(new Changed(view, events)));
+    this.pace = Frame.Pace.of(live.listen(listener).nodes().size());
   }
 
   /**
@@ -165,6 +171,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
       older.tell(new End("replaced by a newer session"));
     }
     open.replyTo().tell(session);
+    if (!pace.equals(Frame.Pace.NORMAL)) {
+      session.tell(new Send(pace));
+    }
     if (where != null) {
       session.tell(new Send(where));
     }
@@ -294,6 +303,11 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   private Behavior<Message> changed(Changed changed) {
+    Frame.Pace next = Frame.Pace.of(changed.view().nodes().size());
+    if (!next.equals(pace)) {
+      pace = next;
+      sessions.values().forEach(session -> session.tell(new Send(next)));
+    }
     for (LoggedEvent event : changed.events()) {
       switch (event.recorded().event()) {
         case NodeEvent.NodeRemoved removed -> removed(new NodeId(event.id()));

@@ -38,6 +38,9 @@ public interface AgentMessage {
   record Ask(long id, AgentQuestion question, ActorRef<? super DispatcherMessage.Answer> replyTo)
       implements AgentMessage {}
 
+  /** What the agent sends at intervals should have this pace from now on. */
+  record Paced(Frame.Pace pace) implements AgentMessage {}
+
   /** The reports of this batch are stored, and the agent need not repeat them. */
   record ReportsStored(long batch) implements AgentMessage {}
 

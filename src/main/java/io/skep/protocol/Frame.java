@@ -6,8 +6,11 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Frame.Register.class, name = "register"),
   @JsonSubTypes.Type(value = Frame.Describe.class, name = "describe"),
   @JsonSubTypes.Type(value = Frame.Heartbeat.class, name = "beat"),
+  @JsonSubTypes.Type(value = Frame.Pace.class, name = "pace"),
   @JsonSubTypes.Type(value = Frame.Reports.class, name = "reports"),
   @JsonSubTypes.Type(value = Frame.Leave.class, name = "leave"),
   @JsonSubTypes.Type(value = Frame.Stop.class, name = "stop"),
@@ -66,6 +70,50 @@ public sealed interface Frame {
     /** A heartbeat without the time. */
     public Heartbeat(boolean well) {
       this(well, null);
+    }
+  }
+
+  /**
+   * From the manager: heartbeats are this many times rarer from now on, and the timeouts for them
+   * as much longer. The agent confirms with the same frame; only then does the manager send fewer
+   * itself. A session begins with {@link #NORMAL}.
+   *
+   * @param factor from 1 to 32; other values become the nearest of these
+   */
+  record Pace(int factor) implements Frame {
+    private static final int NODES_PER_STEP = 100;
+    private static final int SLOWEST = 32;
+
+    /** The pace of swarms with up to 100 nodes. */
+    public static final Pace NORMAL = new Pace(1);
+
+    /** Applies the bounds. */
+    public Pace {
+      factor = Math.clamp(factor, 1, SLOWEST);
+    }
+
+    /**
+     * The pace at which this many nodes send no more heartbeats than 100 normally do, or the
+     * slowest. It doubles at each change, as a change costs messages to all nodes.
+     */
+    public static Pace of(int nodes) {
+      return new Pace(
+          Integer.highestOneBit(2 * Math.max(1, Math.ceilDiv(nodes, NODES_PER_STEP)) - 1));
+    }
+
+    /**
+     * Starts a periodic timer at this pace, or replaces it. It first fires at a random time within
+     * the interval, as all nodes change their pace together.
+     */
+    public <M> void repeat(TimerScheduler<M> timers, M message, Duration normal) {
+      Duration interval = times(normal);
+      Duration first = Duration.ofNanos(ThreadLocalRandom.current().nextLong(interval.toNanos()));
+      timers.startTimerWithFixedDelay(message, message, first, interval);
+    }
+
+    /** Returns an interval or a timeout at this pace. */
+    public Duration times(Duration normal) {
+      return Duration.ofNanos(normal.toNanos() * factor);
     }
   }
 

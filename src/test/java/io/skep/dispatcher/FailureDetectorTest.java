@@ -3,10 +3,12 @@ package io.skep.dispatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.model.NodeId;
+import io.skep.protocol.Frame;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -208,5 +210,49 @@ final class FailureDetectorTest {
     failureDetector.stopping(NODE, now);
     assertThat(pass(Duration.ofSeconds(59), Set.of(NODE))).isEmpty();
     assertThat(pass(Duration.ofSeconds(2), Set.of(NODE))).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "100, false, 15000",
+    "100, true, 2500",
+    "101, true, 3500",
+    "400, false, 15000",
+    "1000, true, 17500",
+    "1000, false, 52500",
+    "10000, false, 108500"
+  })
+  void nodesOfLargeSwarmsMayBeSilentForLonger(int nodes, boolean unreachable, long millis) {
+    failureDetector.pace(Frame.Pace.of(nodes));
+    failureDetector.heard(NODE, now);
+
+    assertThat(pass(Duration.ofMinutes(5), unreachable ? Set.of(NODE) : NOBODY)).hasSize(1);
+    assertThat(since(0)).hasMillis(millis);
+  }
+
+  @Test
+  void aNewLeaderWaitsAsLongAsOtherNodesStillArrive() {
+    List<NodeId> others = IntStream.range(0, 6).mapToObj(i -> new NodeId("other" + i)).toList();
+    others.forEach(other -> failureDetector.inherit(other, now));
+    failureDetector.inherit(NODE, now);
+
+    for (NodeId other : others) {
+      assertThat(pass(Duration.ofSeconds(10), NOBODY)).isEmpty();
+      failureDetector.heard(other, now);
+      failureDetector.forget(other);
+    }
+
+    assertThat(pass(Duration.ofMinutes(1), NOBODY)).hasSize(1);
+    assertThat(since(0)).hasSeconds(75);
+  }
+
+  @Test
+  void ofManySilentNodesOnlyThoseAboutToFailAreProbed() {
+    failureDetector.heard(NODE, now);
+    pass(Duration.ofSeconds(5), NOBODY);
+    IntStream.range(0, 200).forEach(i -> failureDetector.heard(new NodeId("other" + i), now));
+    pass(Duration.ofSeconds(9), NOBODY);
+
+    assertThat(failureDetector.silent(now)).containsExactly(NODE);
   }
 }

@@ -80,7 +80,8 @@ final class FrameCodecTest {
         new Frame.Answer(
             9,
             new AgentAnswer.PathsClosed(
-                List.of("n1"), new AgentAnswer.Encryption("", List.of("n1")))));
+                List.of("n1"), new AgentAnswer.Encryption("", List.of("n1")))),
+        new Frame.Pace(4));
   }
 
   @ParameterizedTest

@@ -53,6 +53,9 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** How long to stay connected to a manager that neither leads nor knows the leader. */
   private static final Duration LOBBY = Duration.ofSeconds(4);
 
+  /** For each step of the pace: the time over which agents spread their calls to a new leader. */
+  private static final Duration SPREAD = Duration.ofSeconds(2);
+
   private final ActorRef<AgentMessage> agent;
   private final ManagerCalls calls;
   private final TaskLogs logs;
@@ -61,6 +64,9 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private final Jitter pauses;
   private final TimerScheduler<Message> timers;
   private final KnownManagers known;
+  private final RandomGenerator random;
+  private Frame.Pace pace = Frame.Pace.NORMAL;
+  private boolean wasRegistered;
   private boolean leads;
   private long attempt;
   private @Nullable String manager;
@@ -79,6 +85,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     super(context);
     this.timers = timers;
     this.agent = agent;
+    this.random = random;
     this.known = new KnownManagers(self);
     this.calls = calls;
     this.logs = logs;
@@ -124,6 +131,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(RoleReceived.class, it -> did(() -> listener.role(it.role())))
         .onMessage(ClocksReceived.class, this::onClocks)
         .onMessage(AssignmentsReceived.class, it -> did(() -> ordered(it.session())))
+        .onMessage(LinkUpdate.PaceReceived.class, it -> did(() -> pace(it.pace())))
         .onMessage(Failed.class, this::onFailed)
         .onMessage(Ended.class, this::onEnded)
         .onMessage(Timer.class, this::onTimer)
@@ -132,6 +140,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   private Behavior<Message> onLead(Lead lead) {
     leads = true;
+    pace(Frame.Pace.NORMAL);
     drop("this node leads");
     timers.cancel(Timer.RETRY);
     agent.tell(new Dispatched(lead.dispatcher()));
@@ -177,6 +186,14 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     return this;
   }
 
+  private void pace(Frame.Pace next) {
+    if (!next.equals(pace)) {
+      pace = next;
+      agent.tell(new AgentMessage.Paced(next));
+      listener.pace(next);
+    }
+  }
+
   private Behavior<Message> onTimer(Timer timer) {
     return switch (timer) {
       case RETRY -> call();
@@ -214,7 +231,11 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   private void callSoon() {
-    timers.startSingleTimer(Timer.RETRY, pauses.next());
+    long spread = wasRegistered ? pace.times(SPREAD).minus(SPREAD).toNanos() : 0;
+    wasRegistered = false;
+    timers.startSingleTimer(
+        Timer.RETRY,
+        pace.times(pauses.next()).plusNanos(spread == 0 ? 0 : random.nextLong(spread)));
   }
 
   private Behavior<Message> call() {
@@ -251,7 +272,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
                     agent,
                     getContext().getSelf(),
                     settings,
-                    new LogStreams(logs, calls, getContext().getSystem())));
+                    new LogStreams(logs, calls, getContext().getSystem()),
+                    pace));
     getContext().watchWith(opened, new Ended(opened));
     session = opened;
     open.replyTo().tell(opened);
@@ -260,7 +282,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   private Behavior<Message> onLive(Live live) {
     if (live.session().equals(session)) {
-      timers.startSingleTimer(Timer.LOBBY, LOBBY);
+      timers.startSingleTimer(Timer.LOBBY, pace.times(LOBBY));
       agent.tell(new Dispatched(live.session()));
     }
     return this;
@@ -270,6 +292,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     if (by.equals(session)) {
       timers.cancel(Timer.LOBBY);
       pauses.reset();
+      wasRegistered = true;
       known.trust();
     }
   }

@@ -22,4 +22,7 @@ public interface LinkListener {
 
   /** The session with the leader was lost, so what it sent may be outdated. */
   void disconnected();
+
+  /** The pace of heartbeats has changed with the size of the swarm. */
+  default void pace(Frame.Pace pace) {}
 }

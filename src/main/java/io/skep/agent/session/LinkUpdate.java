@@ -40,4 +40,7 @@ sealed interface LinkUpdate extends AgentLink.Message {
     DOUBT,
     LOBBY
   }
+
+  /** A session has begun with this pace of heartbeats, or has changed to it. */
+  record PaceReceived(Frame.Pace pace) implements LinkUpdate {}
 }

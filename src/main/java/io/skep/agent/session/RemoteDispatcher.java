@@ -58,6 +58,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private final TimerScheduler<DispatcherMessage> timers;
   private final AssignmentAssembler parts = new AssignmentAssembler();
   private boolean live;
+  private Frame.Pace pace;
 
   private RemoteDispatcher(
       ActorContext<DispatcherMessage> context,
@@ -67,8 +68,10 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       ActorRef<AgentMessage> agent,
       ActorRef<AgentLink.Message> link,
       LinkSettings settings,
-      LogStreams logs) {
+      LogStreams logs,
+      Frame.Pace last) {
     super(context);
+    this.pace = last;
     this.timers = timers;
     this.manager = manager;
     this.out = out;
@@ -80,19 +83,21 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     spoke();
   }
 
+  /** Creates a session, which waits for its first frame at the pace of the last one. */
   static Behavior<DispatcherMessage> create(
       String manager,
       FrameStream.Out out,
       ActorRef<AgentMessage> agent,
       ActorRef<AgentLink.Message> link,
       LinkSettings settings,
-      LogStreams logs) {
+      LogStreams logs,
+      Frame.Pace last) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new RemoteDispatcher(
-                        context, timers, manager, out, agent, link, settings, logs)));
+                        context, timers, manager, out, agent, link, settings, logs, last)));
   }
 
   /**
@@ -153,11 +158,16 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     heard();
     if (!live) {
       live = true;
+      keep(frame instanceof Frame.Pace first ? first : Frame.Pace.NORMAL);
       link.tell(new LinkUpdate.Live(getContext().getSelf()));
     }
     switch (frame) {
       case Frame.Assign part -> {
         return onPart(part);
+      }
+      case Frame.Pace next -> {
+        keep(next);
+        return send(next);
       }
       case Frame.Networks networks -> agent.tell(new AgentMessage.Networks(networks.update()));
       case Frame.Stored stored -> agent.tell(new ReportsStored(stored.batch()));
@@ -183,6 +193,15 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.Stop f -> notTheirs(f);
     }
     return this;
+  }
+
+  private void keep(Frame.Pace next) {
+    if (!next.equals(pace)) {
+      pace = next;
+      link.tell(new LinkUpdate.PaceReceived(next));
+      heard();
+      spoke();
+    }
   }
 
   private void notTheirs(Frame frame) {
@@ -212,16 +231,16 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> onTick(Tick tick) {
     return switch (tick) {
       case IDLE -> send(new Frame.Heartbeat(false));
-      case SILENT -> end("silent for " + settings.silence().toMillis() + " ms");
+      case SILENT -> end("silent for " + pace.times(settings.silence()).toMillis() + " ms");
     };
   }
 
   private void heard() {
-    timers.startSingleTimer(Tick.SILENT, settings.silence());
+    timers.startSingleTimer(Tick.SILENT, pace.times(settings.silence()));
   }
 
   private void spoke() {
-    timers.startSingleTimer(Tick.IDLE, IDLE);
+    timers.startSingleTimer(Tick.IDLE, pace.times(IDLE));
   }
 
   private Behavior<DispatcherMessage> end(String why) {

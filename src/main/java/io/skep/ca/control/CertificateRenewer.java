@@ -56,6 +56,9 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   /** Asks a manager for the policy; sent periodically. */
   public record AskPolicy() implements Message {}
 
+  /** Changes how often a manager is asked for the policy. */
+  public record AskEvery(Duration interval) implements Message {}
+
   /** Renews the certificate regardless of its age. */
   public record RenewNow() implements Message {}
 
@@ -91,7 +94,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   /**
    * Creates the actor.
    *
-   * @param random returns values from 0 to 1; called once for each certificate
+   * @param random returns values from 0 to 1, which spread the requests of all nodes over time
    */
   public static Behavior<Message> create(
       Credentials credentials,
@@ -113,6 +116,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
         .onMessage(Look.class, look -> look())
         .onMessage(RenewNow.class, now -> renew())
         .onMessage(AskPolicy.class, ask -> askPolicy())
+        .onMessage(AskEvery.class, this::askEvery)
         .onMessage(Wanted.class, this::compare)
         .onMessage(Unanswered.class, this::unanswered)
         .onMessage(Renewed.class, renewed -> renewed())
@@ -212,6 +216,12 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     }
     timers.startSingleTimer(
         new RenewNow(), Duration.ofMillis(Math.min(doubled, settings.retryMost().toMillis())));
+    return this;
+  }
+
+  private Behavior<Message> askEvery(AskEvery every) {
+    Duration first = Duration.ofMillis((long) (every.interval().toMillis() * random.getAsDouble()));
+    timers.startTimerWithFixedDelay(new AskPolicy(), new AskPolicy(), first, every.interval());
     return this;
   }
 

@@ -16,7 +16,10 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  */
 public final class JoinRoutes {
   static final String CA = "/control/v1/ca";
-  static final String JOIN = "/control/v1/join";
+
+  /** The path at which a machine asks to join. */
+  public static final String JOIN = "/control/v1/join";
+
   static final String RENEW = "/control/v1/renew";
   static final String POLICY = "/control/v1/certificate";
   static final String MANAGERS = "/control/v1/managers";

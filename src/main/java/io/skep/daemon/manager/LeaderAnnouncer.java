@@ -102,7 +102,7 @@ final class LeaderAnnouncer implements LeaderServices.Leading, AutoCloseable {
   }
 
   private Frame.Managers now() {
-    List<ManagerAddress> managers = SwarmJoinService.managers(system.view().current());
+    List<ManagerAddress> managers = SwarmJoinService.managers(system.view());
     String self = system.managers().self();
     String leader =
         system

@@ -3,7 +3,6 @@ package io.skep.daemon.manager;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.node.ManagerStatus;
-import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
 import io.skep.entity.node.NodeEvent;
 import io.skep.model.Cause;
@@ -18,7 +17,6 @@ import io.skep.raft.Managers;
 import io.skep.raft.Managers.Manager;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
-import io.skep.state.Versioned;
 import io.skep.state.ViewListener;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -165,8 +163,8 @@ final class RoleManager extends AbstractBehavior<RoleManager.Message> {
     members.forEach(member -> byNode.put(new NodeId(member.id()), member));
     Map<NodeId, ManagerStatus> look = new HashMap<>();
     CompletableFuture<?> all = CompletableFuture.completedFuture(null);
-    for (Map.Entry<NodeId, Versioned<Node>> node : live.current().nodes().entrySet()) {
-      ManagerStatus before = node.getValue().value().managerStatus();
+    for (Map.Entry<NodeId, ManagerStatus> node : live.managers().entrySet()) {
+      ManagerStatus before = node.getValue();
       ManagerStatus now = status(before, byNode.get(node.getKey()));
       if (now != null) {
         look.put(node.getKey(), now);

@@ -15,7 +15,6 @@ import io.skep.ca.control.RenewalResponse;
 import io.skep.daemon.swarm.JoinTokenGrant;
 import io.skep.entity.CommandResult;
 import io.skep.entity.cluster.Cluster;
-import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand.JoinNode;
 import io.skep.entity.node.NodeState;
@@ -28,11 +27,12 @@ import io.skep.model.Principal;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,25 +86,21 @@ public final class SwarmJoinService implements JoinService {
 
   @Override
   public List<ManagerAddress> managers() {
-    return managers(system.view().current());
+    return managers(system.view());
   }
 
   /** The managers in a view. */
-  public static List<ManagerAddress> managers(SwarmView view) {
-    List<ManagerAddress> all = new ArrayList<>();
-    view.nodes()
-        .forEach(
-            (id, node) -> {
-              ManagerStatus status = node.value().managerStatus();
-              if (status != null) {
-                all.add(new ManagerAddress(id.value(), status.address(), status.leader()));
-              }
-            });
-    return all;
+  public static List<ManagerAddress> managers(LiveView view) {
+    return view.managers().entrySet().stream()
+        .map(
+            each ->
+                new ManagerAddress(
+                    each.getKey().value(), each.getValue().address(), each.getValue().leader()))
+        .toList();
   }
 
   /** The managers in a view, in the form for {@code docker info}. */
-  public static List<LocalNodeStatus.Manager> named(SwarmView view) {
+  public static List<LocalNodeStatus.Manager> named(LiveView view) {
     return managers(view).stream()
         .map(each -> new LocalNodeStatus.Manager(each.node(), each.address()))
         .toList();
@@ -131,10 +127,10 @@ public final class SwarmJoinService implements JoinService {
         roster(system.view().current(), known));
   }
 
-  private static Roster roster(SwarmView view, long known) {
+  private Roster roster(SwarmView view, long known) {
     return new Roster(
         view.removedNodes().last(),
-        managers(view).stream().map(each -> new NodeId(each.node())).toList(),
+        List.copyOf(system.view().managers().keySet()),
         view.removedNodes().after(known));
   }
 
@@ -208,7 +204,11 @@ public final class SwarmJoinService implements JoinService {
                   role.toString(),
                   chain,
                   root(),
-                  managers().stream().map(ManagerAddress::address).toList());
+                  // The node calls them in this order.
+                  managers().stream()
+                      .sorted(Comparator.comparing(each -> !each.leader()))
+                      .map(ManagerAddress::address)
+                      .toList());
             });
   }
 

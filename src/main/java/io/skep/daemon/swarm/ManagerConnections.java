@@ -232,6 +232,14 @@ public final class ManagerConnections {
     }
 
     @Override
+    public void pace(Frame.Pace pace) {
+
+      renewal.tell(
+          new CertificateRenewer.AskEvery(
+              pace.times(context.settings().renewal().policyInterval())));
+    }
+
+    @Override
     public void notReached(String why) {
       boolean shutOut = why.contains("certificate") || why.contains(HUNG_UP);
       String now = unreached(plain(why), managers) + (shutOut ? SHUT_OUT : WAY);

@@ -107,8 +107,8 @@ public final class NodeGossip implements AutoCloseable {
     if (running == null) {
       return Set.of();
     }
-    Set<NodeId> missing = new HashSet<>(nodes);
-    missing.retainAll(running.missing());
+    Set<NodeId> missing = new HashSet<>(running.missing());
+    missing.retainAll(nodes);
     return missing;
   }
 

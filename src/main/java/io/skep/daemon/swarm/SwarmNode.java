@@ -284,7 +284,7 @@ public final class SwarmNode implements AutoCloseable {
   /** The managers in this manager's view, which may be outdated or empty. */
   private List<String> seenManagers() {
     return manager().stream()
-        .flatMap(self -> SwarmJoinService.managers(self.system().view().current()).stream())
+        .flatMap(self -> SwarmJoinService.managers(self.system().view()).stream())
         .map(ManagerAddress::address)
         .toList();
   }
@@ -361,7 +361,7 @@ public final class SwarmNode implements AutoCloseable {
   LocalNodeStatus localStatus() {
     List<LocalNodeStatus.Manager> managers =
         manager != null
-            ? SwarmJoinService.named(manager.system().view().current())
+            ? SwarmJoinService.named(manager.system().view())
             : state().managers().stream()
                 .map(each -> new LocalNodeStatus.Manager("", each))
                 .toList();

@@ -146,6 +146,7 @@ public final class SessionPeers {
     public final InMemoryEngine engine =
         new InMemoryEngine(clock).withImage("alpine:1", Program.forever());
     public final List<Frame.Managers> heard = new CopyOnWriteArrayList<>();
+    public final List<Frame.Pace> paces = new CopyOnWriteArrayList<>();
     public final List<String> roles = new CopyOnWriteArrayList<>();
     public final List<List<Frame.Clock>> clocks = new CopyOnWriteArrayList<>();
     final ActorRef<AgentMessage> agent;
@@ -195,6 +196,11 @@ public final class SessionPeers {
 
     @Override
     public void notReached(String why) {}
+
+    @Override
+    public void pace(Frame.Pace pace) {
+      paces.add(pace);
+    }
 
     @Override
     public void role(String role) {
