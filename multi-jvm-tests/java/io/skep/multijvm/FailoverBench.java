@@ -15,13 +15,14 @@ import java.util.stream.Stream;
 
 /**
  * Skep and Docker Swarm in one run on the same kind of hosts: {@code skep bench-failover [skep]
- * [docker] [--times N] [--parts writes,idle,joins,worker,leader]}. Needs root; prints lines as it
- * goes and a table in the end.
+ * [docker] [--times N] [--parts writes,idle,joins,stack,worker,leader]}. Needs root; prints lines
+ * as it goes and a table in the end.
  */
 public final class FailoverBench {
 
   private static final int IDLE_SECONDS = 30;
-  private static final int WRITE_SECONDS = 8;
+  private static final int WRITE_SECONDS = 2;
+  private static final int WARM_UP_SECONDS = 10;
 
   private final Member.Kind kind;
   private final int times;
@@ -40,7 +41,7 @@ public final class FailoverBench {
     int at = words.indexOf("--times");
     int times = at < 0 ? 5 : Integer.parseInt(words.get(at + 1));
     int only = words.indexOf("--parts");
-    String parts = only < 0 ? "writes,idle,joins,worker,leader" : words.get(only + 1);
+    String parts = only < 0 ? "writes,idle,joins,stack,worker,leader" : words.get(only + 1);
     List<Member.Kind> kinds =
         Stream.of(Member.Kind.values())
             .filter(kind -> words.contains(kind.name().toLowerCase(Locale.ROOT)))
@@ -73,6 +74,9 @@ public final class FailoverBench {
       if (parts.contains("joins")) {
         joins(swarm);
       }
+      if (parts.contains("stack")) {
+        stacks(swarm);
+      }
       failovers(new Failover(swarm));
     }
   }
@@ -91,17 +95,37 @@ public final class FailoverBench {
     }
   }
 
-  private void writes(Swarm swarm, int managers) {
+  private void writes(Swarm swarm, int managers) throws IOException {
     Member leader = swarm.leader();
-    Writes.measure(swarm, leader, 8, WRITE_SECONDS); // warm-up
+    Writes.measure(swarm, leader, 8, WARM_UP_SECONDS);
     String of = managers == 1 ? "1 manager" : managers + " managers";
-    row("writes, 1 writer, " + of, Writes.measure(swarm, leader, 1, WRITE_SECONDS));
-    row("writes, 32 writers, " + of, Writes.measure(swarm, leader, 32, WRITE_SECONDS));
-    if (managers > 1) {
+    row(
+        "writes, 1 writer, " + of,
+        Writes.median(() -> Writes.measure(swarm, leader, 1, WRITE_SECONDS)));
+    row(
+        "writes, 32 writers, " + of,
+        Writes.median(() -> Writes.measure(swarm, leader, 32, WRITE_SECONDS)));
+    if (managers == 3) {
       Member follower = swarm.followers().getFirst();
-      Writes through = Writes.measure(swarm, follower, 1, WRITE_SECONDS);
-      row("writes, 1 writer through a follower, " + of, through);
+      Writes.measure(swarm, follower, 8, WARM_UP_SECONDS / 2);
+      row(
+          "writes, 1 writer through a follower, " + of,
+          Writes.median(() -> Writes.measure(swarm, follower, 1, WRITE_SECONDS)));
     }
+    if (managers == 1) {
+      StackParts used = StackParts.create(swarm.api(leader));
+      row(
+          "writes with a port, a network, a secret and a config, 32 writers, " + of,
+          Writes.median(() -> Writes.measure(swarm, leader, 32, WRITE_SECONDS, used::addTo)));
+    }
+  }
+
+  private void stacks(Swarm swarm) throws IOException {
+    double[] seconds = new double[times];
+    for (int i = 0; i < times; i++) {
+      seconds[i] = StackParts.deploy(swarm, "stack" + i);
+    }
+    row("a stack of 20 services, to all running, s", new Times(seconds));
   }
 
   private void joins(Swarm swarm) {

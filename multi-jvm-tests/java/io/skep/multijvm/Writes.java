@@ -3,12 +3,16 @@ package io.skep.multijvm;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What a swarm bears of small writes: each writer creates a service without tasks and removes it,
@@ -19,15 +23,36 @@ import java.util.concurrent.Future;
  */
 record Writes(double perSecond, Times millis) {
 
+  /** Measures three times, and describes the median with the range of the rates. */
+  static String median(Supplier<Writes> measure) {
+    List<Writes> all =
+        Stream.generate(measure)
+            .limit(3)
+            .sorted(Comparator.comparingDouble(Writes::perSecond))
+            .toList();
+    return String.format(
+        Locale.ROOT,
+        "%s (%.0f to %.0f/s)",
+        all.get(1),
+        all.getFirst().perSecond(),
+        all.getLast().perSecond());
+  }
+
   /** Writes for some seconds. */
   static Writes measure(Swarm swarm, Member through, int writers, int seconds) {
+    return measure(swarm, through, writers, seconds, (service, writer) -> {});
+  }
+
+  /** The same with additions to each service, which get the number of its writer. */
+  static Writes measure(
+      Swarm swarm, Member through, int writers, int seconds, ObjIntConsumer<ObjectNode> more) {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       long begin = System.nanoTime();
       long end = begin + seconds * 1_000_000_000L;
       List<Future<List<Double>>> all = new ArrayList<>();
       for (int i = 0; i < writers; i++) {
-        String name = "writer" + i + "-";
-        all.add(threads.submit(() -> write(swarm.api(through), name, end)));
+        int writer = i;
+        all.add(threads.submit(() -> write(swarm.api(through), writer, more, end)));
       }
       List<Double> millis = new ArrayList<>();
       for (Future<List<Double>> each : all) {
@@ -41,11 +66,13 @@ record Writes(double perSecond, Times millis) {
     }
   }
 
-  private static List<Double> write(Api api, String prefix, long end) throws IOException {
+  private static List<Double> write(Api api, int writer, ObjIntConsumer<ObjectNode> more, long end)
+      throws IOException {
     List<Double> millis = new ArrayList<>();
     for (int i = 0; System.nanoTime() < end; i++) {
-      String name = prefix + i;
+      String name = "writer" + writer + "-" + i;
       ObjectNode service = Objects.service(name, "bench", 0);
+      more.accept(service, writer);
       long began = System.nanoTime();
       api.post("/services/create", service).ok();
       long between = System.nanoTime();

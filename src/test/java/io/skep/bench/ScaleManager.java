@@ -1,0 +1,137 @@
+package io.skep.bench;
+
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.memory.InMemoryEngine;
+import io.skep.daemon.Daemon;
+import io.skep.daemon.DaemonOptions;
+import io.skep.daemon.Settings;
+import io.skep.testbed.Ran;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** A manager in a process of its own: the real daemon, with the in-memory engine. */
+final class ScaleManager implements AutoCloseable {
+  private static final List<String> OPTIONS =
+      List.of(
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow",
+          "-XX:+UseCompactObjectHeaders",
+          "-XX:+UseG1GC",
+          "-XX:+UseTransparentHugePages",
+          "-Xms1g",
+          "-XX:MaxGCPauseMillis=500",
+          // A pause for garbage collection lasts much longer if all processes share the cores.
+          "-Dskep.raft-journal.election-timeout=3s",
+          "-Dskep.leader-wait=30s",
+          "-XX:MaxRAMPercentage=25",
+          "-XX:+ExitOnOutOfMemoryError");
+  private static final Pattern USED = Pattern.compile("used (\\d+)K");
+
+  private final Process process;
+  private final UnixHttp api;
+  private final String host;
+
+  /** Starts a manager that is in no swarm yet, at a loopback address of its own. */
+  ScaleManager(Path dir, int number) throws IOException {
+    Path folder = dir.resolve("m" + number);
+    Path socket = Path.of(folder + ".sock");
+    List<String> command = new ArrayList<>(List.of(tool("java")));
+    command.addAll(OPTIONS);
+    command.addAll(
+        List.of(
+            "-Dlogback.configurationFile=logback.xml",
+            "-cp",
+            System.getProperty("java.class.path"),
+            ScaleManager.class.getName(),
+            folder.toString()));
+    this.process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(Path.of(folder + ".log").toFile())
+            .start();
+    this.api = new UnixHttp(URI.create("unix://" + socket));
+    this.host = "127.0.0." + number;
+    await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(socket));
+  }
+
+  /** Runs the daemon in the given directory, until the process that started it ends. */
+  public static void main(String[] args) throws IOException {
+    Daemon.start(
+        new DaemonOptions(
+            Path.of(args[0]),
+            List.of(DaemonOptions.address("socket", "unix://" + args[0] + ".sock")),
+            DaemonOptions.address("engine", "unix://" + args[0] + ".none"),
+            new InMemoryEngine(InstantSource.system()),
+            Settings.load(null),
+            null,
+            Optional.empty()));
+    System.in.transferTo(OutputStream.nullOutputStream());
+    Runtime.getRuntime().halt(0);
+  }
+
+  private static String tool(String name) {
+    return System.getProperty("java.home") + "/bin/" + name;
+  }
+
+  UnixHttp api() {
+    return api;
+  }
+
+  /** The address of the control port. */
+  String address() {
+    return host + ":2377";
+  }
+
+  void init() throws IOException {
+    api.send("POST", "/swarm/init", entry().toString());
+  }
+
+  void join(ScaleManager leader) throws IOException {
+    ObjectNode request = entry().put("JoinToken", leader.token("Manager"));
+    request.putArray("RemoteAddrs").add(leader.address());
+    api.send("POST", "/swarm/join", request.toString());
+  }
+
+  private ObjectNode entry() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("ListenAddr", address())
+        .put("AdvertiseAddr", host)
+        .put("Availability", "drain");
+  }
+
+  String token(String role) throws IOException {
+    return api.json("GET", "/swarm", "").path("JoinTokens").path(role).asText();
+  }
+
+  ProcessHandle process() {
+    return process.toHandle();
+  }
+
+  /** The size of all reachable objects. Stops the process for a full garbage collection. */
+  long heapMegabytes() {
+    String pid = Long.toString(process.pid());
+    Ran.of(Duration.ofMinutes(2), List.of(tool("jcmd"), pid, "GC.run")).orThrow();
+    String info =
+        Ran.of(Duration.ofMinutes(1), List.of(tool("jcmd"), pid, "GC.heap_info")).orThrow();
+    return Long.parseLong(USED.matcher(info).results().findFirst().orElseThrow().group(1)) >> 10;
+  }
+
+  /** Kills the process. */
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}
