@@ -50,7 +50,9 @@ final class ExportReader {
                   new GZIPInputStream(file, 1 << 16), StandardCharsets.ISO_8859_1),
               1 << 16);
     } catch (ZipException | EOFException e) {
-      throw new ForgedException("not an export of Skep: " + e.getMessage());
+      throw new ForgedException(
+          "not an export of Skep: "
+              + (e instanceof EOFException ? "the file is empty or too short" : e.getMessage()));
     }
   }
 

@@ -286,5 +286,7 @@ final class ExportVerifierTest {
     assertThatThrownBy(() -> verify("text".getBytes(StandardCharsets.UTF_8), null))
         .isInstanceOf(ForgedException.class)
         .hasMessageStartingWith("not an export of Skep");
+    assertThatThrownBy(() -> verify(new byte[0], null))
+        .hasMessage("not an export of Skep: the file is empty or too short");
   }
 }
