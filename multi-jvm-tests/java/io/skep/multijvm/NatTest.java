@@ -29,8 +29,9 @@ final class NatTest {
       docker.ok("network", "create", "-d", "overlay", "--opt", "encrypted", "sealed");
       for (String role : List.of("manager", "worker")) {
         String create =
-            "service create -q -d --name %1$s --network sealed --constraint node.role==%1$s";
-        docker.ok((create.formatted(role) + " busybox sleep 1000").split(" "));
+            "service create -q -d --name %1$s --network sealed --constraint node.role==%1$s"
+                .formatted(role);
+        docker.ok((create + " busybox sleep 1000").split(" "));
       }
 
       awaitAnswer(swarm.host(0), "worker");

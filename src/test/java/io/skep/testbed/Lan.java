@@ -138,8 +138,9 @@ public final class Lan implements AutoCloseable {
     echo 0 | tee /proc/sys/net/ipv4/conf/*/send_redirects
     nft 'table ip nat { chain out { type nat hook postrouting priority 100;
       ip saddr 10.203.0.2 snat to %1$s random; }; }'
-    """;
-    tool("sh", "-ec", router.formatted(seen)).run();
+    """
+            .formatted(seen);
+    tool("sh", "-ec", router).run();
     String moved =
         """
     ip -4 addr flush dev eth0

@@ -16,7 +16,7 @@ final class KnownManagers {
   private @Nullable String failed;
   private Frame.@Nullable Managers doubted;
   private boolean lost;
-  private int turn;
+  private int turn = -1;
 
   KnownManagers(String self) {
     this.self = self;
