@@ -31,6 +31,7 @@ import java.util.random.RandomGenerator;
 final class Story {
   private static final Duration STEP = Duration.ofSeconds(5);
   private static final Duration PATIENCE = Duration.ofMinutes(30);
+  private static final Duration LONGEST_MONITOR = Duration.ofSeconds(10);
   private static final int MOST_SERVICES = 6;
 
   private final SimulatedSwarm swarm;
@@ -59,6 +60,10 @@ final class Story {
       makePeace(epilogue);
       settle();
       if (epilogue) {
+        // An update that waits for room may still monitor a task, and would rightly pause if a
+        // drain
+        // stopped it.
+        swarm.run(LONGEST_MONITOR);
         // In peace, a change of a node alone has to move its tasks: no service is updated any more.
         anyNode(node -> update(node.id(), spec -> Specs.node("drain", Map.of())));
         anyNode(this::relabel);
