@@ -89,7 +89,8 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   /**
    * Creates the router.
    *
-   * @param idle how long an entity stays without a command, at least; at most twice as long
+   * @param idle how long an entity stays without a command; up to twice as long, and shorter if
+   *     more than 20,000 are idle
    * @param maximumWaiting how many commands may be pending for one entity; more are answered as
    *     unavailable
    * @param open the pending answers, which end with this router

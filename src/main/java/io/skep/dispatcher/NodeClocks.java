@@ -13,7 +13,9 @@ import java.util.concurrent.ConcurrentMap;
  * Estimates the clock differences between nodes from their heartbeats; for the leader.
  *
  * <p>A heartbeat contains its sending time. Delays on the way can make a clock look behind, but
- * never ahead, so the highest reading of the last heartbeats counts. Thread-safe.
+ * never ahead, so the highest reading of the last heartbeats counts. Delays also vary, while a
+ * wrong clock is wrong steadily, so there is no estimate before several readings agree.
+ * Thread-safe.
  */
 public final class NodeClocks {
   /** Clocks that differ by more than this are reported to the operator. */
@@ -22,8 +24,11 @@ public final class NodeClocks {
   /** How many heartbeats are in one span; the estimate uses the present span and the one before. */
   private static final int SPAN = 8;
 
-  /** How many heartbeats are needed for an estimate. */
+  /** How many readings have to agree for an estimate. */
   private static final int ENOUGH = 3;
+
+  /** Readings agree if they differ by at most this many milliseconds. */
+  private static final long SAME = 250;
 
   private final ConcurrentMap<NodeId, Reading> readings = new ConcurrentHashMap<>();
 
@@ -34,13 +39,15 @@ public final class NodeClocks {
    * How far a clock is ahead, in milliseconds: the highest reading of the present span, and of the
    * span before.
    */
-  private record Reading(long best, long before, int heard) {
-    static final Reading NONE = new Reading(Long.MIN_VALUE, Long.MIN_VALUE, 0);
+  private record Reading(long best, long before, int heard, int agreed) {
+    static final Reading NONE = new Reading(Long.MIN_VALUE, Long.MIN_VALUE, 0, 0);
 
     Reading with(long ahead) {
+      long known = Math.max(best, before);
+      int agreeing = ahead - SAME > known ? 1 : agreed + (ahead + SAME < known ? 0 : 1);
       return heard % SPAN == 0
-          ? new Reading(ahead, best, heard + 1)
-          : new Reading(Math.max(best, ahead), before, heard + 1);
+          ? new Reading(ahead, best, heard + 1, agreeing)
+          : new Reading(Math.max(best, ahead), before, heard + 1, agreeing);
     }
 
     Duration ahead() {
@@ -77,7 +84,7 @@ public final class NodeClocks {
     Map<NodeId, Duration> ahead = new HashMap<>();
     readings.forEach(
         (node, reading) -> {
-          if (reading.heard() >= ENOUGH) {
+          if (reading.agreed() >= ENOUGH) {
             ahead.put(node, reading.ahead());
           }
         });

@@ -91,4 +91,14 @@ final class NodeClocksTest {
     assertThat(clocks.ahead()).isEmpty();
     assertThat(clocks.apart()).isEmpty();
   }
+
+  /** After a failover among thousands of workers, all first heartbeats of a session were late. */
+  @Test
+  void aQueueThatDrainsMakesNoClockWrong() {
+    beats(8, LEADER, Duration.ZERO);
+    for (int late = 12; late >= 0; late--) {
+      heartbeat(M2, Duration.ZERO, Duration.ofSeconds(late));
+      assertThat(clocks.apart()).isEmpty();
+    }
+  }
 }

@@ -53,9 +53,6 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** How long to stay connected to a manager that neither leads nor knows the leader. */
   private static final Duration LOBBY = Duration.ofSeconds(4);
 
-  /** For each step of the pace: the time over which agents spread their calls to a new leader. */
-  private static final Duration SPREAD = Duration.ofSeconds(2);
-
   private final ActorRef<AgentMessage> agent;
   private final ManagerCalls calls;
   private final TaskLogs logs;
@@ -64,7 +61,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private final Jitter pauses;
   private final TimerScheduler<Message> timers;
   private final KnownManagers known;
-  private final RandomGenerator random;
+
   private Frame.Pace pace = Frame.Pace.NORMAL;
   private boolean wasRegistered;
   private boolean leads;
@@ -85,7 +82,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     super(context);
     this.timers = timers;
     this.agent = agent;
-    this.random = random;
+
     this.known = new KnownManagers(self);
     this.calls = calls;
     this.logs = logs;
@@ -231,11 +228,12 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   private void callSoon() {
-    long spread = wasRegistered ? pace.times(SPREAD).minus(SPREAD).toNanos() : 0;
-    wasRegistered = false;
     timers.startSingleTimer(
         Timer.RETRY,
-        pace.times(pauses.next()).plusNanos(spread == 0 ? 0 : random.nextLong(spread)));
+        wasRegistered
+            ? pauses.afterSession(pace)
+            : pauses.next(known.leader().isPresent() ? Frame.Pace.NORMAL : pace));
+    wasRegistered = false;
   }
 
   private Behavior<Message> call() {

@@ -1,5 +1,6 @@
 package io.skep.agent.session;
 
+import io.skep.protocol.Frame;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -9,6 +10,9 @@ import java.util.random.RandomGenerator;
  */
 final class Jitter {
   private static final int ENOUGH = 16;
+
+  /** For each step of the pace: the time over which agents spread their calls to a new leader. */
+  private static final Duration SPREAD = Duration.ofSeconds(2);
 
   private final Duration first;
   private final Duration most;
@@ -21,9 +25,20 @@ final class Jitter {
     this.random = random;
   }
 
-  Duration next() {
-    long pause = first.multipliedBy(1L << Math.min(failures, ENOUGH)).toMillis();
-    long bound = Math.max(1, Math.min(pause, most.toMillis()));
+  /** The pause after the loss of the leader, which all agents notice at once. */
+  Duration afterSession(Frame.Pace pace) {
+    long spread = pace.times(SPREAD).minus(SPREAD).toMillis();
+    return next(Frame.Pace.NORMAL).plusMillis(random.nextLong(spread + 1));
+  }
+
+  /**
+   * The pause between two attempts. Its limit grows much less than the pace, so that the leader
+   * does not take an agent that waits for dead.
+   */
+  Duration next(Frame.Pace pace) {
+    long pause = pace.times(first).multipliedBy(1L << Math.min(failures, ENOUGH)).toMillis();
+    long limit = most.toMillis() + pace.times(SPREAD).minus(SPREAD).dividedBy(4).toMillis();
+    long bound = Math.max(1, Math.min(pause, limit));
     long least = failures == 0 ? 0 : bound / 2;
     return Duration.ofMillis(least + random.nextLong(bound - least + 1));
   }
