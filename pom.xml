@@ -6,9 +6,15 @@
 
   <groupId>io.skep</groupId>
   <artifactId>skep</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <name>Skep</name>
   <description>A container orchestrator that answers Docker's swarm API and keeps every decision</description>
+
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+    </license>
+  </licenses>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
@@ -18,6 +24,8 @@
     <pekko.http.version>1.3.0</pekko.http.version>
     <ratis.version>3.3.0</ratis.version>
     <docker.java.version>3.7.1</docker.java.version>
+    <picocli.version>4.7.7</picocli.version>
+    <jagged.version>1.0.0</jagged.version>
     <prometheus.version>1.4.3</prometheus.version>
     <error.prone.version>2.50.0</error.prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -153,7 +161,7 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-      <version>4.7.7</version>
+      <version>${picocli.version}</version>
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
@@ -169,6 +177,22 @@
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
       <version>${prometheus.version}</version>
+    </dependency>
+    <dependency>
+      <!-- Backups are encrypted in the format of age. -->
+      <groupId>com.exceptionfactory.jagged</groupId>
+      <artifactId>jagged-framework</artifactId>
+      <version>${jagged.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.exceptionfactory.jagged</groupId>
+      <artifactId>jagged-x25519</artifactId>
+      <version>${jagged.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <version>2.21.4</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -268,6 +292,15 @@
 
   <build>
     <finalName>skep</finalName>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>src/main/filtered-resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <!-- Finds a JDK 25 or newer in JAVA_HOME, on the PATH and in the usual folders, so that Maven
@@ -431,13 +464,13 @@
             </goals>
             <configuration>
               <target>
-                <zip destfile="${project.build.directory}/lib/bcpkix-jdk18on-${bouncycastle.version}.jar">
+                <zip destfile="${project.build.directory}/lib/bcpkix-jdk18on-${bouncycastle.version}.jar" modificationtime="946684800000">
                   <zipfileset src="${org.bouncycastle:bcpkix-jdk18on:jar}" excludes="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.RSA"/>
                 </zip>
-                <zip destfile="${project.build.directory}/lib/bcprov-jdk18on-${bouncycastle.version}.jar">
+                <zip destfile="${project.build.directory}/lib/bcprov-jdk18on-${bouncycastle.version}.jar" modificationtime="946684800000">
                   <zipfileset src="${org.bouncycastle:bcprov-jdk18on:jar}" excludes="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.RSA"/>
                 </zip>
-                <zip destfile="${project.build.directory}/lib/bcutil-jdk18on-${bouncycastle.version}.jar">
+                <zip destfile="${project.build.directory}/lib/bcutil-jdk18on-${bouncycastle.version}.jar" modificationtime="946684800000">
                   <zipfileset src="${org.bouncycastle:bcutil-jdk18on:jar}" excludes="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.RSA"/>
                 </zip>
               </target>
@@ -464,6 +497,50 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- What "./skep package" needs besides the jars. -->
+      <id>package</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeLicenseText>true</includeLicenseText>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>generator-of-manual-pages</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifact>info.picocli:picocli-codegen:${picocli.version}</artifact>
+                  <outputDirectory>${project.build.directory}/tools</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- The gates. On unless -Dquick is given, which is for a fast look while writing, never for a push. -->
       <id>gates</id>

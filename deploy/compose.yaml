@@ -1,10 +1,10 @@
 # Runs a Skep daemon in a container, with the host's Docker Engine:
+#   ./skep package image && docker load -i target/dist/skep-*-image.tar.gz
 #   docker compose -f deploy/compose.yaml up -d
 services:
   skep:
-    build:
-      context: ..
-      dockerfile: deploy/Containerfile
+    image: skep:latest
+    pull_policy: never
     network_mode: host
     pid: host
     privileged: true
@@ -12,8 +12,8 @@ services:
     stop_grace_period: 20s
     volumes:
       - skep:/var/lib/skep
-      - /run/skep:/run/skep
-      - /var/run/docker.sock:/var/run/docker.sock
+      # Has both sockets, and the files of secrets, which the engine must find at the same paths.
+      - /run:/run
 
 volumes:
   skep:

@@ -6,6 +6,8 @@ jar=$home/target/skep.jar
 ensure_built() {
   if [ -f "$home/skep.jar" ]; then # installed, not a source tree
     run=$home
+    caches=$home/caches
+    [ ! -d "$caches" ] || return 0 # those of a package
     build=$(key "$home/skep.jar")
     caches=/var/cache/skep/$build
     if [ ! -w /var/cache ] && [ ! -s "$caches/cli.aot" ]; then # use the user's own

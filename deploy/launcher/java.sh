@@ -45,7 +45,9 @@ EOF
 
 find_java() {
   # A source tree needs a JDK for building; an installed Skep also runs on a JRE.
-  if [ -f "$home/skep.jar" ] || ! look_for_java javac; then
+  if [ -x "$home/runtime/bin/java" ]; then
+    java_home=$home/runtime
+  elif [ -f "$home/skep.jar" ] || ! look_for_java javac; then
     look_for_java java || no_java
   fi
   java=$java_home/bin/java

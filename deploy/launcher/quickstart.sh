@@ -7,13 +7,14 @@ step() { printf '\n==> %s\n' "$*"; }
 
 quickstart_usage() {
   cat <<'EOF'
-Usage: skep quickstart [--engine unix:///PATH]
+Usage: skep quickstart [--engine unix:///PATH] [--yes]
 
 Builds Skep if needed, finds a Docker Engine (--engine, DOCKER_HOST or the default socket; as root,
 installs and starts one if there is none), starts the daemon in the background, creates a swarm of
 one node and deploys a sample service. Can be run again: existing parts are kept.
 
   --engine SOCKET   the Docker Engine that runs the containers
+  --yes             go on although the engine is in use
   --data-dir DIR    Skep's data directory    (root: /var/lib/skep)
   --host SOCKET     the socket of Skep's API (root: unix:///run/skep/skep.sock)
 
@@ -23,7 +24,7 @@ EOF
 
 # Sets data_dir, host, engine, pid_file and log_file. The defaults depend on the user.
 quickstart_arguments() {
-  engine=
+  engine='' agreed=''
   if is_root; then
     data_dir=/var/lib/skep host=unix:///run/skep/skep.sock
   else
@@ -41,6 +42,7 @@ quickstart_arguments() {
       --data-dir=*) data_dir=${1#*=} && shift ;;
       --host) host=$2 && shift 2 ;;
       --host=*) host=${1#*=} && shift ;;
+      -y | --yes) agreed=1 && shift ;;
       -h | --help) quickstart_usage && exit 0 ;;
       *) die "unknown argument: $1 (see 'skep quickstart --help')" ;;
     esac
@@ -54,9 +56,19 @@ quickstart_arguments() {
 
 engine_answers() { timeout 10 docker -H "$1" version --format '{{.Server.Version}}' >/dev/null 2>&1; }
 
-# Sets engine to a Docker Engine that responds, or to nothing.
+# Skep sets up networks and the files of secrets on the host where it runs.
+require_local() {
+  case $1 in
+    unix://* | tcp://127.*[0-9]:* | tcp://localhost:*) ;;
+    *) die "the engine $1, from $origin, is not local (expected: unix:///PATH; see --engine)" ;;
+  esac
+}
+
+# Sets engine to a Docker Engine that responds, or to nothing, and origin to how it was found.
 look_for_engine() {
   if [ -n "$engine" ]; then
+    origin=--engine
+    require_local "$engine"
     want docker docker-cli
     install_missing
     engine_answers "$engine" || die "no Docker Engine answers at $engine (given by --engine)"
@@ -65,6 +77,9 @@ look_for_engine() {
   # DOCKER_HOST may contain Skep's own socket, from an earlier run.
   for candidate in "${DOCKER_HOST:-}" "$default_engine" "unix://${XDG_RUNTIME_DIR:-/nonexistent}/docker.sock"; do
     [ -n "$candidate" ] && [ "$candidate" != "$host" ] || continue
+    origin="the default socket"
+    [ "$candidate" != "${DOCKER_HOST:-}" ] || origin=DOCKER_HOST
+    require_local "$candidate"
     if engine_answers "$candidate"; then
       engine=$candidate
       return
@@ -72,10 +87,41 @@ look_for_engine() {
   done
 }
 
+# Says what the engine does already, and asks before it uses one that may be somebody's production.
+confirm_engine() {
+  running=$(docker -H "$engine" info --format '{{.ContainersRunning}}')
+  in_swarm=
+  if [ "$(docker -H "$engine" info --format '{{.Swarm.LocalNodeState}}')" != inactive ]; then
+    in_swarm=" and is in a Docker swarm"
+  fi
+  found="engine $engine, from $origin, runs $running containers$in_swarm"
+  step "$found"
+  [ -z "$agreed" ] && [ ! -f "$data_dir/swarm/state.json" ] || return 0
+  if [ -n "$in_swarm" ] || { [ "$origin" = DOCKER_HOST ] && [ "$running" != 0 ]; }; then
+    die "$found: add --yes to run Skep beside them, or choose another one with --engine"
+  fi
+}
+
+# Notes the command $1, which takes a step back if a later one fails.
+on_failure() { undo="$1; $undo"; }
+
+take_back() {
+  [ -n "$undo" ] || return 0
+  say "taking back what this run has made"
+  set +e
+  eval "$undo" >/dev/null 2>&1
+}
+
+# Whether the package's service is the daemon that was asked for.
+is_service() {
+  [ "$home" = /usr/lib/skep ] && [ -d /run/systemd/system ] && [ "${engine:-$default_engine}" = "$default_engine" ] &&
+    [ "$host" = unix:///run/skep/skep.sock ] && [ "$data_dir" = /var/lib/skep ]
+}
+
 # Finds everything that is missing before the build, so that all of it is reported at once.
 prepare() {
   if [ -f "$home/skep.jar" ]; then
-    look_for_java java || missing=" openjdk-$need-jre-headless"
+    [ -d "$home/runtime" ] || look_for_java java || missing=" openjdk-$need-jre-headless"
   elif must_build; then
     want_build
   fi
@@ -85,7 +131,7 @@ prepare() {
     install_missing # also reports missing packages
     exit 1
   fi
-  [ -n "$engine" ] || want_engine
+  if [ -n "$engine" ]; then confirm_engine; else want_engine; fi
   install_missing
 }
 
@@ -121,12 +167,21 @@ daemon_pid() {
 
 ready_or_dead() { grep -q '^skep: ready' "$log_file" || ! kill -0 "$started" 2>/dev/null; }
 
+# shellcheck disable=SC2016
 start_daemon() {
-  if daemon_pid; then
-    step "the daemon is running already (pid $pid)"
+  if is_service; then
+    step "systemctl start skep"
+    systemctl is-active --quiet skep || on_failure 'systemctl stop skep'
+    systemctl start skep
+    return
+  fi
+  if engine_answers "$host" || daemon_pid; then
+    step "the daemon is running already"
     return
   fi
   step "starting the daemon (log: $log_file)"
+  [ -d "$run_dir" ] || on_failure 'rmdir "$run_dir"'
+  [ -d "$data_dir" ] || on_failure 'rm -rf "$data_dir"'
   mkdir -p "$data_dir" "$run_dir"
   [ ! -f "$log_file" ] || mv "$log_file" "$log_file.1"
   : >"$log_file"
@@ -134,10 +189,11 @@ start_daemon() {
     >>"$log_file" 2>&1 </dev/null &
   started=$! # the launcher is replaced by the JVM, which keeps its pid
   echo "$started" >"$pid_file"
+  on_failure '(stop_daemon); rm -f "$pid_file"'
   wait_for 120 ready_or_dead || true
   if ! grep -q '^skep: ready' "$log_file"; then
     tail -n 20 "$log_file" >&2
-    die "the daemon did not become ready (see $log_file)"
+    die "the daemon did not become ready; the end of its log is above"
   fi
 }
 
@@ -150,7 +206,11 @@ ensure_swarm() {
     step "the swarm is there already"
   else
     step "docker swarm init --advertise-addr 127.0.0.1"
-    docker_skep swarm init --advertise-addr 127.0.0.1
+    # A Docker swarm has the usual ports and subnets.
+    # shellcheck disable=SC2086
+    docker_skep swarm init --advertise-addr 127.0.0.1 \
+      ${in_swarm:+--listen-addr 127.0.0.1:12377 --data-path-port 14789 --default-addr-pool 10.211.0.0/16}
+    on_failure 'docker_skep swarm leave --force'
   fi
   docker_skep node ls
 }
@@ -170,6 +230,7 @@ find_image() {
     install_missing
   fi
   sh "$sources/busybox-image.sh" | docker_skep import -c 'CMD ["sh"]' - "$image"
+  on_failure 'wait_for 20 docker_skep image rm skep-sample'
 }
 
 ensure_sample() {
@@ -178,9 +239,12 @@ ensure_sample() {
   else
     find_image
     step "docker service create --name sample --replicas 2 $image ..."
+    on_failure 'docker_skep service rm sample'
     timeout 120 docker -H "$host" service create --name sample --replicas 2 --no-resolve-image "$image" \
-      sh -c 'while :; do echo "hello from $(hostname)"; sleep 5; done' ||
-      die "the sample service did not converge (docker -H $host service ps sample --no-trunc)"
+      sh -c 'while :; do echo "hello from $(hostname)"; sleep 5; done' || {
+      docker_skep service ps sample --no-trunc >&2 || true
+      die "the sample service did not converge"
+    }
   fi
   docker_skep service ls
   docker_skep service ps sample
@@ -188,15 +252,21 @@ ensure_sample() {
 
 quickstart() {
   quickstart_arguments "$@"
+  undo=
+  trap take_back EXIT
+  trap 'exit 130' INT TERM
   prepare
   find_java
   step "Java $java_version in $java_home"
   ensure_built
-  [ -n "$engine" ] || start_engine
-  step "Docker Engine at $engine"
+  if [ -z "$engine" ]; then
+    start_engine
+    confirm_engine
+  fi
   start_daemon
   ensure_swarm
   ensure_sample
+  undo=
   cat <<EOF
 
 Skep is running. Try these commands next:
@@ -214,10 +284,14 @@ EOF
 
 stop() {
   quickstart_arguments "$@"
+  if is_service; then systemctl stop skep; else stop_daemon; fi
+  say "stopped; containers keep running"
+}
+
+stop_daemon() {
   daemon_pid || die "no daemon of quickstart is running ($pid_file)"
   kill -TERM "$pid"
   gone() { ! kill -0 "$pid" 2>/dev/null; }
   wait_for 30 gone || die "the daemon (pid $pid) did not stop within 30 s"
   rm -f "$pid_file"
-  say "stopped; containers keep running"
 }

@@ -2,7 +2,7 @@
      own loggers (default: INFO), and SKEP_LOG=json writes each line as a JSON object. To use
      another configuration, see config/logging.xml. -->
 <configuration>
-  <!-- One of the two appenders is always unused, so Logback would print its status messages to
+  <!-- Only one appender is used, so Logback would print its status messages to
        standard output. This listener suppresses them. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <variable name="level" value="${SKEP_LOG_LEVEL:-INFO}"/>
@@ -13,6 +13,14 @@
     <filter class="io.skep.raft.ratis.ClosingServerFilter"/>
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level %logger{24} %msg%n</pattern>
+    </encoder>
+  </appender>
+  <!-- For systemd's journal, which adds the time and reads the priority from the first characters. -->
+  <appender name="journal" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <filter class="io.skep.raft.ratis.ClosingServerFilter"/>
+    <encoder>
+      <pattern>&lt;%replace(%replace(%replace(%replace(%level){'ERROR','3'}){'WARN','4'}){'INFO','6'}){'[A-Z]+','7'}&gt;%logger{24} %msg%n</pattern>
     </encoder>
   </appender>
   <appender name="json" class="ch.qos.logback.core.ConsoleAppender">

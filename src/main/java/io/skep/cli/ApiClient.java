@@ -115,6 +115,21 @@ final class ApiClient implements AutoCloseable {
     return succeeded(execute(request));
   }
 
+  /**
+   * Sends a request with a JSON body and returns the JSON of the response, which may be missing.
+   */
+  JsonNode call(Request.Method method, String path, String body) {
+    try (Response response = send(method, path, body)) {
+      return JSON.readTree(response.getBody());
+    } catch (IOException e) {
+      throw lost(e);
+    }
+  }
+
+  JsonNode post(String path, JsonNode body) {
+    return call(Request.Method.POST, path, body.toString());
+  }
+
   private Response succeeded(Response response) {
     int status = response.getStatusCode();
     if (status >= 200 && status < 300) {

@@ -1,8 +1,12 @@
 package io.skep.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
 import java.net.URI;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** Options that all commands with a connection to the daemon have. */
@@ -42,6 +46,22 @@ final class ApiClientOptions {
           "host: " + address + " (expected: unix:///PATH or tcp://ADDRESS:PORT)");
     }
     return uri;
+  }
+
+  /** Returns a client for complete responses. */
+  ApiClient connect() {
+    return ApiClient.at(uri(System.getenv()), System.getenv());
+  }
+
+  /** Prints a result: as JSON if that was asked for, else as text. */
+  void print(CommandSpec command, JsonNode result, Consumer<PrintWriter> text) {
+    PrintWriter out = command.commandLine().getOut();
+    if (json) {
+      out.println(result.toPrettyString());
+    } else {
+      text.accept(out);
+    }
+    out.flush();
   }
 
   private static URI parse(String address) {

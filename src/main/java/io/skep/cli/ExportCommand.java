@@ -14,6 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,14 +34,28 @@ final class ExportCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--out"},
       paramLabel = "FILE",
-      required = true,
       description = "is replaced once the new file is complete and verified")
-  Path file = Path.of("");
+  @Nullable Path file;
+
+  @Option(
+      names = "--compose",
+      description = "export the present services instead, as a file for 'docker stack deploy'")
+  boolean compose;
+
+  @Option(names = "--stack", paramLabel = "NAME", description = "with --compose: only this stack")
+  String stack = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() {
+    if (compose) {
+      return compose();
+    }
+    if (file == null || !stack.isEmpty()) {
+      throw new CommandFailed(
+          "wrong options (expected: --out FILE, or --compose [--stack NAME] [--out FILE])");
+    }
     Path target = file.toAbsolutePath();
     try {
       Path part =
@@ -53,6 +68,22 @@ final class ExportCommand implements Callable<Integer> {
       return 0;
     } catch (IOException e) {
       throw new CommandFailed("nothing was saved in " + file + ": " + e);
+    }
+  }
+
+  private int compose() {
+    try (ApiClient api = apiClientOptions.connect()) {
+      ComposeFile services = new ComposeFile(SwarmObjects.read(api), stack, file);
+      if (file == null) {
+        String yaml = services.yaml();
+        apiClientOptions.print(spec, services.json(), out -> out.print(yaml));
+      } else {
+        services.save();
+      }
+      services.notes().forEach(spec.commandLine().getErr()::println);
+      return 0;
+    } catch (IOException e) {
+      throw new CommandFailed("--out: " + e);
     }
   }
 

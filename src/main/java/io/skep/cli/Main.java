@@ -16,7 +16,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "Ask a Skep daemon what the docker command cannot tell.",
       "Services, nodes, secrets and all else: use docker as ever."
     },
-    versionProvider = VersionCommand.Own.class,
+    versionProvider = OwnVersion.class,
     subcommands = {
       LogCommand.class,
       WhyCommand.class,
@@ -38,6 +38,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
       TokenCommand.class,
       MoveCommand.class,
       HealthCommand.class,
+      DoctorCommand.class,
+      BackupCommand.class,
+      UpgradeCommand.class,
+      ImportSwarmCommand.class,
       NetCommand.class,
       VersionCommand.class,
       ApiCommand.class,
@@ -49,7 +53,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "  stop        Stop the daemon that quickstart started.",
       "  daemon      Run the daemon in the foreground.",
       "  journal     Move the events of a stopped swarm to another journal.",
-      "  restore     Create a new swarm from a past moment of this one.",
+      "  restore     Create a swarm from a backup, or from a past moment of this one.",
+      "  config      Check a file with settings.",
+      "  package     Build the packages.",
       "  test        Run every test.",
       "  bench       Run the benchmarks.",
     })
@@ -77,7 +83,8 @@ public final class Main {
     System.exit(exit);
   }
 
-  static CommandLine commandLine() {
+  /** Returns all commands that are clients of the API. */
+  public static CommandLine commandLine() {
     CommandLine skep = new CommandLine(new Main());
     // What follows the moment belongs to another command.
     Objects.requireNonNull(skep.getSubcommands().get("at")).setStopAtPositional(true);

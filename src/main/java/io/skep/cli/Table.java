@@ -1,8 +1,11 @@
 package io.skep.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Formats rows as columns that are as wide as their longest value. */
 final class Table {
@@ -12,6 +15,20 @@ final class Table {
 
   Table(String... titles) {
     rows.add(List.of(titles));
+  }
+
+  /** Returns a table with these fields of each object. */
+  static Table of(JsonNode objects, String... fields) {
+    Table table =
+        new Table(
+            Stream.of(fields).map(field -> field.toUpperCase(Locale.ROOT)).toArray(String[]::new));
+    objects.forEach(
+        each ->
+            table.add(
+                Stream.of(fields)
+                    .map(field -> each.path(field).asText(""))
+                    .toArray(String[]::new)));
+    return table;
   }
 
   void add(String... cells) {

@@ -2,10 +2,9 @@ package io.skep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.Release;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,14 +22,15 @@ final class VersionCommand implements Callable<Integer> {
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
     if (!apiClientOptions.json) {
-      out.println("Client: skep " + own());
+      out.println("Client: skep " + Release.CURRENT.version());
       out.flush();
     }
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       JsonNode server = apiClient.get("/version");
       if (apiClientOptions.json) {
-        ObjectNode both = ApiClient.JSON.createObjectNode().put("Client", own());
+        ObjectNode both =
+            ApiClient.JSON.createObjectNode().put("Client", Release.CURRENT.version());
         out.println(both.set("Server", server).toPrettyString());
       } else {
         out.println("Server: " + server.path("Version").asText("unknown"));
@@ -44,18 +44,5 @@ final class VersionCommand implements Callable<Integer> {
 
   private static String component(JsonNode part) {
     return part.path("Name").asText() + ": " + part.path("Version").asText();
-  }
-
-  /** Provides the version for {@code skep --version}, which does not contact a daemon. */
-  static final class Own implements CommandLine.IVersionProvider {
-    @Override
-    public String[] getVersion() {
-      return new String[] {"skep " + own()};
-    }
-  }
-
-  private static String own() {
-    @Nullable String version = VersionCommand.class.getPackage().getImplementationVersion();
-    return version == null ? "unpackaged" : version;
   }
 }

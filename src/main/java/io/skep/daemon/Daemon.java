@@ -23,10 +23,12 @@ import io.skep.api.swarm.SwarmInfoSection;
 import io.skep.api.system.SystemRoutes;
 import io.skep.daemon.manager.ComponentHealth;
 import io.skep.daemon.manager.SwarmManager;
+import io.skep.daemon.swarm.BackupRoute;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.daemon.warmup.StartupCaches;
 import io.skep.daemon.warmup.WarmupRunner;
+import io.skep.model.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +58,6 @@ import org.slf4j.LoggerFactory;
 /** The daemon. Starts its components in order and stops them in reverse order. */
 public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
-  static final String VERSION = "0.1.0";
 
   /** The time after which memory that was only needed for the start can be freed. */
   private static final Duration STARTED = Duration.ofMinutes(1);
@@ -86,6 +87,7 @@ public final class Daemon implements AutoCloseable {
       }
     }
     announce();
+    ServiceManager.ready();
     new CountDownLatch(1).await();
   }
 
@@ -166,7 +168,7 @@ public final class Daemon implements AutoCloseable {
         new ForwardedApi(passedOn(host, engineProxy, options.settings().keyMemory()), system));
     options.metrics().ifPresent(at -> started.push(publish(system, at, metrics)));
     host.restore(); // before the API opens, or clients would see no swarm
-    started.push(listen(system, routes, engineProxy));
+    listen(system, routes, engineProxy);
     started.push(
         WarmupRunner.begin(
             () -> manager(host),
@@ -190,7 +192,7 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  private static Router routes(
+  private Router routes(
       SwarmHost host, EngineProxy engineProxy, Metrics metrics, Duration keyMemory) {
     Router.Builder routes = Router.builder();
     Health health =
@@ -200,7 +202,7 @@ public final class Daemon implements AutoCloseable {
         engineProxy,
         new SwarmInfoSection(host, health::troubles),
         new LoggedSwarmEvents(host),
-        VERSION,
+        Release.CURRENT.version(),
         Clock.systemUTC());
     NetworkRoutes.add(routes, engineProxy, host);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
@@ -216,6 +218,8 @@ public final class Daemon implements AutoCloseable {
     NativeRoutes.add(routes, host, keyMemory, readers);
     new AuditRoutes(host, () -> manager(host).map(Daemon::audit), readers).addTo(routes);
     new ProofRoutes(host, () -> manager(host).map(SwarmManager::tree), readers).addTo(routes);
+    new Doctor(options, host, health, engineProxy, readers).addTo(routes);
+    new BackupRoute(host, readers).addTo(routes);
     new StatsRoutes(host, () -> manager(host).map(Daemon::audit)).addTo(routes);
     return routes.build();
   }
@@ -236,7 +240,7 @@ public final class Daemon implements AutoCloseable {
     return new Audit(in.history(), in.system().view(), in.system().journal().log()::lastIndex);
   }
 
-  private ApiServer listen(ActorSystem<Void> system, Router routes, EngineProxy engineProxy) {
+  private void listen(ActorSystem<Void> system, Router routes, EngineProxy engineProxy) {
     try {
       for (ListenAddress host : options.hosts()) {
         Path folder = host instanceof ListenAddress.Unix unix ? unix.path().getParent() : null;
@@ -244,7 +248,9 @@ public final class Daemon implements AutoCloseable {
           Files.createDirectories(folder);
         }
       }
-      return ApiServer.start(system, options.hosts(), routes, engineProxy);
+      ApiServer server = ApiServer.start(system, options.hosts(), routes, engineProxy);
+      started.push(server);
+      server.giveSocketsTo(options.settings().all().getString("skep.api.socket-group"));
     } catch (IOException e) {
       throw new StartupException("cannot listen on " + options.hosts() + ": " + e, e);
     }

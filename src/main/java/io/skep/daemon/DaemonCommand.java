@@ -1,6 +1,7 @@
 package io.skep.daemon;
 
 import io.skep.agent.docker.DockerEngine;
+import io.skep.cli.OwnVersion;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "daemon",
     mixinStandardHelpOptions = true,
-    version = "skep " + Daemon.VERSION,
+    versionProvider = OwnVersion.class,
     description = "Run the daemon in the foreground, until SIGTERM or SIGINT.")
 final class DaemonCommand implements Callable<Integer> {
   @Option(
@@ -78,7 +79,7 @@ final class DaemonCommand implements Callable<Integer> {
             listen.stream().map(host -> DaemonOptions.address("--host", host)).toList(),
             DaemonOptions.address("--engine", engine),
             new DockerEngine(URI.create(engine), DaemonOptions.resources(genericResources)),
-            Settings.load(config),
+            Settings.load(config).checked(),
             defaultAdvertiseAddress,
             Optional.ofNullable(metrics).map(DaemonOptions::metrics));
     Daemon.run(options);

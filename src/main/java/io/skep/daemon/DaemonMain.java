@@ -11,6 +11,11 @@ public final class DaemonMain {
    * failed start or a refused command.
    */
   public static void main(String[] arguments) {
+    System.exit(commandLine().execute(arguments));
+  }
+
+  /** Returns all commands that are no clients of the API. */
+  public static CommandLine commandLine() {
     CommandLine line = new CommandLine(new SkepCommand());
     line.setParameterExceptionHandler(
         (wrong, given) -> {
@@ -26,11 +31,16 @@ public final class DaemonMain {
           }
           throw failure;
         });
-    System.exit(line.execute(arguments));
+    return line;
   }
 
   @CommandLine.Command(
       name = "skep",
-      subcommands = {DaemonCommand.class, JournalCommand.class, RestoreCommand.class})
+      subcommands = {
+        DaemonCommand.class,
+        JournalCommand.class,
+        RestoreCommand.class,
+        ConfigCommand.class
+      })
   private static final class SkepCommand {}
 }

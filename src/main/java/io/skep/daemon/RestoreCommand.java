@@ -22,10 +22,12 @@ import java.time.ZoneId;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The command {@code skep restore}. */
@@ -33,15 +35,30 @@ import picocli.CommandLine.Spec;
     name = "restore",
     mixinStandardHelpOptions = true,
     description = {
-      "Create a new swarm of one manager with the services, networks and secrets of a past moment.",
-      "The old swarm may run on. Nodes have to join the new one."
+      "Create a swarm of one manager from a backup, or from a past moment of another swarm.",
+      "The old swarm may run on, and nodes have to join the new one; but see --take-over."
     })
 final class RestoreCommand implements Callable<Integer> {
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  @Parameters(arity = "0..1", paramLabel = "FILE", description = "written by skep backup")
+  private @Nullable Path backup;
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "has the secret key of the backup (default: ask for it)")
+  private @Nullable Path keyFile;
+
+  @Option(
+      names = "--take-over",
+      description =
+          "keep CA, join tokens and workers. Only if all old managers are gone for good; this host"
+              + " needs the address of one of them")
+  private boolean takeOver;
+
   @Option(
       names = "--at",
-      required = true,
       paramLabel = "WHEN",
       description =
           "10m, '2 hours ago', 2026-01-31T10:00:00Z, or the index of an event (see skep log)")
@@ -49,10 +66,10 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--to",
-      required = true,
       paramLabel = "NEWDIR",
-      description = "a new directory, for 'skep daemon --data-dir NEWDIR'")
-  private Path to = Path.of("");
+      description =
+          "a new directory, for 'skep daemon --data-dir NEWDIR' (default: ${DEFAULT-VALUE})")
+  private Path to = Path.of("/var/lib/skep");
 
   @Option(
       names = "--data-dir",
@@ -95,22 +112,28 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (backup == null ? when.isEmpty() : export != null) {
+      throw new StartupException(
+          "nothing or too much to restore from (expected: the FILE of a backup, or --at WHEN)");
+    }
+    Path file = backup == null ? export : backup;
     Instant now = Instant.now();
     PrintWriter err = spec.commandLine().getErr();
     try (ProgressLine progress = new ProgressLine(err)) {
       SwarmRestore.Request request =
           new SwarmRestore.Request(
               moment(when, now),
-              (export == null ? from : export).toAbsolutePath(),
-              export != null,
+              (file == null ? from : file).toAbsolutePath(),
+              source(),
               to.toAbsolutePath(),
               listen,
-              advertise);
+              advertise,
+              takeOver);
       print(
           SwarmRestore.restore(
               request,
               Settings.load(config).all(),
-              UnlockKeyPrompt.on(err),
+              key(err),
               new Meta(now, user(), cause(request.moment())),
               (step, events, all) -> progress.events(step.toString(), events, all)));
       return 0;
@@ -121,8 +144,27 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
+  private SwarmRestore.Source source() {
+    if (backup != null) {
+      return SwarmRestore.Source.BACKUP;
+    }
+    return export == null ? SwarmRestore.Source.DATA_DIRECTORY : SwarmRestore.Source.EXPORT;
+  }
+
+  private Supplier<String> key(PrintWriter err) throws IOException {
+    if (keyFile == null) {
+      return backup == null ? UnlockKeyPrompt.on(err) : UnlockKeyPrompt.on(err, "the backup's key");
+    }
+    String key =
+        Files.readAllLines(keyFile).stream()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .findFirst()
+            .orElse("");
+    return () -> key;
+  }
+
   private static String moment(String text, Instant now) {
-    boolean isIndex = text.matches("[0-9]+");
+    boolean isIndex = text.matches("[0-9]*");
     return isIndex ? text : Since.parse(text, now, ZoneId.systemDefault()).toString();
   }
 
@@ -132,7 +174,9 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private static Cause cause(String moment) {
-    return Cause.command(new IdSource(new SecureRandom()).next(), "skep restore --at " + moment);
+    return Cause.command(
+        new IdSource(new SecureRandom()).next(),
+        "skep restore" + (moment.isEmpty() ? "" : " --at " + moment));
   }
 
   private void print(Restored restored) throws IOException {

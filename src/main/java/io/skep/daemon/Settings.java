@@ -10,12 +10,19 @@ import com.typesafe.config.ConfigValue;
 import io.skep.agent.AgentSettings;
 import io.skep.ca.control.ControlSettings;
 import io.skep.ca.control.RenewalSettings;
+import io.skep.daemon.manager.RetentionSettings;
 import io.skep.daemon.swarm.MembershipSettings;
+import io.skep.journal.cassandra.CassandraConfig;
+import io.skep.journal.raft.RaftJournalConfig;
+import io.skep.state.checkpoint.ViewCheckpoints;
+import io.skep.trail.TrailConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +82,40 @@ public record Settings(
     } catch (ConfigException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /**
+   * Also reads what only managers need, so that a wrong value shows before a promotion.
+   *
+   * @throws StartupException with the value and what was expected
+   */
+  Settings checked() {
+    try {
+      var _ = RetentionSettings.of(all.getConfig("skep"));
+      var _ = ViewCheckpoints.Limits.of(all.getConfig("skep.checkpoints"));
+      var _ = TrailConfig.of(all);
+      var _ = CassandraConfig.of(all);
+      var _ =
+          RaftJournalConfig.of(
+              ConfigFactory.parseString("dir = unused")
+                  .withFallback(all.getConfig("skep.raft-journal")));
+      return this;
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new StartupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Skep's own settings that differ from their defaults. Secrets are never among them. */
+  SortedMap<String, String> changed() {
+    SortedMap<String, String> changed = new TreeMap<>();
+    for (Map.Entry<String, ConfigValue> usual :
+        ConfigFactory.defaultReferenceUnresolved().withOnlyPath("skep").entrySet()) {
+      ConfigValue value = all.getValue(usual.getKey());
+      if (!value.equals(usual.getValue())) {
+        changed.put(usual.getKey(), String.valueOf(value.unwrapped()));
+      }
+    }
+    return changed;
   }
 
   private static Config parse(Path file) {

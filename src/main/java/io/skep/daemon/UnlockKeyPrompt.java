@@ -15,8 +15,13 @@ final class UnlockKeyPrompt {
 
   /** Reads a line from the standard input, on a terminal without showing it. */
   static Supplier<String> on(PrintWriter err) {
+    return on(err, "unlock key");
+  }
+
+  /** Asks for another key in the same way. */
+  static Supplier<String> on(PrintWriter err, String name) {
     return () -> {
-      err.print("Enter unlock key: ");
+      err.print("Enter " + name + ": ");
       err.flush();
       return Optional.ofNullable(System.console())
           .filter(Console::isTerminal)

@@ -85,6 +85,7 @@ final class Fold {
           case ClusterEvent.JoinPassIssued e -> false;
           case ClusterEvent.JoinPassUsed e -> false;
           case ClusterEvent.JoinPassRevoked e -> false;
+          case ClusterEvent.UpgradeFinished e -> false;
         };
     return v.withCluster(entry(v.cluster(), after, index, desired));
   }

@@ -8,6 +8,7 @@ import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
+import io.skep.model.Release;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -302,5 +303,10 @@ public record SwarmView(
   /** Returns all tasks by id. */
   public Map<TaskId, Versioned<Task>> allTasks() {
     return tasks;
+  }
+
+  /** The format of the events that may be written, see {@link Release#format}. */
+  public int format() {
+    return cluster == null ? Release.FIRST.format() : cluster.value().format();
   }
 }

@@ -56,6 +56,26 @@ final class QuickstartTest {
     assertThat(ran.err()).contains("no Docker Engine answers at unix:///nonexistent.sock");
   }
 
+  @Test
+  void anEngineOnAnotherHostIsRefused(EngineHost host) {
+    Ran ran =
+        Ran.of(
+            LIMIT,
+            host.inside(
+                List.of(
+                    "env", "SKEP_NO_BUILD=1", "DOCKER_HOST=ssh://elsewhere", SKEP, "quickstart")));
+    assertThat(ran.err()).contains("ssh://elsewhere, from DOCKER_HOST, is not local");
+  }
+
+  @Test
+  void aRunThatFailsLeavesNothingBehind(EngineHost host) throws Exception {
+    Path folder = Files.createTempDirectory(host.folder(), "quick");
+    host.docker().ok("run -d --network host busybox httpd -f -p 2377".split(" "));
+    assertThat(launcher(host, folder, "quickstart").err())
+        .contains("address already in use", "taking back");
+    assertThat(folder).isEmptyDirectory();
+  }
+
   private static Ran launcher(EngineHost host, Path folder, String command) {
     List<String> line = new ArrayList<>(List.of("env", "SKEP_NO_BUILD=1"));
     line.addAll(List.of("JAVA_HOME=" + System.getProperty("java.home"), SKEP, command));

@@ -37,6 +37,7 @@ public final class SkepDaemon implements AutoCloseable {
   private final List<String> options;
   private final Map<String, String> environment = new TreeMap<>();
   private volatile boolean worker;
+  private volatile @Nullable Path launcher;
   private volatile @Nullable Process process;
 
   private SkepDaemon(EngineHost host, Path folder, List<String> options) {
@@ -63,6 +64,11 @@ public final class SkepDaemon implements AutoCloseable {
   /** Uses the launcher's JVM options for a worker from the next start on. */
   public void fitForWorker() {
     worker = true;
+  }
+
+  /** Uses the launcher of another version from the next start on; null for this version. */
+  public void install(@Nullable Path other) {
+    launcher = other;
   }
 
   /** Adds an environment variable for later starts. */
@@ -232,7 +238,11 @@ public final class SkepDaemon implements AutoCloseable {
   }
 
   private ProcessBuilder prepare(URI api) {
-    List<String> command = new ArrayList<>(worker ? DaemonCommand.ofWorker() : DaemonCommand.get());
+    List<String> command =
+        new ArrayList<>(
+            launcher != null
+                ? List.of(launcher.toString(), "daemon")
+                : worker ? DaemonCommand.ofWorker() : DaemonCommand.get());
     command.addAll(List.of("--data-dir", dataFolder().toString(), "--host", api.toString()));
     command.addAll(List.of("--engine", host.engineUri().toString()));
     command.addAll(options);

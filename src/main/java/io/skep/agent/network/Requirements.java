@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Checks whether this process can change the kernel's network settings. */
-final class Requirements {
+public final class Requirements {
   private static final List<String> TOOLS =
       List.of("ip", "bridge", "nft", "iptables", "nsenter", "conntrack");
 
@@ -51,7 +51,7 @@ final class Requirements {
   }
 
   /** Names what is missing; empty if nothing is. */
-  private static Optional<String> missing() throws InterruptedException {
+  public static Optional<String> missing() throws InterruptedException {
     List<String> missing = new ArrayList<>();
     for (String tool : TOOLS) {
       if (!isInstalled(tool)) {

@@ -2,6 +2,7 @@ package io.skep.api.http;
 
 import io.skep.api.http.message.Headers;
 import io.skep.api.http.message.ResponseHead;
+import io.skep.model.Release;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -19,7 +20,7 @@ final class AnswerHead {
           new Headers.Header("Api-Version", ApiVersion.MAXIMUM.toString()),
           new Headers.Header("Docker-Experimental", "false"),
           new Headers.Header("Ostype", "linux"),
-          new Headers.Header("Server", "Skep/0.1 (linux)"));
+          new Headers.Header("Server", "Skep/" + Release.CURRENT.version() + " (linux)"));
 
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)

@@ -114,4 +114,17 @@ public final class ApiServer implements AutoCloseable {
     }
     clients.keySet().forEach(SocketDuplex::close);
   }
+
+  /**
+   * Gives the unix sockets to a group, if there is one of this name; else they stay docker's.
+   *
+   * @throws IOException if this process may not do that
+   */
+  public void giveSocketsTo(String group) throws IOException {
+    for (ListenAddress address : addresses()) {
+      if (address instanceof ListenAddress.Unix unix) {
+        SocketFile.giveTo(unix.path(), group);
+      }
+    }
+  }
 }

@@ -52,14 +52,19 @@ final class SocketFile {
   /** Sets mode 0660 and the group that Docker's own socket has, if that group exists. */
   static void restrict(Path path) throws IOException {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
+    giveTo(path, GROUP);
+  }
+
+  /** Sets the group, if it exists. */
+  static void giveTo(Path path, String name) throws IOException {
     try {
       GroupPrincipal group =
-          path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(GROUP);
+          path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(name);
       Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
     } catch (UserPrincipalNotFoundException noSuchGroup) {
       return;
     } catch (java.nio.file.FileSystemException notOurs) {
-      throw new IOException("cannot give unix://" + path + " to group " + GROUP, notOurs);
+      throw new IOException("cannot give unix://" + path + " to group " + name, notOurs);
     }
   }
 }

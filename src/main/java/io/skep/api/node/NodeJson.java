@@ -28,7 +28,7 @@ final class NodeJson {
       json.writeStartObject();
       json.writeEndObject();
     } else {
-      json.writeObject(node.description());
+      json.writeObject(node.description().withRelease(null)); // Docker's API has no such field
     }
     json.writeObjectField("Status", node.status());
     if (node.managerStatus() != null) {

@@ -78,7 +78,7 @@ public final class Health {
    * The current status of each component: {@link #OK} or a description. Takes at most ten seconds;
    * never fails.
    */
-  CompletionStage<SortedMap<String, String>> parts() {
+  public CompletionStage<SortedMap<String, String>> parts() {
     SortedMap<String, String> parts = noticed();
     parts.put("api", OK);
     CompletableFuture<String> engineSays =

@@ -30,6 +30,7 @@ public final class NativeRoutes {
     new UndoRoutes(gate, reader).addTo(routes);
     new WhatIfRoutes(gate, reader).addTo(routes);
     new RetentionRoutes(gate).addTo(routes);
+    new UpgradeRoutes(gate).addTo(routes);
     new TokenRoutes(gate).addTo(routes);
     new SubscriptionRoutes(gate).addTo(routes);
     new NetworkRoutes(gate).addTo(routes);

@@ -17,6 +17,7 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.model.Release;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.Reachability;
 import io.skep.raft.MembershipException;
@@ -43,8 +44,9 @@ public final class ManagerPromotion {
    *
    * @param raft host and port of its Raft server
    * @param control host and port of its control port
+   * @param format the newest one that it can read; 0 if it does not tell
    */
-  public record Ready(String raft, String control) {}
+  public record Ready(String raft, String control, int format) {}
 
   /** The response to {@link Ready}. */
   public record Taken(boolean member) {}
@@ -125,6 +127,13 @@ public final class ManagerPromotion {
     }
     if (!isWanted(node)) {
       throw new ControlException(409, "node " + node + " should be a worker");
+    }
+    int format = system.view().current().format();
+    if (Math.max(ready.format(), Release.FIRST.format()) < format) {
+      throw new ControlException(
+          409,
+          "node %s cannot read the swarm's events of format %d: upgrade it to Skep %s"
+              .formatted(node, format, Release.CURRENT.version()));
     }
     Commands commands = system.commands();
     Meta meta =

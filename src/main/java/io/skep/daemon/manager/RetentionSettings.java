@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param keyMemory how long requests with an idempotency key are needed; no younger event is
  *     removed
  */
-record RetentionSettings(
+public record RetentionSettings(
     Optional<Duration> age,
     Optional<Long> bytes,
     Optional<Duration> refusedAge,
@@ -22,7 +22,7 @@ record RetentionSettings(
     Duration keyMemory) {
   private static final String OFF = "off";
 
-  static RetentionSettings of(Config skep) {
+  public static RetentionSettings of(Config skep) {
     Config retention = skep.getConfig("retention");
     return new RetentionSettings(
         isOff(retention, "age") ? Optional.empty() : Optional.of(retention.getDuration("age")),

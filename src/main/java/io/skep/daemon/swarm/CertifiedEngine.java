@@ -9,6 +9,7 @@ import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.ca.Credentials;
+import io.skep.model.Release;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
 import java.time.Duration;
@@ -68,7 +69,8 @@ final class CertifiedEngine implements Engine {
         labelled(said.engine()),
         credentials.tlsInfo(),
         dataPath,
-        networks.tunnelKey().orElse(null));
+        networks.tunnelKey().orElse(null),
+        Release.CURRENT);
   }
 
   /** Tells users and the other nodes why this node is not connected to them. */

@@ -9,7 +9,6 @@ import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
-import io.skep.journal.raft.RaftEventTarget;
 import io.skep.proof.EventRecord;
 import io.skep.proof.ExportVerifier;
 import io.skep.proof.ExportedEvent;
@@ -48,14 +47,7 @@ record ExportedSwarm(Path file, PayloadCipher cipher) implements PastSource {
     } catch (ForgedException e) {
       throw new StartupException("--export: " + file + ": " + e.getMessage(), e);
     }
-    EventTarget journal = RaftEventTarget.create(work, WRITER, "127.0.0.1:1");
-    try {
-      read(journal);
-      return new Read(journal, journal.written());
-    } catch (IOException | RuntimeException e) {
-      journal.close();
-      throw e;
-    }
+    return TemporaryJournal.fill(work, this::read);
   }
 
   private void read(EventTarget journal) throws IOException {
@@ -126,24 +118,5 @@ record ExportedSwarm(Path file, PayloadCipher cipher) implements PastSource {
   @Override
   public boolean hasOldKeys() {
     return false;
-  }
-
-  /** Closes the journal with the source. */
-  private record Read(EventTarget journal, EventSource events) implements EventSource {
-    @Override
-    public long last() {
-      return events.last();
-    }
-
-    @Override
-    public List<CopiedEvent> after(long index) {
-      return events.after(index);
-    }
-
-    @Override
-    public void close() {
-      events.close();
-      journal.close();
-    }
   }
 }

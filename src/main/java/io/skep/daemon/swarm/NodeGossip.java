@@ -3,12 +3,15 @@ package io.skep.daemon.swarm;
 import io.skep.ca.Identity;
 import io.skep.membership.Gossip;
 import io.skep.membership.GossipAddress;
+import io.skep.membership.Liveness;
 import io.skep.model.NodeId;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -141,5 +144,15 @@ public final class NodeGossip implements AutoCloseable {
     if (running != null) {
       how.accept(running);
     }
+  }
+
+  /** The nodes that answer the gossip. */
+  synchronized Set<NodeId> reachable() {
+    return gossip == null
+        ? Set.of()
+        : gossip.nodes().entrySet().stream()
+            .filter(each -> each.getValue() == Liveness.REACHABLE)
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
   }
 }

@@ -85,11 +85,15 @@ public final class NodeKeys {
   NodeKeys forRestored(Path swarm, SecureRandom random) throws IOException {
     NodeKeys next = empty(swarm);
     next.keyStore.write(KeyStoreFile.VAULT, read(KeyStoreFile.VAULT));
-    next.keyStore.write(KeyStoreFile.JOURNAL, fresh(random));
+    next.replaceJournalKey(random);
     if (Files.exists(payloadFile())) {
       Files.copy(payloadFile(), next.payloadFile(), StandardCopyOption.COPY_ATTRIBUTES);
     }
     return next;
+  }
+
+  void replaceJournalKey(SecureRandom random) {
+    keyStore.write(KeyStoreFile.JOURNAL, fresh(random));
   }
 
   private static byte[] fresh(SecureRandom random) {

@@ -7,6 +7,7 @@ import io.skep.daemon.AddressChangeRoute;
 import io.skep.daemon.manager.ManagerPromotion;
 import io.skep.daemon.manager.ManagerPromotion.Ready;
 import io.skep.daemon.manager.ManagerPromotion.Taken;
+import io.skep.model.Release;
 import io.skep.model.spec.node.NodeRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +71,8 @@ final class RaftGroupJoin {
     Ready ready =
         new Ready(
             new AdvertiseAddress.HostPort(state.advertiseAddress(), state.raftPort()).toString(),
-            state.advertised());
+            state.advertised(),
+            Release.CURRENT.format());
     Taken taken =
         requests.first(
             requests.leadersFirst(managers),

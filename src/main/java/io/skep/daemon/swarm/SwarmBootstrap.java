@@ -30,6 +30,7 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
+import io.skep.model.Release;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeRole;
@@ -98,7 +99,8 @@ public final class SwarmBootstrap {
         new JoinNode(
             new NodeSpec(null, Map.of(), NodeRole.MANAGER.toString(), request.availability()),
             new NodeDescription(
-                said.hostname(), said.platform(), said.resources(), said.engine(), ca.tlsInfo()),
+                    said.hostname(), said.platform(), said.resources(), said.engine(), ca.tlsInfo())
+                .withRelease(Release.CURRENT),
             new NodeStatus(NodeState.READY, null, state.advertiseAddress()),
             new ManagerStatus(true, Reachability.REACHABLE, state.advertised()));
   }

@@ -22,6 +22,7 @@ import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmJoinService;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.model.Meta;
+import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.Frame;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -87,6 +89,7 @@ public final class SwarmNode implements AutoCloseable {
 
   private SwarmNode(
       SwarmState state, NodeKeys nodeKeys, Surroundings around, GroupConfig.Start start) {
+    StoredFormat format = new StoredFormat(around.folder());
     this.surroundings = around;
     this.kept = new SwarmStateFile(state, around.folder());
     this.address = new OwnAddress(around.folder());
@@ -131,6 +134,9 @@ public final class SwarmNode implements AutoCloseable {
               context, node.actors(), gossip, new ContainerLogs(engine, calls), kept::keepManagers);
       this.manager =
           state.isManager() ? new SwarmManager(context, node, gossip, links, start) : null;
+      if (manager != null) {
+        format.changed(manager.system().view().listen(format), List.of());
+      }
       credentials.onReplace(() -> around.renewed().accept(credentials.identity().role()));
     } catch (RuntimeException e) {
       node.close();
@@ -329,6 +335,16 @@ public final class SwarmNode implements AutoCloseable {
   /** Connects containers that belong to no task to the swarm's networks. */
   NodeAttachments attachments() {
     return attachments;
+  }
+
+  /** What this host lacks to connect its containers to others; empty if nothing. */
+  public Optional<String> networkTrouble() {
+    return networks.trouble();
+  }
+
+  /** The nodes that the gossip of this one reaches. */
+  public Set<NodeId> gossipPeers() {
+    return gossip.reachable();
   }
 
   NodeSystem node() {

@@ -27,12 +27,12 @@ import io.skep.entity.payload.SealedPayload;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.copy.EventSource;
-import io.skep.journal.copy.EventTarget;
 import io.skep.journal.copy.JournalCopy;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.Sealed;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.spec.node.Reachability;
@@ -55,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  * running; it is only read.
  *
  * <p>The new swarm has a CA, join tokens, a journal key and a manager of its own, so the two can
- * never mix, not even at the same addresses. See decision 0028.
+ * never mix, not even at the same addresses. See decision 0028. A swarm that takes over from a lost
+ * one keeps its CA, tokens and workers instead.
  */
 public final class SwarmRestore {
   private static final String SWARM = EntityKind.SWARM.persistenceId("swarm");
@@ -74,20 +75,29 @@ public final class SwarmRestore {
   /**
    * What to restore.
    *
-   * @param moment the index of an event, or a time in the form of RFC 3339
-   * @param from the data directory of a manager, or an export
-   * @param isExport whether it is an export
+   * @param moment the index of an event, or a time in the form of RFC 3339; empty for the last
+   *     event
+   * @param from the data directory of a manager, or a file
    * @param to the new data directory
    * @param listen address and port that the new manager listens on
    * @param advertise at which other nodes reach it; null to choose the host's only address
+   * @param takeOver whether the workers of the old swarm are to obey the new manager
    */
   public record Request(
       String moment,
       Path from,
-      boolean isExport,
+      Source source,
       Path to,
       String listen,
-      @Nullable String advertise) {}
+      @Nullable String advertise,
+      boolean takeOver) {}
+
+  /** What a swarm is restored from. */
+  public enum Source {
+    DATA_DIRECTORY,
+    EXPORT,
+    BACKUP
+  }
 
   /**
    * The result.
@@ -103,7 +113,7 @@ public final class SwarmRestore {
    * Restores a swarm. Its directory can be used only if this succeeds.
    *
    * @param all the complete configuration, with the settings of Cassandra if the events are there
-   * @param unlockKey asks for the key if the swarm is locked
+   * @param unlockKey asks for the key of a backup, or of a swarm that is locked
    * @throws StartupException if the moment is not in the log, or a directory or address cannot be
    *     used
    */
@@ -115,9 +125,11 @@ public final class SwarmRestore {
       JournalCopy.Progress progress)
       throws IOException {
     PastSource old =
-        request.isExport()
-            ? ExportedSwarm.of(request.from(), new SecureRandom())
-            : StoredSwarm.open(request.from(), unlockKey);
+        switch (request.source()) {
+          case DATA_DIRECTORY -> StoredSwarm.open(request.from(), unlockKey);
+          case EXPORT -> ExportedSwarm.of(request.from(), new SecureRandom());
+          case BACKUP -> new Backup(request.from(), unlockKey.get());
+        };
     try (DataDirectory data = DataDirectory.lock(request.to())) {
       if (SwarmState.isIn(data.swarm())) {
         throw new StartupException(
@@ -144,7 +156,10 @@ public final class SwarmRestore {
     Path work = Files.createDirectories(JournalOpening.unfinished(folder)).resolve("source");
     try (EventSource events = old.events(all, work)) {
       PayloadCipher cipher = old.cipher();
-      long index = PastSwarm.indexOf(request.moment(), events, cipher);
+      long index =
+          request.moment().isEmpty()
+              ? events.last()
+              : PastSwarm.indexOf(request.moment(), events, cipher);
       PastSwarm past = PastSwarm.at(index, events, cipher);
       return new SwarmRestore(old, past, meta).create(folder, request, events, progress);
     }
@@ -158,17 +173,23 @@ public final class SwarmRestore {
     if (!old.hasOldKeys()) {
       keys.destroyPayloads(encrypted());
     }
-    RootCa ca = RootCa.create(meta.time(), random);
+    RootCa ca = request.takeOver() ? oldCa(keys) : RootCa.create(meta.time(), random);
     SwarmBootstrap.certify(past.cluster().spec(), state, keys, ca, meta, random);
     PayloadCipher cipher = new AesGcmCipher(keys.journal().bytes());
     OfflineCommands commands = new OfflineCommands(past.last(), past.numbers(), cipher, meta);
-    separate(commands, state, keys.vault(), ca);
-    try (EventTarget target =
+    if (!request.takeOver()) {
+      replaceCa(commands, keys.vault(), ca);
+    }
+    replaceNodes(commands, state, request.takeOver());
+    try (RaftEventTarget target =
         RaftEventTarget.create(
             JournalOpening.folder(folder), state.nodeId().value(), state.raft())) {
       new JournalCopy(past.last().index(), old.cipher(), cipher, progress).run(events, target);
       target.add(commands.events());
       target.complete();
+      if (request.takeOver()) {
+        target.supersede();
+      }
     }
     List<String> lost = lost(keys);
     if (old.hasOldKeys()) {
@@ -192,9 +213,19 @@ public final class SwarmRestore {
     }
   }
 
-  /** Gives the swarm another CA and other tokens, and replaces all nodes by the new manager. */
-  private void separate(
-      OfflineCommands commands, SwarmState state, SecretCipher cipher, RootCa ca) {
+  private RootCa oldCa(NodeKeys keys) {
+    Sealed key = past.cluster().caKey();
+    if (key == null || !old.hasOldKeys()) {
+      throw new StartupException(
+          "--take-over needs the key of the swarm's CA, which an export does not have, nor a swarm"
+              + " with an external CA");
+    }
+    return RootCa.of(
+        String.valueOf(past.cluster().tlsInfo().trustRoot()), keys.vault().open(key), meta.time());
+  }
+
+  /** Gives the swarm another CA and other tokens. */
+  private void replaceCa(OfflineCommands commands, SecretCipher cipher, RootCa ca) {
     ClusterDecider decider = new ClusterDecider();
     Cluster cluster = past.cluster();
     // No node has to go over from one root to the other, so the new one need not be cross-signed.
@@ -222,7 +253,18 @@ public final class SwarmRestore {
         decider,
         rotating,
         new FinishRootRotation(Objects.requireNonNull(ca.tlsInfo().certIssuerPublicKey())));
-    past.view().nodes().forEach((id, node) -> separate(commands, id, node.value()));
+  }
+
+  /** Adds the new manager, and marks the nodes as down that will not obey it. */
+  private void replaceNodes(OfflineCommands commands, SwarmState state, boolean keepWorkers) {
+    past.view()
+        .nodes()
+        .forEach(
+            (id, node) -> {
+              if (!keepWorkers || NodeRole.MANAGER.is(node.value().spec().role())) {
+                separate(commands, id, node.value());
+              }
+            });
     commands.execute(
         EntityKind.NODE.persistenceId(state.nodeId().value()),
         new NodeDecider(state.nodeId().value()),

@@ -4,6 +4,7 @@ import io.skep.entity.cluster.ClusterEvent.SwarmInitialized;
 import io.skep.model.ClusterId;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
+import io.skep.model.Release;
 import io.skep.model.Sealed;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.model.spec.swarm.SwarmSpec;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param caKey the key of the root CA; null if only an external CA has it
  * @param rotation the next root CA; null if no rotation is in progress
  * @param passes join tokens besides the two of the swarm, by id
+ * @param format that of the events which may be written, see {@link Release#format}
  * @param revision counts the changes of spec and tokens, from 1
  */
 public record Cluster(
@@ -37,6 +39,7 @@ public record Cluster(
     @Nullable List<String> addressPools,
     long subnetSize,
     long dataPathPort,
+    int format,
     long revision,
     Instant createdAt,
     Instant updatedAt) {
@@ -59,6 +62,7 @@ public record Cluster(
         first.addressPools(),
         first.subnetSize(),
         first.dataPathPort(),
+        Objects.requireNonNullElse(first.format(), Release.FIRST.format()),
         1,
         now,
         now);
@@ -116,6 +120,7 @@ public record Cluster(
         addressPools,
         subnetSize,
         dataPathPort,
+        format,
         revision + 1,
         createdAt,
         now);
@@ -172,6 +177,7 @@ public record Cluster(
         addressPools,
         subnetSize,
         dataPathPort,
+        format,
         revision,
         createdAt,
         now);
@@ -201,7 +207,15 @@ public record Cluster(
     return passing(all);
   }
 
+  Cluster upgradedTo(int newFormat) {
+    return unrevised(passes, newFormat);
+  }
+
   private Cluster passing(Map<String, JoinPass> all) {
+    return unrevised(all, format);
+  }
+
+  private Cluster unrevised(Map<String, JoinPass> all, int newFormat) {
     return new Cluster(
         id,
         spec,
@@ -215,6 +229,7 @@ public record Cluster(
         addressPools,
         subnetSize,
         dataPathPort,
+        newFormat,
         revision,
         createdAt,
         updatedAt);

@@ -45,4 +45,7 @@ public sealed interface ClusterCommand {
 
   /** Revokes a join pass. */
   record RevokeJoinPass(String id) implements ClusterCommand {}
+
+  /** Raises the format of the swarm's events; it never falls. */
+  record FinishUpgrade(int format) implements ClusterCommand {}
 }

@@ -2,6 +2,7 @@ package io.skep.entity.cluster;
 
 import io.skep.entity.Decider;
 import io.skep.entity.cluster.ClusterCommand.FinishRootRotation;
+import io.skep.entity.cluster.ClusterCommand.FinishUpgrade;
 import io.skep.entity.cluster.ClusterCommand.InitializeSwarm;
 import io.skep.entity.cluster.ClusterCommand.IssueJoinPass;
 import io.skep.entity.cluster.ClusterCommand.RevokeJoinPass;
@@ -17,6 +18,7 @@ import io.skep.entity.cluster.ClusterEvent.RootRotationStarted;
 import io.skep.entity.cluster.ClusterEvent.SwarmInitialized;
 import io.skep.entity.cluster.ClusterEvent.SwarmUpdated;
 import io.skep.entity.cluster.ClusterEvent.UnlockKeyChanged;
+import io.skep.entity.cluster.ClusterEvent.UpgradeFinished;
 import io.skep.entity.cluster.ClusterRejection.NoSwarm;
 import io.skep.model.Decision;
 import io.skep.model.Meta;
@@ -43,6 +45,10 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
       case IssueJoinPass issue -> JoinPasses.issue(state, issue);
       case UseJoinPass use -> JoinPasses.use(state, use);
       case RevokeJoinPass revoke -> JoinPasses.revoke(state, revoke);
+      case FinishUpgrade(int format) ->
+          format > state.format()
+              ? Decision.accept(new UpgradeFinished(format))
+              : Decision.nothing();
     };
   }
 
@@ -93,6 +99,7 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
       case JoinPassIssued e -> state.with(JoinPasses.issued(e, meta.time()), meta.time());
       case JoinPassUsed e -> state.usedBy(e.id(), e.node());
       case JoinPassRevoked e -> state.without(e.id());
+      case UpgradeFinished e -> state.upgradedTo(e.format());
     };
   }
 }

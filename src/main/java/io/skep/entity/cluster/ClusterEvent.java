@@ -1,8 +1,10 @@
 package io.skep.entity.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.ClusterId;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
+import io.skep.model.Release;
 import io.skep.model.Sealed;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.model.spec.swarm.SwarmSpec;
@@ -18,6 +20,7 @@ public sealed interface ClusterEvent {
    * @param tlsInfo the root CA
    * @param caKey the key of the root CA, sealed
    * @param addressPools CIDRs from which subnets are allocated, null for Docker's default
+   * @param format that of the swarm's events; null for the first one
    */
   record SwarmInitialized(
       ClusterId id,
@@ -28,8 +31,33 @@ public sealed interface ClusterEvent {
       Sealed managerToken,
       @Nullable List<String> addressPools,
       long subnetSize,
-      long dataPathPort)
+      long dataPathPort,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer format)
       implements ClusterEvent {
+    /** A swarm of the newest format. */
+    public SwarmInitialized(
+        ClusterId id,
+        SwarmSpec spec,
+        TlsInfo tlsInfo,
+        Sealed caKey,
+        Sealed workerToken,
+        Sealed managerToken,
+        @Nullable List<String> addressPools,
+        long subnetSize,
+        long dataPathPort) {
+      this(
+          id,
+          spec,
+          tlsInfo,
+          caKey,
+          workerToken,
+          managerToken,
+          addressPools,
+          subnetSize,
+          dataPathPort,
+          Release.CURRENT.format());
+    }
+
     /** Copies the list. */
     public SwarmInitialized {
       addressPools = Immutable.list(addressPools);
@@ -76,4 +104,7 @@ public sealed interface ClusterEvent {
 
   /** The join pass was revoked. */
   record JoinPassRevoked(String id) implements ClusterEvent {}
+
+  /** Events of this format may follow, which older releases cannot read. */
+  record UpgradeFinished(int format) implements ClusterEvent {}
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +33,10 @@ final class FoldVersion {
 
   private static String compute() {
     try {
-      Path code =
-          Path.of(SwarmView.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      // Classes from a start-up cache have no code source if their jar was moved, as by a package.
+      String own = "io/skep/state/SwarmView.class";
+      String url = String.valueOf(SwarmView.class.getResource("/" + own));
+      Path code = Path.of(new URI(url.replace(own, "").replaceAll("^jar:|!/$", "")));
       CRC32 all = new CRC32();
       all.update(
           (Files.isDirectory(code) ? inFolder(code) : inJar(code)).toString().getBytes(UTF_8));

@@ -139,7 +139,13 @@ final class SwarmRestoreTest {
   private Restored restore(String moment, Path from, boolean isExport, Path to) throws IOException {
     return SwarmRestore.restore(
         new SwarmRestore.Request(
-            moment, from, isExport, to, "127.0.0.1:" + FreePorts.next(), "127.0.0.1"),
+            moment,
+            from,
+            isExport ? SwarmRestore.Source.EXPORT : SwarmRestore.Source.DATA_DIRECTORY,
+            to,
+            "127.0.0.1:" + FreePorts.next(),
+            "127.0.0.1",
+            false),
         settings.all(),
         () -> "",
         new Meta(Instant.now(), Principal.user("root", 0), Cause.command("1", "skep restore")),

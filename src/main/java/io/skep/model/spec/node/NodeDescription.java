@@ -2,6 +2,7 @@ package io.skep.model.spec.node;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.skep.model.Release;
 import io.skep.model.spec.DockerJson;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     address
  * @param tunnelKey the node's public key for WireGuard, in base64; null if it cannot take part in
  *     encrypted networks
+ * @param release that of the node's daemon; null if it does not tell
  */
 @DockerJson
 public record NodeDescription(
@@ -23,7 +25,8 @@ public record NodeDescription(
     @Nullable EngineDescription engine,
     @JsonProperty("TLSInfo") @Nullable TlsInfo tlsInfo,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String dataPathAddress,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tunnelKey) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tunnelKey,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Release release) {
   /**
    * A label of the engine on nodes that are not connected to the others: the reason. Their tasks
    * get no connections from other nodes.
@@ -43,6 +46,12 @@ public record NodeDescription(
       @Nullable Resources resources,
       @Nullable EngineDescription engine,
       @Nullable TlsInfo tlsInfo) {
-    this(hostname, platform, resources, engine, tlsInfo, null, null);
+    this(hostname, platform, resources, engine, tlsInfo, null, null, null);
+  }
+
+  /** The same description with another release. */
+  public NodeDescription withRelease(@Nullable Release other) {
+    return new NodeDescription(
+        hostname, platform, resources, engine, tlsInfo, dataPathAddress, tunnelKey, other);
   }
 }

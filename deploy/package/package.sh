@@ -1,0 +1,157 @@
+# "skep package": builds the packages for this machine's architecture, in target/dist.
+
+package_usage() {
+  cat <<'EOF'
+Usage: skep package [--no-caches] [tar] [deb] [image]
+
+Builds packages with a Java runtime of their own in target/dist; by default tar and deb. The image
+is made of Debian's packages, and needs root but neither an engine nor a registry.
+
+  --no-caches   leave out the start-up caches, the only files that differ from build to build
+EOF
+}
+
+# Those that jdeps finds in the libraries, and those that are loaded as services or used by jcmd.
+modules=java.base,java.desktop,java.instrument,java.logging,java.management,java.naming,java.net.http
+modules=$modules,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.jcmd,jdk.jfr,jdk.management
+modules=$modules,jdk.naming.dns,jdk.net,jdk.unsupported
+
+package() {
+  kinds='' with_caches=1
+  for argument; do
+    case $argument in
+      tar | deb | image) kinds="$kinds $argument" ;;
+      --no-caches) with_caches= ;;
+      -h | --help) package_usage && exit 0 ;;
+      *) die "unknown argument: $argument (see 'skep package --help')" ;;
+    esac
+  done
+  case $(uname -m) in
+    x86_64) arch=amd64 rocksdb=linux64 ;;
+    aarch64) arch=arm64 rocksdb=linux-aarch64 ;;
+    *) die "architecture: $(uname -m) (expected: x86_64 or aarch64)" ;;
+  esac
+  want_build
+  want asciidoctor asciidoctor
+  want zip zip
+  want unzip unzip
+  case $kinds in *image*) want mmdebstrap mmdebstrap ;; esac
+  install_missing
+  find_java
+
+  umask 022
+  SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$home" log -1 --format=%ct)} ||
+    die "set SOURCE_DATE_EPOCH to the time of these sources, in seconds since 1970"
+  export SOURCE_DATE_EPOCH TZ=UTC LC_ALL=C.UTF-8
+  dist=$home/target/dist work=$home/target/package
+  if [ "${SKEP_NO_BUILD:-}" != 1 ]; then
+    say "building"
+    rm -rf "$home/target/lib" "$jar" # of earlier builds
+    maven -q -Dquick -Dmaven.test.skip -Ppackage "-Dproject.build.outputTimestamp=$SOURCE_DATE_EPOCH" package
+  fi
+  release=$(cat "$home/target/classes/io/skep/model/version.txt")
+  tree=$work/skep-$release
+  rm -rf "$dist" "$work"
+  mkdir -p "$dist" "$tree/deploy"
+  add_program
+  add_documents
+  settle "$tree" # before the caches, which fit only jars of the same time
+  [ -z "$with_caches" ] || add_caches
+  for kind in ${kinds:-tar deb}; do
+    say "packing: $kind"
+    "pack_$kind"
+  done
+  cp "$home/target/bom.json" "$dist/skep-$release.cdx.json"
+  (cd "$dist" && sha256sum skep* >SHA256SUMS && du -h "$dist"/*)
+}
+
+# Gives all files in the folder $1 the same time and usual modes.
+settle() {
+  chmod -R u+w,go-w,a+rX "$1"
+  find "$1" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
+}
+
+archive() { tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" -c "$@"; }
+
+add_program() {
+  cp -R "$home/skep" "$jar" "$home/target/lib" "$tree"
+  cp -R "$sources" "$tree/deploy"
+  "$java_home/bin/jlink" --add-modules "$modules" --no-header-files --no-man-pages --output "$tree/runtime" >&2
+  # RocksDB's jar has a library for every system, and would unpack one to /tmp at each start.
+  unzip -p "$tree"/lib/rocksdbjni-*.jar "librocksdbjni-$rocksdb.so" >"$tree/runtime/lib/librocksdbjni.so"
+  zip -qd "$tree"/lib/rocksdbjni-*.jar 'librocksdbjni*'
+}
+
+add_documents() {
+  share=$tree/share
+  "$java" -XX:TieredStopAtLevel=1 -cp "$jar:$home/target/lib/*:$home/target/tools/*" \
+    "$home/deploy/package/Documents.java" "$home/target" "$share"
+  asciidoctor -b manpage "$share"/man/man1/*.adoc
+  rm "$share"/man/man1/*.adoc
+  gzip -9n "$share"/man/man1/*
+  cp -R "$home/README.md" "$home/docs" "$share/doc/skep"
+  cp -RL "$tree/runtime/legal" "$share/doc/skep/licenses/java-runtime"
+  cp "$home/LICENSE" "$share/doc/skep/copyright"
+  cp "$home/target/bom.json" "$share/doc/skep/sbom.cdx.json"
+  gzip -9n <"$home/CHANGELOG.md" >"$share/doc/skep/changelog.gz"
+  mkdir -p "$tree/systemd" "$tree/etc/skep" "$tree/etc/default"
+  cp "$home"/deploy/skep*.service "$home"/deploy/skep*.timer "$tree/systemd"
+  cp "$home/deploy/package/default" "$tree/etc/default/skep"
+  {
+    sed -E '/^# Events are always/,$d; s/^( *)([^ #].* = )/\1#\2/' "$home/src/main/resources/reference.conf"
+    echo 'skep.api.socket-group = skep'
+  } >"$tree/etc/skep/skep.conf"
+}
+
+add_caches() {
+  mkdir "$tree/caches"
+  # Machine code in a cache would fit only this machine's processor.
+  JAVA_TOOL_OPTIONS='-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching' patience=600 "$tree/skep" make-caches
+  find "$tree/caches" -type f ! -name '*.aot' -delete
+  settle "$tree"
+}
+
+pack_tar() { archive -C "$work" "skep-$release" | gzip -n >"$dist/skep-$release-linux-$arch.tar.gz"; }
+
+# Puts the files where Debian has such files, below the folder $1.
+lay_out() {
+  mkdir -p "$1/usr/bin" "$1/usr/lib/systemd"
+  cp -al "$tree" "$1/usr/lib/skep"
+  mv "$1/usr/lib/skep/etc" "$1"
+  mv "$1/usr/lib/skep/share" "$1/usr"
+  mv "$1/usr/lib/skep/systemd" "$1/usr/lib/systemd/system"
+  ln -s ../lib/skep/skep "$1/usr/bin/skep"
+}
+
+pack_deb() {
+  root=$work/deb
+  lay_out "$root"
+  size=$(find "$root" -type f -printf '%s\n' | awk '{sum += $1} END {print int(sum / 1024)}')
+  cp -R "$home/deploy/package/debian" "$root/DEBIAN"
+  sed -i "s/@VERSION@/$(echo "$release" | tr - '~')/; s/@ARCH@/$arch/; s/@SIZE@/$size/" "$root/DEBIAN/control"
+  (cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
+  settle "$root"
+  dpkg-deb --root-owner-group -Zzstd -z9 --build "$root" "$dist/skep_${release}_$arch.deb" >/dev/null
+}
+
+# Writes an archive for "docker load", with a layer of Debian and one of Skep.
+pack_image() {
+  lay_out "$work/layer"
+  mkdir "$work/image"
+  needed=$(sed -n 's/^Depends: //p' "$home/deploy/package/debian/control")
+  # shellcheck disable=SC2016
+  mmdebstrap --quiet --variant=essential --include="$needed" \
+    --customize-hook='rm -f "$1/etc/hostname" "$1/etc/resolv.conf"' bookworm "$work/image/debian.tar"
+  archive -C "$work/layer" etc usr >"$work/image/skep.tar"
+  layers=$(sha256sum "$work"/image/*.tar | sed -E 's/([0-9a-f]*).*/"sha256:\1"/' | paste -sd ,)
+  cat >"$work/image/config.json" <<EOF
+{"architecture": "$arch", "os": "linux", "created": "$(date -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)",
+ "config": {"Entrypoint": ["skep"], "Cmd": ["daemon"], "Volumes": {"/var/lib/skep": {}},
+            "Env": ["PATH=/usr/sbin:/usr/bin:/sbin:/bin"]},
+ "rootfs": {"type": "layers", "diff_ids": [$layers]}}
+EOF
+  cat >"$work/image/manifest.json" <<EOF
+[{"Config": "config.json", "RepoTags": ["skep:$release", "skep:latest"], "Layers": ["debian.tar", "skep.tar"]}]
+EOF
+  archive -C "$work/image" . | gzip -n >"$dist/skep-$release-$arch-image.tar.gz"
+}

@@ -1,0 +1,124 @@
+#!/bin/bash
+# "skep try-package": uses the packages in target/dist as an operator would, on fresh Debian machines
+# with systemd and a Docker Engine but no Java. Needs root. SKEP_DEBIAN names a folder in which the
+# fresh Debian is kept for later runs.
+set -euo pipefail
+dist=$(realpath "$(dirname "$0")/../../target/dist")
+ls "$dist"/skep_*.deb >/dev/null
+work=$(mktemp -d)
+debian=${SKEP_DEBIAN:-$work/debian}
+machine=
+
+on() { nsenter -t "$init" -a env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin bash -ec "$*"; }
+swarm() { on "export DOCKER_HOST=unix:///run/skep/skep.sock; $*"; }
+step() { printf '\n== %s\n' "$*"; }
+soon() {
+  for _ in $(seq 90); do
+    "$@" >/dev/null 2>&1 && return
+    sleep 1
+  done
+  "$@"
+}
+find_init() { init=$(pgrep -x -P "$machine" systemd); }
+TIMEFORMAT='took %1R s'
+
+boot() {
+  cp -a "$debian" "$work/$1"
+  SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network SYSTEMD_NSPAWN_USE_CGNS=1 \
+    systemd-nspawn --quiet --boot --directory "$work/$1" --register=no --keep-unit --private-network \
+    --capability=all --bind-ro "$dist:/dist" --bind "$work/shared:/shared" --console=read-only >"$work/console" 2>&1 &
+  machine=$!
+  soon find_init
+  soon on docker version
+  on 'ip link add eth0 type bridge; ip addr add 192.0.2.1/24 dev eth0; ip link set eth0 up'
+}
+
+power_off() {
+  [ -n "$machine" ] || return 0
+  kill -KILL "${init:-$machine}"
+  wait "$machine" || true
+  machine='' init=''
+}
+
+finish() {
+  [ $? = 0 ] || on 'journalctl -n 60 --no-pager' || tail "$work/console"
+  power_off
+  rm -rf "$work"
+}
+trap finish EXIT
+
+mkdir "$work/shared"
+[ -d "$debian" ] || mmdebstrap --quiet --variant=apt \
+  --include=systemd-sysv,dbus,docker.io,busybox,man-db,conntrack,iproute2,nftables,wireguard-tools bookworm "$debian"
+boot first
+on '! command -v java'
+engine() { on 'docker network ls; docker ps -aq; systemctl show -p MainPID docker; nft -s list ruleset 2>&1'; }
+before=$(engine)
+
+step "the two commands of the README"
+time on 'apt-get install -qqy /dist/skep_*.deb && systemctl is-active skep'
+[ "$(engine)" = "$before" ]
+time on 'skep quickstart | grep 2/2'
+on 'stat -c %G /run/skep/skep.sock | grep -x skep; skep config check; man skep-backup | grep -m 1 recipient'
+on '. /usr/share/bash-completion/completions/skep; complete -p skep; systemd-analyze security skep | tail -n 1'
+on 'grep -m 1 daemon.aot /proc/$(systemctl show -P MainPID skep)/maps'
+
+step "networks, ports and secrets within the unit's limits"
+swarm 'echo hush | docker secret create word - && docker network create -d overlay back
+  timeout 90 docker service create -q --name web --network back -p 8080:8080 --user 1000 --no-resolve-image \
+    --secret source=word,uid=1000,mode=0400 --stop-grace-period 1s skep-sample httpd -f -p 8080 -h /run/secrets'
+serves() {
+  on 'timeout 5 busybox wget -qO- http://192.0.2.1:8080/word | grep hush
+    docker exec $(docker ps -qf name=web) timeout 5 wget -qO- http://web:8080/word | grep hush'
+}
+soon serves
+on skep doctor
+
+step "restart, crash and installation over a running daemon keep the containers"
+containers=$(on docker ps -q)
+on systemctl stop skep
+time on systemctl start skep
+on 'systemctl kill --kill-whom=main -s KILL skep'
+soon on skep health
+on 'dpkg -i /dist/skep_*.deb >/dev/null'
+soon serves
+[ "$(on docker ps -q)" = "$containers" ]
+
+step "the daemon outlives its engine"
+daemon=$(on systemctl show -P MainPID skep)
+on systemctl restart docker
+soon serves
+[ "$(on systemctl show -P MainPID skep)" = "$daemon" ]
+
+step "backup, by hand and by the timer's unit"
+on 'skep backup /shared/first.age >/shared/key; grep -o "age1.*" /shared/key >/etc/skep/backup-recipients
+  systemctl enable --now skep-backup.timer; systemctl start skep-backup
+  cp /var/backups/skep/*.age /shared/nightly.age; docker save skep-sample >/shared/image.tar'
+on 'journalctl -u skep -p warning --no-pager -o cat | cut -c -200'
+
+step "remove and purge"
+soon swarm 'docker service ls | grep 2/2'
+before=$(on 'docker ps -q; systemctl show -p MainPID docker')
+on 'apt-get remove -qqy skep; apt-get purge -qqy skep; [ ! -e /usr/lib/skep ]; [ ! -e /etc/skep ]'
+[ "$(on 'docker ps -q; systemctl show -p MainPID docker')" = "$before" ]
+power_off
+
+step "restore on a new machine"
+boot second
+on 'docker load -qi /shared/image.tar; apt-get install -qqy /dist/skep_*.deb; systemctl stop skep
+  skep restore /shared/nightly.age --key-file /shared/key --advertise-addr 192.0.2.1; systemctl start skep'
+soon serves
+
+if ls "$dist"/*-linux-*.tar.gz >/dev/null 2>&1; then
+  step "the tarball"
+  on 'tar -C /opt -xf /dist/*-linux-*.tar.gz; /opt/skep-*/skep version'
+fi
+if ls "$dist"/*-image.tar.gz >/dev/null 2>&1; then
+  step "the image takes the same swarm over"
+  on 'systemctl stop skep; docker load -qi /dist/*-image.tar.gz
+    docker run -d --network host --pid host --privileged -v /run:/run -v /var/lib/skep:/var/lib/skep skep'
+  soon on skep doctor
+  swarm 'timeout 90 docker service update -q --force web'
+  soon serves
+fi
+step "all passed"

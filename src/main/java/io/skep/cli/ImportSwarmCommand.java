@@ -1,0 +1,99 @@
+package io.skep.cli;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code skep import-swarm}. */
+@Command(
+    name = "import-swarm",
+    description = {
+      "Copy services, networks, configs and node labels from a Docker Swarm, which is only read.",
+      "Shows the plan, unless --yes is given. Run it again after each host that you move."
+    })
+final class ImportSwarmCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--from",
+      paramLabel = "URI",
+      description = "a manager of the Docker Swarm (default: ${DEFAULT-VALUE})")
+  String from = "unix:///var/run/docker.sock";
+
+  @Option(
+      names = "--secrets",
+      paramLabel = "DIR",
+      description = "has a file for each secret, by its name; Docker does not give their content")
+  @Nullable Path secrets;
+
+  @Option(
+      names = "--service",
+      paramLabel = "NAME",
+      description =
+          "copy only this service; may be repeated. Jobs, and services with volumes or bind mounts"
+              + " that they write to, are copied only if they are named")
+  Set<String> services = new TreeSet<>();
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "carry the plan out")
+  boolean yes;
+
+  @Override
+  public Integer call() {
+    ApiClientOptions source = new ApiClientOptions();
+    source.host = from;
+    try (ApiClient docker = source.connect();
+        ApiClient skep = options.connect()) {
+      if (docker.get("/swarm").path("ID").equals(skep.get("/swarm").path("ID"))) {
+        throw new CommandFailed(
+            "--from: " + from + " is the swarm to copy to (expected: another one; see --host)");
+      }
+      ArrayNode steps = ApiClient.JSON.createArrayNode();
+      for (SwarmImport.Step step :
+          new SwarmImport(SwarmObjects.read(docker), skep, secrets, services).plan()) {
+        ObjectNode row =
+            steps
+                .addObject()
+                .put("action", step.action())
+                .put("kind", step.kind())
+                .put("name", step.name())
+                .put("note", step.note());
+        try {
+          if (yes) {
+            step.work().run();
+          }
+        } catch (CommandFailed e) {
+          row.put("action", "failed").put("note", e.getMessage());
+        }
+      }
+      options.print(
+          spec,
+          steps,
+          out -> {
+            Table.of(steps, "action", "kind", "name", "note").print(out);
+            if (!yes) {
+              out.println("Nothing was changed. Add --yes to carry this plan out.");
+            }
+          });
+      if (yes
+          && !Collections.disjoint(steps.findValuesAsText("action"), Set.of("failed", "missing"))) {
+        throw new CommandFailed(
+            "not all was copied: mend what has failed or is missing, and run this again");
+      }
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.skep.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep upgrade}. */
+@Command(name = "upgrade", description = "Show the versions of all nodes, or finish an upgrade.")
+final class UpgradeCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "status|finish",
+      description = "finish turns new features on; no node can go back to an older version then")
+  String step = "status";
+
+  @Override
+  public Integer call() {
+    try (ApiClient api = options.connect()) {
+      JsonNode status =
+          switch (step) {
+            case "status" -> api.get("/skep/v1/upgrade");
+            case "finish" -> api.call(Request.Method.POST, "/skep/v1/upgrade/finish", "");
+            default ->
+                throw new CommandFailed("upgrade: " + step + " (expected: status or finish)");
+          };
+      options.print(spec, status, out -> print(status, out));
+      return 0;
+    }
+  }
+
+  private static void print(JsonNode status, PrintWriter out) {
+    Table.of(status.path("nodes"), "node", "role", "version", "format").print(out);
+    int format = status.path("format").asInt();
+    out.printf(
+        "The swarm writes format %d. %s%n",
+        format,
+        format < status.path("newest").asInt()
+            ? "Nodes can go back until you run 'skep upgrade finish'."
+            : "There is nothing to finish.");
+  }
+}

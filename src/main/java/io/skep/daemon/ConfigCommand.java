@@ -1,0 +1,50 @@
+package io.skep.daemon;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code skep config}. */
+@Command(
+    name = "config",
+    mixinStandardHelpOptions = true,
+    description = "Work with the daemon's settings.",
+    subcommands = ConfigCommand.Check.class,
+    synopsisSubcommandLabel = "COMMAND")
+final class ConfigCommand {
+  @Command(
+      name = "check",
+      mixinStandardHelpOptions = true,
+      description = "Check a file with settings, and show those that differ from the defaults.")
+  static final class Check implements Callable<Integer> {
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "default: ${DEFAULT-VALUE}")
+    private Path file = Path.of("/etc/skep/skep.conf");
+
+    @Option(names = "--json", description = "print JSON")
+    private boolean json;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() throws IOException {
+      Map<String, String> changed = Settings.load(file).checked().changed();
+      PrintWriter out = spec.commandLine().getOut();
+      if (json) {
+        out.println(new ObjectMapper().writeValueAsString(changed));
+      } else {
+        out.println(file + " is valid.");
+        changed.forEach((key, value) -> out.println(key + " = " + value));
+      }
+      out.flush();
+      return 0;
+    }
+  }
+}

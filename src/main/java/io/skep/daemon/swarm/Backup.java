@@ -1,0 +1,159 @@
+package io.skep.daemon.swarm;
+
+import com.exceptionfactory.jagged.RecipientStanzaWriter;
+import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
+import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
+import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SequenceWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.typesafe.config.Config;
+import io.skep.daemon.StartupException;
+import io.skep.journal.AesGcmCipher;
+import io.skep.journal.PayloadCipher;
+import io.skep.journal.copy.CopiedEvent;
+import io.skep.journal.copy.EventSource;
+import io.skep.journal.copy.EventTarget;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * A file with all that a swarm is restored from. It is encrypted with <a
+ * href="https://age-encryption.org/v1">age</a>, so the host that writes it needs only a public key.
+ * Inside is a gzipped sequence of CBOR values: a {@link Header}, then each {@link CopiedEvent}.
+ */
+final class Backup implements PastSource {
+  private static final ObjectMapper CBOR =
+      CBORMapper.builder()
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+          .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
+          .build();
+  private static final int BATCH = 1_000;
+
+  /**
+   * What precedes the events.
+   *
+   * @param format that of the swarm
+   * @param events how many follow
+   */
+  record Header(int format, long events, NodeKeys.Shared keys) {}
+
+  private final Path file;
+  private final String key;
+  private final Header header;
+
+  /**
+   * Opens a backup.
+   *
+   * @param key the secret key of one of its recipients
+   * @throws StartupException if the key does not fit, or the file is no backup that this release
+   *     can read
+   */
+  Backup(Path file, String key) throws IOException {
+    this.file = file;
+    this.key = key.strip();
+    try (FileChannel channel = FileChannel.open(file);
+        JsonParser in = decrypt(channel)) {
+      this.header = in.readValueAs(Header.class);
+    }
+    StoredFormat.requireReadable(file, header.format());
+  }
+
+  /** Writes a backup to a file that does not exist. */
+  static void write(
+      Path file, List<RecipientStanzaWriter> recipients, Header header, EventSource events)
+      throws IOException {
+    try (FileChannel channel =
+            FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        SequenceWriter out =
+            CBOR.writer()
+                .writeValues(
+                    new GZIPOutputStream(
+                        Channels.newOutputStream(
+                            new StandardEncryptingChannelFactory()
+                                .newEncryptingChannel(channel, recipients))))) {
+      out.write(header);
+      for (long done = 0; done < header.events(); ) {
+        List<CopiedEvent> next = events.after(done).stream().limit(header.events() - done).toList();
+        if (next.isEmpty()) {
+          throw new IOException("event " + (done + 1) + " is not on this manager's disk yet");
+        }
+        out.writeAll(next);
+        done += next.size();
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot encrypt: " + e.getMessage(), e);
+    }
+  }
+
+  private JsonParser decrypt(FileChannel channel) throws IOException {
+    try {
+      return CBOR.createParser(
+          new GZIPInputStream(
+              Channels.newInputStream(
+                  new StandardDecryptingChannelFactory()
+                      .newDecryptingChannel(
+                          channel,
+                          List.of(
+                              X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(key))))));
+    } catch (GeneralSecurityException | IllegalArgumentException | BufferUnderflowException e) {
+      throw new StartupException(
+          file
+              + " does not open with this key (expected: a file of 'skep backup', and its AGE-SECRET-KEY-1...)",
+          e);
+    }
+  }
+
+  @Override
+  public PayloadCipher cipher() {
+    return new AesGcmCipher(header.keys().journal());
+  }
+
+  @Override
+  public EventSource events(Config all, Path work) throws IOException {
+    return TemporaryJournal.fill(work, this::read);
+  }
+
+  private void read(EventTarget journal) throws IOException {
+    try (FileChannel channel = FileChannel.open(file);
+        JsonParser in = decrypt(channel)) {
+      in.readValueAs(Header.class);
+      List<CopiedEvent> batch = new ArrayList<>();
+      for (long index = 1; index <= header.events(); index++) {
+        batch.add(in.readValueAs(CopiedEvent.class));
+        if (batch.size() == BATCH || index == header.events()) {
+          journal.add(batch);
+          batch.clear();
+        }
+      }
+    }
+  }
+
+  @Override
+  public NodeKeys keysFor(Path restored, SecureRandom random) throws IOException {
+    NodeKeys keys = NodeKeys.empty(restored);
+    keys.share(header.keys());
+    keys.replaceJournalKey(random);
+    return keys;
+  }
+
+  @Override
+  public boolean hasOldKeys() {
+    return true;
+  }
+}

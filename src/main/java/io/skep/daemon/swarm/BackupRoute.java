@@ -1,0 +1,116 @@
+package io.skep.daemon.swarm;
+
+import com.exceptionfactory.jagged.RecipientStanzaWriter;
+import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.daemon.DataDirectory;
+import io.skep.journal.copy.CopyFailedException;
+import io.skep.journal.copy.EventSource;
+import io.skep.journal.raft.StoreFailedException;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.apache.pekko.stream.javadsl.StreamConverters;
+
+/**
+ * {@code POST /skep/v1/backup}: a {@link Backup} with all that was acknowledged before the request.
+ * Without a leader it has what this manager has.
+ */
+public final class BackupRoute {
+  /** The journal may delete a file while it is read. */
+  private static final int ATTEMPTS = 3;
+
+  private final SwarmHost host;
+  private final Gate gate;
+  private final Executor reader;
+
+  /** Creates the route; the executor must allow blocking. */
+  public BackupRoute(SwarmHost host, Executor reader) {
+    this.host = host;
+    this.gate = new Gate(host);
+    this.reader = reader;
+  }
+
+  /** Adds the route to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.post(
+        "/skep/v1/backup",
+        request ->
+            gate.upToDate(request)
+                .handleAsync((known, withoutLeader) -> answer(recipients(request)), reader));
+  }
+
+  private static List<RecipientStanzaWriter> recipients(ApiRequest request) {
+    List<RecipientStanzaWriter> recipients = new ArrayList<>();
+    for (JsonNode each : request.json().path("recipients")) {
+      try {
+        recipients.add(X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(each.asText()));
+      } catch (GeneralSecurityException | IllegalArgumentException e) {
+        // The value is not repeated, as it may be the secret key.
+        throw new ApiException(
+            400,
+            "recipient "
+                + (recipients.size() + 1)
+                + " is invalid (expected: a public key, age1...)");
+      }
+    }
+    if (recipients.isEmpty()) {
+      throw new ApiException(400, "recipients: none (expected: at least one public key, age1...)");
+    }
+    return recipients;
+  }
+
+  private synchronized ApiResponse answer(List<RecipientStanzaWriter> recipients) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return attempt(recipients);
+      } catch (IOException | CopyFailedException | StoreFailedException e) {
+        if (attempt == ATTEMPTS) {
+          throw new ApiException(503, "no backup was made: " + e.getMessage());
+        }
+      }
+    }
+  }
+
+  private ApiResponse attempt(List<RecipientStanzaWriter> recipients) throws IOException {
+    LiveView live = gate.manager().view();
+    SwarmNode member = host.membership().orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
+    NodeContext node = member.context();
+    // The keys come first: read later, they might lack that of a secret which the events still
+    // have.
+    NodeKeys.Shared keys = node.keys().shared(JournalOpening.RAFT);
+    long last = member.requireManager().system().journal().log().lastIndex();
+    SwarmView view = live.current();
+    Path work = Files.createDirectories(JournalOpening.unfinished(node.folder()));
+    try (EventSource events =
+        new StoredSwarm(node.folder(), node.state(), node.keys())
+            .events(node.settings().all(), work.resolve("source"))) {
+      Path file = work.resolve("backup");
+      Backup.write(file, recipients, new Backup.Header(view.format(), last, keys), events);
+      if (live.current().horizon().index() != view.horizon().index()) {
+        throw new IOException("the retention has removed history meanwhile");
+      }
+      InputStream bytes = Files.newInputStream(file); // stays readable when the file is deleted
+      return ApiResponse.stream(
+              200,
+              Optional.of("application/octet-stream"),
+              StreamConverters.fromInputStream(() -> bytes))
+          .with("X-Skep-Events", Long.toString(last));
+    } finally {
+      DataDirectory.delete(work);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.skep.daemon.swarm;
+
+import io.skep.ca.AtomicFile;
+import io.skep.daemon.StartupException;
+import io.skep.model.Release;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.ViewListener;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the swarm's format in a file of each manager, so that a release that is too old stops
+ * before it opens the journal.
+ */
+final class StoredFormat implements ViewListener {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredFormat.class);
+
+  private final Path file;
+  private int stored = Release.FIRST.format();
+
+  /** Throws {@link StartupException} if this release cannot read the swarm in this directory. */
+  StoredFormat(Path swarm) {
+    this.file = swarm.resolve("format");
+    try {
+      if (Files.exists(file)) {
+        stored = Integer.parseInt(Files.readString(file).strip());
+      }
+    } catch (IOException | NumberFormatException e) {
+      throw new StartupException(file + ": " + e, e);
+    }
+    requireReadable(swarm, stored);
+  }
+
+  static void requireReadable(Path data, int format) {
+    if (format > Release.CURRENT.format()) {
+      throw new StartupException(
+          "%s has format %d (expected: at most %d for Skep %s): install the newer Skep that wrote it"
+              .formatted(data, format, Release.CURRENT.format(), Release.CURRENT.version()));
+    }
+  }
+
+  @Override
+  public synchronized void changed(SwarmView view, List<LoggedEvent> events) {
+    if (view.format() > stored) {
+      stored = view.format();
+      try {
+        AtomicFile.replace(
+            file, (stored + "\n").getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
+      } catch (IOException e) {
+        LOG.warn("could not write {}; the next start tries again", file, e);
+      }
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.skep.model;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+/**
+ * A version of Skep. The rules for formats are in {@code docs/upgrading.md}.
+ *
+ * @param format the newest format of a swarm's events that it can read, from 1
+ */
+public record Release(String version, int format) {
+  /** The last one that did not tell its version to other nodes. */
+  public static final Release FIRST = new Release("0.1.0", 1);
+
+  /** This one. Its version is that of the pom. */
+  public static final Release CURRENT = new Release(builtVersion(), 2);
+
+  private static String builtVersion() {
+    try (InputStream in =
+        Objects.requireNonNull(Release.class.getResourceAsStream("version.txt"), "version.txt")) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

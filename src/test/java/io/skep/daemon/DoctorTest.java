@@ -1,0 +1,80 @@
+package io.skep.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.cli.Main;
+import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code skep doctor} and {@code skep config check}. */
+final class DoctorTest {
+  @TempDir Path folder;
+
+  @Test
+  void namesWhatIsWrongAndKeepsSecretsOutOfTheBundle() throws IOException {
+    try (LocalDaemon daemon = new LocalDaemon(folder.resolve("data"))) {
+      daemon.init();
+      daemon.post(
+          "/services/create",
+          "{'Name':'web','Labels':{'a':'hush'},'TaskTemplate':{'ContainerSpec':{'Image':'a','Env':['P=hush'],'Args':['hush']}}}");
+      daemon.awaitRunning(1);
+      Ran ran = daemon.skep("doctor", "--bundle", folder + "/bundle.zip");
+      assertThat(ran.exit()).isOne();
+      assertThat(ran.out())
+          .containsPattern("engine +error +Cannot connect")
+          .containsPattern("ports +ok")
+          .containsPattern("versions +ok");
+    }
+    StringBuilder all = new StringBuilder();
+    try (ZipFile zip = new ZipFile(folder + "/bundle.zip")) {
+      for (ZipEntry entry : zip.stream().toList()) {
+        all.append(new String(zip.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8));
+      }
+    }
+    assertThat(all)
+        .contains("\"web\"", "skep_tasks")
+        .doesNotContain("hush", "SWMTKN", "PRIVATE KEY");
+  }
+
+  @Test
+  void saysHowToStartADaemonThatDoesNotRun() {
+    assertThat(LocalDaemon.run(Main.commandLine(), "doctor", "-H", folder + "/none").out())
+        .contains("systemctl status skep");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,1,ok", "2,2,warning", "3,3,ok", "3,2,error", "5,4,error"})
+  void judgesTheQuorum(int all, int reachable, String status) {
+    assertThat(Doctor.quorum(all, reachable).status()).isEqualTo(status);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "skep.jornal = raft",
+        "skep.retention.age = soon",
+        "skep.raft-journal.entry-bytes = many",
+        "skep {"
+      })
+  void wrongSettingsAreReportedWithTheirLine(String line) throws IOException {
+    Ran ran =
+        LocalDaemon.run(
+            DaemonMain.commandLine(),
+            "config",
+            "check",
+            Files.writeString(folder.resolve("skep.conf"), line).toString());
+    assertThat(ran.exit()).isOne();
+    assertThat(ran.err()).contains("skep.conf: 1");
+  }
+}

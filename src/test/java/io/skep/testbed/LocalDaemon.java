@@ -1,0 +1,133 @@
+package io.skep.testbed;
+
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.agent.memory.InMemoryEngine;
+import io.skep.agent.memory.Program;
+import io.skep.api.http.ListenAddress;
+import io.skep.cli.Main;
+import io.skep.daemon.Daemon;
+import io.skep.daemon.DaemonOptions;
+import io.skep.daemon.Settings;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** The whole daemon in this JVM, with containers in memory, and the {@code skep} command for it. */
+public final class LocalDaemon implements AutoCloseable {
+  public static final Duration SOON = Duration.ofSeconds(90);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Daemon daemon;
+  private final String host;
+
+  /** Starts a daemon with this data directory, and these lines of settings. */
+  public LocalDaemon(Path data, String... settings) throws IOException {
+    this.host = "unix://" + data + ".sock";
+    Path config =
+        Files.writeString(
+            Path.of(data + ".conf"), "skep.practice-writes = 0\n" + String.join("\n", settings));
+    this.daemon =
+        Daemon.start(
+            new DaemonOptions(
+                data,
+                List.of(ListenAddress.parse(host)),
+                ListenAddress.parse(host + ".none"),
+                new InMemoryEngine(InstantSource.system())
+                    .withImage("a", Program.forever())
+                    .withImage("a:1", Program.forever()),
+                Settings.load(config),
+                null,
+                Optional.empty()));
+  }
+
+  public String host() {
+    return host;
+  }
+
+  /** Creates a swarm, and returns the address of its control port. */
+  public String init() {
+    String address = "127.0.0.1:" + FreePorts.next();
+    post("/swarm/init", "{'ListenAddr':'%s','AdvertiseAddr':'127.0.0.1'}".formatted(address));
+    return address;
+  }
+
+  /** Joins the swarm of a manager as a Worker or Manager. */
+  public void join(LocalDaemon manager, String address, String role) {
+    post(
+        "/swarm/join",
+        "{'ListenAddr':'127.0.0.1:%d','AdvertiseAddr':'127.0.0.1','RemoteAddrs':['%s'],'JoinToken':%s}"
+            .formatted(FreePorts.next(), address, manager.get("/swarm").at("/JoinTokens/" + role)));
+  }
+
+  public Ran skep(String... arguments) {
+    return run(
+        Main.commandLine(),
+        Stream.concat(Stream.of(arguments), Stream.of("--host", host)).toArray(String[]::new));
+  }
+
+  /** Runs a command of Skep in this JVM. */
+  public static Ran run(CommandLine command, String... arguments) {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int exit = command.setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(arguments);
+    return new Ran(List.of(arguments), exit, out.toString(), err.toString());
+  }
+
+  public JsonNode get(String path) {
+    return json(skep("api", "GET", path).orThrow());
+  }
+
+  /** Sends JSON in which single quotes stand for double ones. */
+  public JsonNode post(String path, String body) {
+    return json(skep("api", "POST", path, "-d", body.replace('\'', '"')).orThrow());
+  }
+
+  /** Creates a service with one replica. */
+  public void create(String name) {
+    post(
+        "/services/create",
+        "{'Name':'%s','TaskTemplate':{'ContainerSpec':{'Image':'a:1'}}}".formatted(name));
+  }
+
+  /** Waits until exactly this many tasks run and are meant to, and returns them. */
+  public List<JsonNode> awaitRunning(int count) {
+    return await()
+        .atMost(SOON)
+        .pollInterval(Duration.ofMillis(250))
+        .until(
+            () ->
+                get("/tasks")
+                    .valueStream()
+                    .filter(
+                        task ->
+                            task.at("/Status/State").asText().equals("running")
+                                && task.path("DesiredState").asText().equals("running"))
+                    .toList(),
+            tasks -> tasks.size() == count);
+  }
+
+  public static JsonNode json(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    daemon.close();
+  }
+}
