@@ -25,6 +25,7 @@
     <ratis.version>3.3.0</ratis.version>
     <docker.java.version>3.7.1</docker.java.version>
     <picocli.version>4.7.7</picocli.version>
+    <opentelemetry.version>1.67.0</opentelemetry.version>
     <jagged.version>1.0.0</jagged.version>
     <prometheus.version>1.4.3</prometheus.version>
     <error.prone.version>2.50.0</error.prone.version>
@@ -195,6 +196,60 @@
       <version>2.21.4</version>
     </dependency>
     <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>oauth2-oidc-sdk</artifactId>
+      <version>11.38.2</version>
+    </dependency>
+    <dependency>
+      <groupId>com.cronutils</groupId>
+      <artifactId>cron-utils</artifactId>
+      <version>9.2.1</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-exporter-otlp</artifactId>
+      <version>${opentelemetry.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
+      <version>${opentelemetry.version}</version>
+    </dependency>
+    <dependency>
+      <!-- This and the next two are served to browsers as they are; see UiAssets. -->
+      <groupId>org.mvnpm</groupId>
+      <artifactId>lit-html</artifactId>
+      <version>3.3.3</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>xterm</artifactId>
+      <version>4.9.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>xterm-addon-fit</artifactId>
+      <version>0.3.0</version>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>1.5.18</version>
@@ -274,6 +329,12 @@
       <groupId>org.scalatestplus</groupId>
       <artifactId>junit-4-13_${scala.binary}</artifactId>
       <version>3.2.19.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>4.52.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -689,6 +750,7 @@
                   </environmentVariables>
                   <includes>
                     <include>io/skep/agent/docker/ContainerOptionsTest.java</include>
+                    <include>io/skep/e2e/DevicesTest.java</include>
                     <include>io/skep/e2e/DockerJavaTest.java</include>
                     <include>io/skep/e2e/EngineRestartTest.java</include>
                     <include>io/skep/e2e/OneNodeTest.java</include>

@@ -7,13 +7,13 @@ services:
     pull_policy: never
     network_mode: host
     pid: host
-    privileged: true
+    # For networks, see skep.service; the daemon also writes to /proc/sys/net.
+    cap_add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE]
+    security_opt: [apparmor=unconfined, systempaths=unconfined]
     restart: unless-stopped
     stop_grace_period: 20s
     volumes:
-      - skep:/var/lib/skep
+      # Not a named volume, which operators could give to their services.
+      - /var/lib/skep:/var/lib/skep
       # Has both sockets, and the files of secrets, which the engine must find at the same paths.
       - /run:/run
-
-volumes:
-  skep:

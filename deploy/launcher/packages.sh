@@ -37,6 +37,12 @@ want_tests() {
   want busybox busybox
   want wireguard-go wireguard-go # for kernels without WireGuard
   want curl curl
+  want socat socat
+  # Tests with these are skipped without them. Ubuntu has Chromium only as a snap.
+  if grep -qsx ID=debian /etc/os-release; then
+    want chromedriver chromium-driver
+    want etcd etcd-server
+  fi
   grep -qs 'JAVA_VERSION="17' /usr/lib/jvm/*/release ||
     { [ -z "$missing" ] && ! is_offered openjdk-17-jre-headless; } ||
     missing="$missing openjdk-17-jre-headless"

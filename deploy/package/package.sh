@@ -146,7 +146,7 @@ pack_image() {
   layers=$(sha256sum "$work"/image/*.tar | sed -E 's/([0-9a-f]*).*/"sha256:\1"/' | paste -sd ,)
   cat >"$work/image/config.json" <<EOF
 {"architecture": "$arch", "os": "linux", "created": "$(date -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)",
- "config": {"Entrypoint": ["skep"], "Cmd": ["daemon"], "Volumes": {"/var/lib/skep": {}},
+ "config": {"Entrypoint": ["skep"], "Cmd": ["daemon"],
             "Env": ["PATH=/usr/sbin:/usr/bin:/sbin:/bin"]},
  "rootfs": {"type": "layers", "diff_ids": [$layers]}}
 EOF

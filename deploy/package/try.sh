@@ -30,6 +30,8 @@ boot() {
   machine=$!
   soon find_init
   soon on docker version
+  # With control groups of version 1, systemd-nspawn gives no engine the right to make its own.
+  on 'for each in $(findmnt -nlt cgroup -o TARGET); do mount -o remount,bind,rw $each; done'
   on 'ip link add eth0 type bridge; ip addr add 192.0.2.1/24 dev eth0; ip link set eth0 up'
 }
 
@@ -41,7 +43,7 @@ power_off() {
 }
 
 finish() {
-  [ $? = 0 ] || on 'journalctl -n 60 --no-pager' || tail "$work/console"
+  [ $? = 0 ] || on 'journalctl -n 30 -u skep --no-pager' || tail "$work/console"
   power_off
   rm -rf "$work"
 }
@@ -58,7 +60,7 @@ before=$(engine)
 step "the two commands of the README"
 time on 'apt-get install -qqy /dist/skep_*.deb && systemctl is-active skep'
 [ "$(engine)" = "$before" ]
-time on 'skep quickstart | grep 2/2'
+time on 'skep quickstart >/dev/null'
 on 'stat -c %G /run/skep/skep.sock | grep -x skep; skep config check; man skep-backup | grep -m 1 recipient'
 on '. /usr/share/bash-completion/completions/skep; complete -p skep; systemd-analyze security skep | tail -n 1'
 on 'grep -m 1 daemon.aot /proc/$(systemctl show -P MainPID skep)/maps'
@@ -94,7 +96,7 @@ step "backup, by hand and by the timer's unit"
 on 'skep backup /shared/first.age >/shared/key; grep -o "age1.*" /shared/key >/etc/skep/backup-recipients
   systemctl enable --now skep-backup.timer; systemctl start skep-backup
   cp /var/backups/skep/*.age /shared/nightly.age; docker save skep-sample >/shared/image.tar'
-on 'journalctl -u skep -p warning --no-pager -o cat | cut -c -200'
+
 
 step "remove and purge"
 soon swarm 'docker service ls | grep 2/2'
@@ -116,7 +118,8 @@ fi
 if ls "$dist"/*-image.tar.gz >/dev/null 2>&1; then
   step "the image takes the same swarm over"
   on 'systemctl stop skep; docker load -qi /dist/*-image.tar.gz
-    docker run -d --network host --pid host --privileged -v /run:/run -v /var/lib/skep:/var/lib/skep skep'
+    docker run -d --network host --pid host --cap-add NET_ADMIN --cap-add SYS_ADMIN --cap-add SYS_PTRACE \
+      --security-opt apparmor=unconfined --security-opt systempaths=unconfined -v /run:/run -v /var/lib/skep:/var/lib/skep skep'
   soon on skep doctor
   swarm 'timeout 90 docker service update -q --force web'
   soon serves

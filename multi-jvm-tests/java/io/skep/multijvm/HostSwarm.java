@@ -5,6 +5,9 @@ import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,14 +18,28 @@ record HostSwarm(Lan lan, List<EngineHost> hosts, List<SkepDaemon> daemons)
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   /** Starts the hosts; the first one is the manager. */
-  static HostSwarm start(String name, int count) {
+  static HostSwarm start(String name, int count, String... settings) {
     Lan lan = Lan.start();
     List<EngineHost> hosts =
         IntStream.range(0, count).mapToObj(i -> EngineHost.start(name + i, lan, "", 0)).toList();
-    HostSwarm swarm = new HostSwarm(lan, hosts, hosts.stream().map(SkepDaemon::start).toList());
+    HostSwarm swarm =
+        new HostSwarm(lan, hosts, hosts.stream().map(host -> started(host, settings)).toList());
     swarm.docker(0).ok("swarm", "init", "--advertise-addr", hosts.getFirst().address());
     IntStream.range(1, count).forEach(swarm::join);
     return swarm;
+  }
+
+  private static SkepDaemon started(EngineHost host, String... settings) {
+    try {
+      return settings.length == 0
+          ? SkepDaemon.start(host)
+          : SkepDaemon.start(
+              host,
+              "--config",
+              Files.write(host.folder().resolve("skep.conf"), List.of(settings)).toString());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   EngineHost host(int number) {

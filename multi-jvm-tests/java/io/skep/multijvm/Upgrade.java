@@ -73,7 +73,8 @@ public final class Upgrade {
       roll("upgraded", null, 0, 1, 2);
       roll("back", previous, 0, 1, 2);
       roll("upgraded", null, 0, 1);
-      assertThat(swarm.daemon(0).skep("upgrade", "finish").err()).contains("not upgraded yet: m2");
+      assertThat(swarm.daemon(0).skep("upgrade", "finish").err())
+          .containsPattern("not upgraded yet: .*m2");
       roll("upgraded", null, 2);
       OUT.print(swarm.daemon(2).skep("upgrade", "finish").orThrow());
     }

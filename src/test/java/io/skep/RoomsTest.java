@@ -36,6 +36,7 @@ final class RoomsTest {
     "entity.request",
     "entity.refusal",
     "entity.retention",
+    "entity.access",
   };
 
   /**
@@ -52,6 +53,8 @@ final class RoomsTest {
     for (String kind : KINDS) {
       allow(kind, "model", "entity");
     }
+    allow("entity.access", "model", "entity", "access");
+    allow("discovery");
     allow("entity.secret", "model", "entity", "entity.payload");
     allow("entity.config", "model", "entity", "entity.payload");
     allowWithKinds("state", "model");
@@ -88,7 +91,7 @@ final class RoomsTest {
     allow("journal.cassandra", "model", "raft", "journal");
     allow("proof");
     allow("eventtree", "proof", "journal", "ca");
-    allow("cli", "model", "proof");
+    allow("cli", "model", "ca", "proof");
   }
 
   /** These packages connect the others, so they may use all of them. */

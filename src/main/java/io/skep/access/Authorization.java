@@ -4,11 +4,11 @@ import io.skep.access.Caller.Role;
 import java.util.Optional;
 
 /**
- * Decides who may do what.
+ * Decides which nodes may do what.
  *
- * <p>Every HTTP request passes through {@link #check} before anything else is done for it: those of
- * clients, whether this daemon, the engine or another manager answers them, and those of nodes to
- * the control port. Who a caller is, is decided before, by the port that authenticates it.
+ * <p>Every HTTP request of a node passes through {@link #check} before anything else is done for
+ * it. Those of clients are judged by their {@link Rights}, on the manager that they are connected
+ * to. Who a caller is, is decided before, by the port that authenticates it.
  */
 public final class Authorization {
   private Authorization() {}

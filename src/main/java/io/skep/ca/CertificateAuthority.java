@@ -9,7 +9,11 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Date;
+import java.util.List;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -28,6 +32,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
+import org.bouncycastle.util.IPAddress;
 
 /**
  * Signs the certificates of a swarm's nodes.
@@ -96,8 +101,48 @@ public final class CertificateAuthority {
     PublicKey publicKey = verified(requestPem);
     Instant last = certificate.getNotAfter().toInstant();
     Instant end = now.plus(valid);
-    return certify(publicKey, identity, now.minus(BACKDATED), end.isAfter(last) ? last : end)
+    X500Name subject =
+        new X500NameBuilder(BCStyle.INSTANCE)
+            .addRDN(BCStyle.O, identity.cluster().value())
+            .addRDN(BCStyle.OU, identity.role().unit())
+            .addRDN(BCStyle.CN, identity.node().value())
+            .build();
+    return certify(
+            publicKey,
+            subject,
+            names(identity),
+            List.of(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth),
+            now.minus(BACKDATED),
+            end.isAfter(last) ? last : end)
         + intermediates;
+  }
+
+  /**
+   * Certifies a server of the API, or a client, which can never act as a server.
+   *
+   * @param hosts the names and addresses of a server; none for a client
+   * @throws PkiException as {@link #sign} does
+   */
+  public String signForApi(
+      String requestPem, String name, Collection<String> hosts, Instant now, Instant end) {
+    GeneralName[] names =
+        hosts.stream()
+            .map(
+                host ->
+                    new GeneralName(
+                        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName,
+                        host))
+            .toArray(GeneralName[]::new);
+    return certify(
+        verified(requestPem),
+        new X500NameBuilder(BCStyle.INSTANCE)
+            .addRDN(BCStyle.OU, "skep-api")
+            .addRDN(BCStyle.CN, new DERUTF8String(name))
+            .build(),
+        new GeneralNames(names),
+        List.of(hosts.isEmpty() ? KeyPurposeId.id_kp_clientAuth : KeyPurposeId.id_kp_serverAuth),
+        now.minus(BACKDATED),
+        end);
   }
 
   private static PublicKey verified(String requestPem) {
@@ -119,7 +164,13 @@ public final class CertificateAuthority {
     }
   }
 
-  private String certify(PublicKey publicKey, Identity identity, Instant from, Instant to) {
+  private String certify(
+      PublicKey publicKey,
+      X500Name subject,
+      GeneralNames names,
+      List<KeyPurposeId> purposes,
+      Instant from,
+      Instant to) {
     try {
       JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
       JcaX509v3CertificateBuilder builder =
@@ -128,11 +179,7 @@ public final class CertificateAuthority {
               new BigInteger(SERIAL_BITS, random),
               Date.from(from),
               Date.from(to),
-              new X500NameBuilder(BCStyle.INSTANCE)
-                  .addRDN(BCStyle.O, identity.cluster().value())
-                  .addRDN(BCStyle.OU, identity.role().unit())
-                  .addRDN(BCStyle.CN, identity.node().value())
-                  .build(),
+              subject,
               publicKey);
       builder.addExtension(
           Extension.keyUsage,
@@ -141,8 +188,7 @@ public final class CertificateAuthority {
       builder.addExtension(
           Extension.extendedKeyUsage,
           false,
-          new ExtendedKeyUsage(
-              new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
+          new ExtendedKeyUsage(purposes.toArray(KeyPurposeId[]::new)));
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
       builder.addExtension(
           Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(publicKey));
@@ -150,7 +196,9 @@ public final class CertificateAuthority {
           Extension.authorityKeyIdentifier,
           false,
           ids.createAuthorityKeyIdentifier(certificate.getPublicKey()));
-      builder.addExtension(Extension.subjectAlternativeName, false, names(identity));
+      if (names.getNames().length > 0) {
+        builder.addExtension(Extension.subjectAlternativeName, false, names);
+      }
       return Pem.of(builder.build(new JcaContentSignerBuilder(algorithm()).build(key)));
     } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
       throw new PkiException("the CA key cannot sign: " + e.getMessage(), e);

@@ -3,19 +3,23 @@ package io.skep.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.github.dockerjava.core.LocalDirectorySSLConfig;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.transport.SSLConfig;
+import io.skep.ca.PemContext;
+import io.skep.ca.PkiException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +35,12 @@ final class ApiClient implements AutoCloseable {
 
   private final URI host;
   private final DockerHttpClient client;
-  private final String moment;
+  private final Map<String, String> environment;
 
-  private ApiClient(URI host, DockerHttpClient client, String moment) {
+  private ApiClient(URI host, DockerHttpClient client, Map<String, String> environment) {
     this.host = host;
     this.client = client;
-    this.moment = moment;
+    this.environment = environment;
   }
 
   /**
@@ -57,17 +61,34 @@ final class ApiClient implements AutoCloseable {
     ApacheDockerHttpClient client =
         new ApacheDockerHttpClient.Builder()
             .dockerHost(host)
-            .sslConfig(certificates(environment))
+            .sslConfig("tcp".equals(host.getScheme()) ? certificates(environment) : null)
             .connectionTimeout(CONNECT_LIMIT)
             .responseTimeout(silence)
             .build();
-    return new ApiClient(host, client, environment.getOrDefault(AtCommand.VARIABLE, ""));
+    return new ApiClient(host, client, environment);
   }
 
   private static @Nullable SSLConfig certificates(Map<String, String> environment) {
     String verify = environment.getOrDefault("DOCKER_TLS_VERIFY", "");
-    String folder = environment.get("DOCKER_CERT_PATH");
-    return verify.isEmpty() || folder == null ? null : new LocalDirectorySSLConfig(folder);
+    if (verify.isEmpty()) {
+      return null;
+    }
+    Path folder =
+        Path.of(
+            environment.getOrDefault(
+                "DOCKER_CERT_PATH", System.getProperty("user.home") + "/.docker"));
+    try {
+      SSLContext context =
+          PemContext.of(pem(folder, "ca"), pem(folder, "cert"), pem(folder, "key"));
+      return () -> context;
+    } catch (IOException | PkiException e) {
+      throw new CommandFailed("DOCKER_CERT_PATH: " + folder + ": " + e.getMessage());
+    }
+  }
+
+  private static String pem(Path folder, String name) throws IOException {
+    Path file = folder.resolve(name + ".pem");
+    return Files.exists(file) ? Files.readString(file) : "";
   }
 
   /** Sends a GET request and returns the JSON of the response. */
@@ -144,6 +165,11 @@ final class ApiClient implements AutoCloseable {
   }
 
   private Response execute(Request.Builder request) {
+    String token = environment.getOrDefault("SKEP_TOKEN", "");
+    if (!token.isEmpty()) {
+      request.putHeader("Authorization", "Bearer " + token);
+    }
+    String moment = environment.getOrDefault(AtCommand.VARIABLE, "");
     if (!moment.isEmpty()) {
       request.putHeader(AtCommand.HEADER, moment);
     }

@@ -18,6 +18,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
     },
     versionProvider = OwnVersion.class,
     subcommands = {
+      UiCommand.class,
+      PsCommand.class,
       LogCommand.class,
       WhyCommand.class,
       ExplainCommand.class,
@@ -35,6 +37,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       VerifyCommand.class,
       SubscriptionCommand.class,
       StatsCommand.class,
+      RebalanceCommand.class,
+      AccessCommand.class,
       TokenCommand.class,
       MoveCommand.class,
       HealthCommand.class,

@@ -60,7 +60,7 @@ final class RevisionsCommand implements Callable<Integer> {
 
   /** The name within a principal: {@code root} for {@code user:root(0)@ID}. */
   private static String who(String principal) {
-    return principal.replaceFirst("^[a-z]+:", "").replaceFirst("@[^@]*$", "").replace("(0)", "");
+    return principal.replaceFirst("^[a-z]+:", "").replaceFirst("@[^@.]*$", "").replace("(0)", "");
   }
 
   private static String how(JsonNode revision) {

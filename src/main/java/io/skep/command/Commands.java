@@ -1,6 +1,8 @@
 package io.skep.command;
 
 import io.skep.entity.CommandResult;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.node.NodeCommand;
@@ -88,4 +90,10 @@ public interface Commands {
 
   /** Records that the history before a horizon becomes incomplete. */
   CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta);
+
+  /** Changes the policy. Refused until an upgrade to its format is finished. */
+  CompletionStage<CommandResult> access(AccessEvent change, Meta meta);
+
+  /** Records that a client enters a container; refused like {@link #access}. */
+  CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta);
 }

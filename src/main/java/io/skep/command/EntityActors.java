@@ -2,11 +2,14 @@ package io.skep.command;
 
 import io.skep.entity.EntityMessage;
 import io.skep.entity.EventSourcedEntity;
+import io.skep.entity.SingleEventDecider;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.config.ConfigDecider;
 import io.skep.entity.network.NetworkDecider;
 import io.skep.entity.node.NodeDecider;
-import io.skep.entity.refusal.RefusalDecider;
+import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestDecider;
 import io.skep.entity.retention.RetentionDecider;
 import io.skep.entity.secret.SecretDecider;
@@ -38,7 +41,9 @@ final class EntityActors {
       case NETWORK -> EventSourcedEntity.create(pid, new NetworkDecider(id));
       case SUBSCRIPTION -> EventSourcedEntity.create(pid, new SubscriptionDecider(id));
       case REQUEST -> EventSourcedEntity.create(pid, new RequestDecider());
-      case REFUSAL -> EventSourcedEntity.create(pid, new RefusalDecider());
+      case REFUSAL -> EventSourcedEntity.create(pid, new SingleEventDecider<CommandRefused>());
+      case ACCESS -> EventSourcedEntity.create(pid, new PolicyDecider());
+      case EXEC -> EventSourcedEntity.create(pid, new SingleEventDecider<ContainerEntered>());
       case HISTORY -> EventSourcedEntity.create(pid, new RetentionDecider());
       case TERM -> throw new IllegalArgumentException("entity kind: " + kind + " has no commands");
     };

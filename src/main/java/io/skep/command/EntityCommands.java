@@ -8,7 +8,11 @@ import io.skep.command.admission.Quorum;
 import io.skep.command.admission.ServiceRules;
 import io.skep.command.admission.SubscriptionRules;
 import io.skep.entity.CommandResult;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.cluster.ClusterRejection;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.node.NodeCommand;
@@ -34,6 +38,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -237,6 +242,25 @@ public final class EntityCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta) {
     return route(EntityKind.HISTORY, HistoryRemoved.ID, removed, meta);
+  }
+
+  @Override
+  public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
+    return since(AccessEvent.FORMAT, () -> route(EntityKind.ACCESS, Policy.ID, change, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
+    return since(AccessEvent.FORMAT, () -> route(EntityKind.EXEC, id, entered, meta));
+  }
+
+  /** Keeps events out of the log that a manager of the previous release could not read. */
+  private CompletionStage<CommandResult> since(
+      int format, Supplier<CompletionStage<CommandResult>> command) {
+    return view().format() >= format
+        ? command.get()
+        : CompletableFuture.completedFuture(
+            new CommandResult.Refused(new ClusterRejection.UpgradeUnfinished()));
   }
 
   private CompletionStage<CommandResult> route(

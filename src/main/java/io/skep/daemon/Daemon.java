@@ -1,7 +1,11 @@
 package io.skep.daemon;
 
+import com.typesafe.config.Config;
 import io.skep.api.SwarmApi;
+import io.skep.api.automation.Automation;
+import io.skep.api.automation.LoadMeter;
 import io.skep.api.event.LoggedSwarmEvents;
+import io.skep.api.exec.NodeEngines;
 import io.skep.api.http.ApiServer;
 import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.ListenAddress;
@@ -11,6 +15,7 @@ import io.skep.api.network.ContainerNetworkIds;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.proxy.DowngradedRoutes;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.api.proxy.RegistryLookup;
 import io.skep.api.skep.Audit;
 import io.skep.api.skep.AuditRoutes;
 import io.skep.api.skep.Health;
@@ -47,6 +52,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -64,6 +70,7 @@ public final class Daemon implements AutoCloseable {
 
   private final DaemonOptions options;
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
+  private Router routes = Router.builder().build();
 
   private Daemon(DaemonOptions options) {
     this.options = options;
@@ -161,14 +168,18 @@ public final class Daemon implements AutoCloseable {
     started.push(host);
     EngineProxy engineProxy = EngineProxy.at(options.engine());
     Metrics metrics = new Metrics(new DaemonMetrics(host::membership));
-    host.measure(metrics::wrote);
-    Router routes =
-        metrics.timed(routes(host, engineProxy, metrics, options.settings().keyMemory()));
+    ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
+    host.onManaging(
+        observers(metrics)
+            .andThen(automation(engineProxy, clients.engines()))
+            .andThen(manager -> clients.follow(manager.system().view())));
+    routes = metrics.timed(routes(host, engineProxy, metrics, clients));
     host.answerBy(
-        new ForwardedApi(passedOn(host, engineProxy, options.settings().keyMemory()), system));
+        new ForwardedApi(
+            passedOn(host, engineProxy, options.settings().keyMemory()), engineProxy, system));
     options.metrics().ifPresent(at -> started.push(publish(system, at, metrics)));
     host.restore(); // before the API opens, or clients would see no swarm
-    listen(system, routes, engineProxy);
+    listen(system, engineProxy, clients);
     started.push(
         WarmupRunner.begin(
             () -> manager(host),
@@ -192,8 +203,46 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
+  /** Metrics and traces count each event once, on the manager that has written it. */
+  private Consumer<SwarmManager> observers(Metrics metrics) {
+    Optional<Tracing> tracing =
+        Optional.of(options.settings().all().getString("skep.traces.endpoint"))
+            .filter(url -> !url.isEmpty())
+            .map(url -> new Tracing(url));
+    tracing.ifPresent(started::push);
+    return manager -> {
+      manager.system().journal().measure(metrics::wrote);
+      manager
+          .system()
+          .view()
+          .listen(
+              (view, events) -> {
+                if (manager.system().leads()) {
+                  metrics.decided(view, events);
+                  tracing.ifPresent(traces -> traces.changed(view, events));
+                }
+              });
+    };
+  }
+
+  private Consumer<SwarmManager> automation(EngineProxy engineProxy, NodeEngines engines) {
+    Config scaling = options.settings().all().getConfig("skep.autoscale");
+    Automation.Sources sources =
+        new Automation.Sources(
+            new RegistryLookup(engineProxy)::digest,
+            new LoadMeter(engines, scaling.getString("prometheus")),
+            scaling.getDuration("interval"));
+    return manager -> Automation.start(manager.active(), manager.system()::leads, sources);
+  }
+
+  /** The routes that this daemon answers for clients, each as {@code METHOD /path}. */
+  public List<String> routeNames() {
+    return routes.names();
+  }
+
   private Router routes(
-      SwarmHost host, EngineProxy engineProxy, Metrics metrics, Duration keyMemory) {
+      SwarmHost host, EngineProxy engineProxy, Metrics metrics, ClientAccess clients) {
+    Duration keyMemory = options.settings().keyMemory();
     Router.Builder routes = Router.builder();
     Health health =
         new Health(host, engineProxy, () -> ComponentHealth.of(host.membership(), Instant.now()));
@@ -219,6 +268,7 @@ public final class Daemon implements AutoCloseable {
     new AuditRoutes(host, () -> manager(host).map(Daemon::audit), readers).addTo(routes);
     new ProofRoutes(host, () -> manager(host).map(SwarmManager::tree), readers).addTo(routes);
     new Doctor(options, host, health, engineProxy, readers).addTo(routes);
+    clients.addTo(routes, readers);
     new BackupRoute(host, readers).addTo(routes);
     new StatsRoutes(host, () -> manager(host).map(Daemon::audit)).addTo(routes);
     return routes.build();
@@ -227,6 +277,7 @@ public final class Daemon implements AutoCloseable {
   /** The routes for requests that other managers forward to this one. */
   public static Router passedOn(SwarmHost host, EngineProxy engineProxy, Duration keyMemory) {
     Router.Builder routes = Router.builder();
+    ClientAccess.addInternal(routes, host);
     SwarmApi.addPassedOn(routes, engineProxy, host, keyMemory);
     NativeRoutes.add(routes, host, keyMemory, Executors.newVirtualThreadPerTaskExecutor());
     return routes.build();
@@ -240,7 +291,7 @@ public final class Daemon implements AutoCloseable {
     return new Audit(in.history(), in.system().view(), in.system().journal().log()::lastIndex);
   }
 
-  private void listen(ActorSystem<Void> system, Router routes, EngineProxy engineProxy) {
+  private void listen(ActorSystem<Void> system, EngineProxy engineProxy, ClientAccess clients) {
     try {
       for (ListenAddress host : options.hosts()) {
         Path folder = host instanceof ListenAddress.Unix unix ? unix.path().getParent() : null;
@@ -248,9 +299,10 @@ public final class Daemon implements AutoCloseable {
           Files.createDirectories(folder);
         }
       }
-      ApiServer server = ApiServer.start(system, options.hosts(), routes, engineProxy);
+      ApiServer server =
+          ApiServer.start(system, options.hosts(), routes, engineProxy, clients.filter(system));
       started.push(server);
-      server.giveSocketsTo(options.settings().all().getString("skep.api.socket-group"));
+      clients.open(server);
     } catch (IOException e) {
       throw new StartupException("cannot listen on " + options.hosts() + ": " + e, e);
     }

@@ -34,8 +34,8 @@ public record DaemonOptions(
         throw new StartupException(
             "--host: "
                 + host
-                + " (expected: a loopback address; others need TLS client certificates, which this"
-                + " version does not serve yet)");
+                + " (expected: a loopback address; for others, which need TLS, see the setting"
+                + " skep.tls.listen)");
       }
     }
   }
@@ -51,6 +51,11 @@ public record DaemonOptions(
 
   /** Parses {@code ADDR:PORT} like dockerd; without an address it means all interfaces. */
   static ListenAddress.Tcp metrics(String text) {
+    return port("--metrics-addr", text);
+  }
+
+  /** The same for another option. */
+  static ListenAddress.Tcp port(String option, String text) {
     String whole = text.startsWith(":") ? "0.0.0.0" + text : text;
     try {
       if (ListenAddress.parse("tcp://" + whole) instanceof ListenAddress.Tcp address) {
@@ -60,7 +65,7 @@ public record DaemonOptions(
       // Invalid format or unknown host; reported below.
     }
     throw new StartupException(
-        "--metrics-addr: " + text + " (expected: ADDR:PORT, such as 10.0.0.1:9323, or :9323)");
+        option + ": " + text + " (expected: ADDR:PORT, such as 10.0.0.1:9323, or :9323)");
   }
 
   /** Parses an address. Errors name the option. */

@@ -8,10 +8,12 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.skep.agent.AgentSettings;
+import io.skep.api.http.ListenAddress;
 import io.skep.ca.control.ControlSettings;
 import io.skep.ca.control.RenewalSettings;
 import io.skep.daemon.manager.RetentionSettings;
 import io.skep.daemon.swarm.MembershipSettings;
+import io.skep.discovery.Discovery;
 import io.skep.journal.cassandra.CassandraConfig;
 import io.skep.journal.raft.RaftJournalConfig;
 import io.skep.state.checkpoint.ViewCheckpoints;
@@ -19,6 +21,7 @@ import io.skep.trail.TrailConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -84,6 +87,18 @@ public record Settings(
     }
   }
 
+  /** The places that know the addresses of managers. */
+  public List<Discovery> discovery() {
+    return all.getStringList("skep.discovery").stream().map(Discovery::of).toList();
+  }
+
+  /** Where the API listens for other hosts, if anywhere. */
+  Optional<ListenAddress.Tcp> tlsAddress() {
+    return Optional.of(all.getString("skep.tls.listen"))
+        .filter(text -> !text.isEmpty())
+        .map(text -> DaemonOptions.port("skep.tls.listen", text));
+  }
+
   /**
    * Also reads what only managers need, so that a wrong value shows before a promotion.
    *
@@ -94,6 +109,10 @@ public record Settings(
       var _ = RetentionSettings.of(all.getConfig("skep"));
       var _ = ViewCheckpoints.Limits.of(all.getConfig("skep.checkpoints"));
       var _ = TrailConfig.of(all);
+      var _ = discovery();
+      var _ = tlsAddress();
+      var _ = all.getDuration("skep.autoscale.interval");
+      var _ = all.getStringList("skep.tls.names");
       var _ = CassandraConfig.of(all);
       var _ =
           RaftJournalConfig.of(

@@ -106,7 +106,7 @@ public final class NetworkFeed {
           TaskId task = new TaskId(id);
           parts.add(id, task(before, task), task(after, task), parts.tasks::add);
         }
-        case SWARM, SECRET, CONFIG, SUBSCRIPTION, REQUEST, REFUSAL, HISTORY, TERM -> {
+        case SWARM, SECRET, CONFIG, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> {
           // Says nothing about networks.
         }
       }

@@ -147,6 +147,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
       case Frame.Clocks f -> notTheirs(f);
       case Frame.Logs f -> notTheirs(f);
       case Frame.LogsEnd f -> notTheirs(f);
+      case Frame.Tunnel f -> notTheirs(f);
       case Frame.Ask f -> notTheirs(f);
     };
   }

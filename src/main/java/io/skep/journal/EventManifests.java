@@ -1,5 +1,7 @@
 package io.skep.journal;
 
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.network.NetworkEvent;
@@ -149,6 +151,17 @@ final class EventManifests {
               entry(RequestEvent.RequestBegun.class, "request-begun", 1),
               entry(RequestEvent.RequestAnswered.class, "request-answered", 1));
       case REFUSAL -> Stream.of(entry(CommandRefused.class, "command-refused", 1));
+      case ACCESS ->
+          Stream.of(
+              entry(AccessEvent.AccessEnabled.class, "access-enabled", 1),
+              entry(AccessEvent.RoleDefined.class, "role-defined", 1),
+              entry(AccessEvent.RolesGranted.class, "roles-granted", 1),
+              entry(AccessEvent.CredentialIssued.class, "credential-issued", 1),
+              entry(AccessEvent.CredentialRevoked.class, "credential-revoked", 1),
+              entry(AccessEvent.ProtectionChanged.class, "protection-changed", 1),
+              entry(AccessEvent.ApprovalRequested.class, "approval-requested", 1),
+              entry(AccessEvent.RequestApproved.class, "request-approved", 1));
+      case EXEC -> Stream.of(entry(ContainerEntered.class, "container-entered", 1));
       case HISTORY -> Stream.of(entry(HistoryRemoved.class, "history-removed", 1));
       case TERM -> Stream.empty();
     };

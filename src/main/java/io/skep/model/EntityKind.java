@@ -33,6 +33,10 @@ public enum EntityKind {
   REQUEST("request"),
   /** A command that was refused. */
   REFUSAL("refusal"),
+  /** The policy of who may do what; there is one. */
+  ACCESS("access"),
+  /** An exec, or another way into a container. */
+  EXEC("exec"),
   /** The retention, which removes the history of objects that are gone; there is one. */
   HISTORY("history"),
   /** The terms of the managers' leaders, which the journal itself writes down. */

@@ -2,6 +2,7 @@ package io.skep.model;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Set;
 
 /**
  * The originator of a command: a user of the API, a node, or a component of the managers.
@@ -13,6 +14,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 public record Principal(String kind, String name) {
   private static final String USER = "user";
   private static final String TCP = "tcp";
+
+  /** The kinds of clients that have proved a name, by how they did it. */
+  private static final Set<String> NAMED = Set.of("certificate", "token", "oidc");
 
   /** Returns the principal for a user of a unix socket, identified by its peer credentials. */
   public static Principal user(String name, long uid) {
@@ -45,7 +49,20 @@ public record Principal(String kind, String name) {
    * to.
    */
   public boolean isClient() {
-    return USER.equals(kind) || TCP.equals(kind);
+    return USER.equals(kind) || TCP.equals(kind) || NAMED.contains(kind);
+  }
+
+  /**
+   * Returns the name by which the policy knows this client: {@code alice} for her tokens and
+   * certificates alike, {@code unix:bob}, {@code oidc:carol@example.org}.
+   */
+  public String subject() {
+    String own = name.replaceFirst("@[a-z0-9]{25}$", "");
+    return switch (kind) {
+      case USER -> "unix:" + own.replaceFirst("\\(\\d+\\)$", "");
+      case "certificate", "token" -> own;
+      default -> kind + ":" + own;
+    };
   }
 
   /** Returns the same client, with the id of the manager that it is connected to. */

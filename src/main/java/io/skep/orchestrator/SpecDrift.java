@@ -35,7 +35,8 @@ public final class SpecDrift {
     if (task.revision() == service.revision()) {
       return false;
     }
-    if (!sameEndpoint(task.endpoint(), service.spec().endpointSpec())) {
+    if (Rebalancing.moves(service.spec(), task)
+        || !sameEndpoint(task.endpoint(), service.spec().endpointSpec())) {
       return true;
     }
     TaskSpec wanted = ServiceContext.template(service);

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Frame.NetworksApplied.class, name = "networks-applied"),
   @JsonSubTypes.Type(value = Frame.Logs.class, name = "logs"),
   @JsonSubTypes.Type(value = Frame.LogsEnd.class, name = "logs-end"),
+  @JsonSubTypes.Type(value = Frame.Tunnel.class, name = "tunnel"),
   @JsonSubTypes.Type(value = Frame.Ask.class, name = "ask"),
   @JsonSubTypes.Type(value = Frame.Answer.class, name = "answer"),
 })
@@ -233,4 +234,7 @@ public sealed interface Frame {
 
   /** From the agent: see {@link Ask}. */
   record Answer(long id, AgentAnswer answer) implements Frame {}
+
+  /** From the leader: connect the engine to the manager at this control address, under this id. */
+  record Tunnel(String id, String manager) implements Frame {}
 }

@@ -37,7 +37,8 @@ final class EmptiedFold {
               logged.index(),
               shared.withNetworks(
                   shared.networks().minus(new NetworkId(id)), names(shared, logged)));
-      case SWARM, NODE, SUBSCRIPTION, REQUEST, REFUSAL, HISTORY, TERM -> view.at(logged.index());
+      case SWARM, NODE, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+          view.at(logged.index());
     };
   }
 

@@ -1,5 +1,7 @@
 package io.skep.state;
 
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.cluster.ClusterEvent;
@@ -63,7 +65,10 @@ final class Fold {
       case NETWORK -> SharedFold.network(view, logged, (NetworkEvent) event, meta);
       case SUBSCRIPTION -> SharedFold.subscription(view, logged, (SubscriptionEvent) event, meta);
       case HISTORY -> horizon(view, logged.index(), (HistoryRemoved) event);
-      case REQUEST, REFUSAL, TERM -> view.at(logged.index());
+      case ACCESS ->
+          view.withPolicy(
+              logged.index(), new PolicyDecider().apply(view.policy(), (AccessEvent) event, meta));
+      case REQUEST, REFUSAL, EXEC, TERM -> view.at(logged.index());
     };
   }
 

@@ -169,6 +169,11 @@ public final class LiveView {
     left.forEach(waiter -> waiter.promise().completeExceptionally(noMore()));
   }
 
+  /** Whether {@link #end} was called. */
+  public synchronized boolean hasEnded() {
+    return ended;
+  }
+
   private static CancellationException noMore() {
     return new CancellationException("this node no longer follows the swarm");
   }

@@ -57,7 +57,8 @@ public record SharedObjects(
       case SUBSCRIPTION ->
           Optional.ofNullable(subscriptions.get(new SubscriptionId(id)))
               .map(each -> each.value().name());
-      case SWARM, NODE, SERVICE, TASK, REQUEST, REFUSAL, HISTORY, TERM -> Optional.empty();
+      case SWARM, NODE, SERVICE, TASK, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+          Optional.empty();
     };
   }
 

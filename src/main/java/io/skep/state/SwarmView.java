@@ -1,5 +1,6 @@
 package io.skep.state;
 
+import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
@@ -45,7 +46,8 @@ public record SwarmView(
     PMap<String, Long> removals,
     RemovedNodes removedNodes,
     SharedObjects shared,
-    Horizon horizon) {
+    Horizon horizon,
+    Policy policy) {
   /** Returns the view before the first event. */
   public static SwarmView empty() {
     return new SwarmView(
@@ -61,7 +63,8 @@ public record SwarmView(
         HashTreePMap.empty(),
         RemovedNodes.NONE,
         SharedObjects.NONE,
-        Horizon.NONE);
+        Horizon.NONE,
+        Policy.NONE);
   }
 
   /** Returns the service, if it exists. */
@@ -142,7 +145,7 @@ public record SwarmView(
       case CONFIG -> !shared.configs().containsKey(new ConfigId(id));
       case NETWORK -> !shared.networks().containsKey(new NetworkId(id));
       case REQUEST -> true;
-      case SWARM, NODE, SUBSCRIPTION, REFUSAL, HISTORY, TERM -> false;
+      case SWARM, NODE, SUBSCRIPTION, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
     };
   }
 
@@ -160,7 +163,8 @@ public record SwarmView(
         removals,
         removedNodes,
         shared,
-        horizon);
+        horizon,
+        policy);
   }
 
   SwarmView withCluster(Versioned<Cluster> next) {
@@ -177,7 +181,8 @@ public record SwarmView(
         removals,
         removedNodes,
         shared,
-        horizon);
+        horizon,
+        policy);
   }
 
   SwarmView withShared(long now, SharedObjects next) {
@@ -194,7 +199,8 @@ public record SwarmView(
         removals,
         removedNodes,
         next,
-        horizon);
+        horizon,
+        policy);
   }
 
   SwarmView withNodes(
@@ -215,7 +221,8 @@ public record SwarmView(
         nextRemovals,
         nextRemoved,
         shared,
-        horizon);
+        horizon,
+        policy);
   }
 
   SwarmView withServices(
@@ -237,7 +244,8 @@ public record SwarmView(
         nextRemovals,
         removedNodes,
         shared,
-        horizon);
+        horizon,
+        policy);
   }
 
   SwarmView withTasks(
@@ -260,7 +268,8 @@ public record SwarmView(
         nextRemovals,
         removedNodes,
         shared,
-        horizon);
+        horizon,
+        policy);
   }
 
   SwarmView withDerived(
@@ -280,7 +289,26 @@ public record SwarmView(
         nextRemovals,
         removedNodes,
         next,
-        horizon.ahead(false));
+        horizon.ahead(false),
+        policy);
+  }
+
+  SwarmView withPolicy(long now, Policy next) {
+    return new SwarmView(
+        now,
+        cluster,
+        nodes,
+        services,
+        tasks,
+        serviceNames,
+        tasksByService,
+        tasksByNode,
+        restarts,
+        removals,
+        removedNodes,
+        shared,
+        horizon,
+        next);
   }
 
   SwarmView withHorizon(long now, Horizon next) {
@@ -297,7 +325,8 @@ public record SwarmView(
         removals,
         removedNodes,
         shared,
-        next);
+        next,
+        policy);
   }
 
   /** Returns all tasks by id. */

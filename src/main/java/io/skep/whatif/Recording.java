@@ -43,7 +43,7 @@ record Recording(List<LoggedEvent> outside, RecordedLives lives, Course course) 
       case SERVICE ->
           !(event.recorded().event() instanceof ServiceEvent.UpdateStatusChanged)
               && !event.recorded().meta().principal().kind().equals("system");
-      case TASK, SUBSCRIPTION, REQUEST, REFUSAL, HISTORY, TERM -> false;
+      case TASK, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
     };
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.entity.access.AccessEvent;
 import io.skep.journal.EventNames;
 import io.skep.journal.TermOpened;
 import io.skep.model.Release;
@@ -52,6 +53,9 @@ final class ReleasesTest {
       await()
           .atMost(LocalDaemon.SOON)
           .until(() -> daemon.skep("upgrade").out().contains(Release.CURRENT.version()));
+      if (format < AccessEvent.FORMAT) {
+        assertThat(daemon.skep("access", "enable").err()).contains("skep upgrade finish");
+      }
       assertThat(written(daemon)).contains("service-rolled-back/1").isSubsetOf(manifests(format));
       daemon.skep("upgrade", "finish").orThrow();
       assertThat(daemon.get("/skep/v1/upgrade").path("format").asInt())

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.network.NetworkEvent;
@@ -67,9 +69,10 @@ final class EventFormTest {
                 SecretEvent.class,
                 ConfigEvent.class,
                 NetworkEvent.class,
-                SubscriptionEvent.class)
+                SubscriptionEvent.class,
+                AccessEvent.class)
             .flatMap(events -> Arrays.stream(events.getPermittedSubclasses())),
-        Stream.of(CommandRefused.class, HistoryRemoved.class));
+        Stream.of(CommandRefused.class, HistoryRemoved.class, ContainerEntered.class));
   }
 
   static Stream<Path> goldenFiles() throws IOException {

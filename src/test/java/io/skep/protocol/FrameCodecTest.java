@@ -81,7 +81,8 @@ final class FrameCodecTest {
             9,
             new AgentAnswer.PathsClosed(
                 List.of("n1"), new AgentAnswer.Encryption("", List.of("n1")))),
-        new Frame.Pace(4));
+        new Frame.Pace(4),
+        new Frame.Tunnel("u1", "10.0.0.1:2377"));
   }
 
   @ParameterizedTest

@@ -10,6 +10,10 @@ import io.skep.command.admission.ServiceRules;
 import io.skep.command.admission.SubscriptionRules;
 import io.skep.entity.CommandResult;
 import io.skep.entity.Decider;
+import io.skep.entity.SingleEventDecider;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.cluster.ClusterDecider;
@@ -199,5 +203,15 @@ public class InMemoryCommands implements Commands {
     log.addAll(logged);
     view.feed(logged);
     return new CommandResult.Done(!events.isEmpty());
+  }
+
+  @Override
+  public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
+    return decide("access|policy", new PolicyDecider(), change, meta);
+  }
+
+  @Override
+  public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
+    return decide("exec|" + id, new SingleEventDecider<ContainerEntered>(), entered, meta);
   }
 }

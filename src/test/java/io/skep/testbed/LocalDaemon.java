@@ -34,6 +34,11 @@ public final class LocalDaemon implements AutoCloseable {
 
   /** Starts a daemon with this data directory, and these lines of settings. */
   public LocalDaemon(Path data, String... settings) throws IOException {
+    this(data, ListenAddress.parse("unix://" + data + ".none"), settings);
+  }
+
+  /** The same with an engine for all but containers. */
+  public LocalDaemon(Path data, ListenAddress engine, String... settings) throws IOException {
     this.host = "unix://" + data + ".sock";
     Path config =
         Files.writeString(
@@ -43,13 +48,17 @@ public final class LocalDaemon implements AutoCloseable {
             new DaemonOptions(
                 data,
                 List.of(ListenAddress.parse(host)),
-                ListenAddress.parse(host + ".none"),
+                engine,
                 new InMemoryEngine(InstantSource.system())
                     .withImage("a", Program.forever())
                     .withImage("a:1", Program.forever()),
                 Settings.load(config),
                 null,
                 Optional.empty()));
+  }
+
+  public List<String> routeNames() {
+    return daemon.routeNames();
   }
 
   public String host() {

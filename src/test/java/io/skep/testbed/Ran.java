@@ -61,7 +61,8 @@ public record Ran(List<String> command, int exit, String out, String err) {
     return String.join(" ", command) + " -> " + exit + "\n" + out + err;
   }
 
-  static boolean isOnPath(String program) {
+  /** Whether a program is installed. */
+  public static boolean isOnPath(String program) {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
         .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }

@@ -21,7 +21,6 @@ import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.NodeDescription;
-import io.skep.model.spec.node.Resources;
 import io.skep.protocol.OverlayNetwork;
 import java.io.Closeable;
 import java.io.IOException;
@@ -83,16 +82,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public NodeDescription describe() {
-    NodeDescription said = NodeReader.read(api.get("/info", QueryString.NONE));
-    Resources has = said.resources();
-    return resources.isEmpty() || has == null
-        ? said
-        : new NodeDescription(
-            said.hostname(),
-            said.platform(),
-            new Resources(has.nanoCpus(), has.memoryBytes(), resources),
-            said.engine(),
-            said.tlsInfo());
+    return NodeReader.read(api.get("/info", QueryString.NONE), resources);
   }
 
   @Override

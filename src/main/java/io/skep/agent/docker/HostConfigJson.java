@@ -40,6 +40,7 @@ final class HostConfigJson {
     host.ports(request.hostPorts());
     host.logs(request.logDriver());
     host.list("SecurityOpt", SecurityOptions.of(request.spec().privileges()));
+    CdiDevices.request(request.generic(), host.json);
     return host.json;
   }
 

@@ -23,4 +23,10 @@ public final class ImageName {
   static boolean isTagged(String name) {
     return name.contains("@") || name.indexOf(':', name.lastIndexOf('/') + 1) >= 0;
   }
+
+  /** The host of the image's registry; empty for Docker's default one. */
+  public static String registry(String name) {
+    String[] parts = familiar(name).split("/", 2);
+    return parts.length == 2 && parts[0].matches("localhost|.*[.:A-Z].*") ? parts[0] : "";
+  }
 }

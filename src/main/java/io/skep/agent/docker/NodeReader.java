@@ -22,14 +22,14 @@ final class NodeReader {
 
   private NodeReader() {}
 
-  static NodeDescription read(JsonNode info) {
+  static NodeDescription read(JsonNode info, List<GenericResource> declared) {
     return new NodeDescription(
         info.path("Name").asText(),
         new Platform(info.path("Architecture").asText(), info.path("OSType").asText()),
         new Resources(
             info.path("NCPU").asLong() * NANOS,
             info.path("MemTotal").asLong(),
-            generic(info.path("GenericResources"))),
+            generic(info, declared)),
         new EngineDescription(
             info.path("ServerVersion").asText(),
             labels(info.path("Labels")),
@@ -37,9 +37,18 @@ final class NodeReader {
         null);
   }
 
-  private static @Nullable List<GenericResource> generic(JsonNode list) {
-    List<GenericResource> resources = new ArrayList<>();
-    list.forEach(each -> resources.add(EngineApi.JSON.convertValue(each, GenericResource.class)));
+  /** Those that the daemon's options declare replace those of the engine's settings. */
+  private static @Nullable List<GenericResource> generic(
+      JsonNode info, List<GenericResource> declared) {
+    List<GenericResource> resources =
+        CdiDevices.besides(
+            declared.isEmpty()
+                ? info.path("GenericResources")
+                    .valueStream()
+                    .map(each -> EngineApi.JSON.convertValue(each, GenericResource.class))
+                    .toList()
+                : declared,
+            info);
     return resources.isEmpty() ? null : resources;
   }
 

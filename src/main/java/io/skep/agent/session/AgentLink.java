@@ -17,6 +17,7 @@ import io.skep.protocol.Frame;
 import io.skep.protocol.ManagerCalls;
 import io.skep.protocol.TaskLogs;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** Messages to the link. */
-  public sealed interface Message permits Lead, Follow, Know, LinkUpdate {}
+  public sealed interface Message permits Lead, Follow, Know, Discovered, LinkUpdate {}
 
   /** This node leads, and this is its dispatcher. */
   public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
@@ -46,6 +47,9 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   /** The managers as stored on this node, or as known from Raft. */
   public record Know(Frame.Managers managers) implements Message {}
+
+  /** Further addresses to try, as the known ones do not answer. */
+  public record Discovered(List<String> addresses) implements Message {}
 
   /** How long to look for another leader if a manager names one that did not answer. */
   private static final Duration DOUBT = Duration.ofSeconds(1);
@@ -129,6 +133,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(ClocksReceived.class, this::onClocks)
         .onMessage(AssignmentsReceived.class, it -> did(() -> ordered(it.session())))
         .onMessage(LinkUpdate.PaceReceived.class, it -> did(() -> pace(it.pace())))
+        .onMessage(LinkUpdate.TunnelWanted.class, it -> did(() -> listener.tunnel(it.tunnel())))
+        .onMessage(Discovered.class, it -> did(() -> known.discover(it.addresses())))
         .onMessage(Failed.class, this::onFailed)
         .onMessage(Ended.class, this::onEnded)
         .onMessage(Timer.class, this::onTimer)

@@ -16,6 +16,7 @@ final class KnownManagers {
   private @Nullable String failed;
   private Frame.@Nullable Managers doubted;
   private boolean lost;
+  private List<String> discovered = List.of();
   private int turn = -1;
 
   KnownManagers(String self) {
@@ -55,6 +56,11 @@ final class KnownManagers {
   private boolean isOlder(Frame.Managers said) {
     return said.term() < last.term()
         || (said.term() == last.term() && said.leader() == null && last.leader() != null);
+  }
+
+  /** Adds addresses to try, in place of those that were discovered before. */
+  void discover(List<String> addresses) {
+    discovered = addresses;
   }
 
   /** Records that the session with a manager was lost. */
@@ -115,6 +121,7 @@ final class KnownManagers {
     if (named != null && !others.contains(named)) {
       others.add(named);
     }
+    discovered.stream().filter(each -> !others.contains(each)).forEach(others::add);
     others.remove(self);
     if (others.isEmpty()) {
       return Optional.empty();

@@ -25,4 +25,7 @@ public interface LinkListener {
 
   /** The pace of heartbeats has changed with the size of the swarm. */
   default void pace(Frame.Pace pace) {}
+
+  /** A manager wants to reach this node's engine. */
+  default void tunnel(Frame.Tunnel wanted) {}
 }

@@ -43,4 +43,7 @@ sealed interface LinkUpdate extends AgentLink.Message {
 
   /** A session has begun with this pace of heartbeats, or has changed to it. */
   record PaceReceived(Frame.Pace pace) implements LinkUpdate {}
+
+  /** A manager wants to reach the engine. */
+  record TunnelWanted(Frame.Tunnel tunnel) implements LinkUpdate {}
 }

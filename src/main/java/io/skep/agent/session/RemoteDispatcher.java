@@ -178,6 +178,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.Clocks clocks ->
           link.tell(new LinkUpdate.ClocksReceived(getContext().getSelf(), clocks));
       case Frame.Logs wanted -> logs.open(manager, wanted);
+      case Frame.Tunnel wanted -> link.tell(new LinkUpdate.TunnelWanted(wanted));
       case Frame.LogsEnd ended -> logs.close(ended.id());
       case Frame.Ask ask ->
           agent.tell(new AgentMessage.Ask(ask.id(), ask.question(), getContext().getSelf()));

@@ -66,7 +66,8 @@ final class EventDerivation {
         view = view.apply(logged);
         yield Optional.of(shared(before, logged, action((NetworkEvent) event)));
       }
-      case SWARM, TASK, SUBSCRIPTION, REQUEST, REFUSAL, HISTORY, TERM -> Optional.empty();
+      case SWARM, TASK, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+          Optional.empty();
     };
   }
 

@@ -1,5 +1,10 @@
 package io.skep.api.http;
 
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
 /**
  * An error response: an HTTP status and the message for the client.
  *
@@ -32,5 +37,19 @@ public final class ApiException extends RuntimeException {
   public String words() {
     String words = getMessage();
     return words == null ? "" : words;
+  }
+
+  /**
+   * Blocks until the stage completes. A failure is thrown as itself if it is an error response,
+   * else as status 503.
+   */
+  public static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException | CancellationException e) {
+      throw e.getCause() instanceof ApiException refusal
+          ? refusal
+          : new ApiException(503, String.valueOf(e.getMessage()));
+    }
   }
 }

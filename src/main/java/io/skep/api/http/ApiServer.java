@@ -1,17 +1,22 @@
 package io.skep.api.http;
 
-import io.skep.access.Access;
 import io.skep.api.http.message.SocketDuplex;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,15 +32,18 @@ public final class ApiServer implements AutoCloseable {
 
   private static final int GRACE_SECONDS = 2;
 
-  private final Access access;
+  /** How long a client may keep a connection without proving who it is. */
+  private static final int ANONYMOUS_SECONDS = 30;
+
+  private final RequestFilter filter;
   private final ApiService service;
   private final PassThrough engine;
-  private final List<Listener> listeners = new ArrayList<>();
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final ConcurrentMap<SocketDuplex, CompletableFuture<Void>> clients =
       new ConcurrentHashMap<>();
 
-  private ApiServer(Access access, ApiService service, PassThrough engine) {
-    this.access = access;
+  private ApiServer(RequestFilter filter, ApiService service, PassThrough engine) {
+    this.filter = filter;
     this.service = service;
     this.engine = engine;
   }
@@ -47,10 +55,14 @@ public final class ApiServer implements AutoCloseable {
    * @throws IOException if an address cannot be bound; none stays open then
    */
   public static ApiServer start(
-      ActorSystem<?> system, List<ListenAddress> addresses, Router router, PassThrough engine)
+      ActorSystem<?> system,
+      List<ListenAddress> addresses,
+      Router router,
+      PassThrough engine,
+      RequestFilter filter)
       throws IOException {
     ApiServer server =
-        new ApiServer(Access.CLIENT, new ApiService(system, router, engine::oldestVersion), engine);
+        new ApiServer(filter, new ApiService(system, router, engine::oldestVersion), engine);
     try {
       for (ListenAddress address : addresses) {
         server.listeners.add(Listener.open(address));
@@ -73,7 +85,8 @@ public final class ApiServer implements AutoCloseable {
       throws IOException {
     PassThrough others = new NotFoundHandler();
     ApiServer server =
-        new ApiServer(Access.ANYONE, new ApiService(system, routes, others::oldestVersion), others);
+        new ApiServer(
+            RequestFilter.NONE, new ApiService(system, routes, others::oldestVersion), others);
     server.listeners.add(Listener.openToAll(address));
     server.listeners.forEach(listener -> listener.start(server::serve));
     return server;
@@ -84,11 +97,69 @@ public final class ApiServer implements AutoCloseable {
     return listeners.stream().map(Listener::address).toList();
   }
 
+  /**
+   * Opens a port whose clients have to prove who they are.
+   *
+   * @param tls gives the context for each connection, or none to refuse it; null for a port without
+   *     TLS, which must be on loopback
+   * @return its address
+   * @throws IOException if the address cannot be bound
+   */
+  public ListenAddress addGuardedPort(
+      ListenAddress.Tcp address, @Nullable Supplier<Optional<SSLContext>> tls) throws IOException {
+    Listener listener = tls == null ? Listener.open(address) : Listener.openToAll(address);
+    listeners.add(listener);
+    listener.start(
+        accepted -> {
+          try {
+            serveGuarded(
+                accepted,
+                tls == null
+                    ? null
+                    : tls.get()
+                        .orElseThrow(
+                            () -> new IOException("this node has no certificate for its API")));
+          } catch (IOException failed) {
+            LOG.debug("no TLS with {}: {}", accepted.principal(), failed.getMessage());
+          }
+        });
+    return listener.address();
+  }
+
+  private void serveGuarded(Listener.Accepted accepted, @Nullable SSLContext context)
+      throws IOException {
+    AtomicReference<BooleanSupplier> identified = new AtomicReference<>(() -> false);
+    CompletableFuture.delayedExecutor(ANONYMOUS_SECONDS, TimeUnit.SECONDS)
+        .execute(
+            () -> {
+              if (!identified.get().getAsBoolean()) {
+                accepted.duplex().close();
+              }
+            });
+    TlsDuplex tls = context == null ? null : new TlsDuplex(accepted.duplex(), context);
+    ApiPeer peer = new ApiPeer(accepted.principal(), false, tls == null ? null : tls.handshake());
+    ClientConnection connection =
+        new ClientConnection(tls == null ? accepted.duplex() : tls, peer, filter, service, engine);
+    identified.set(connection::isIdentified);
+    run(accepted, connection);
+  }
+
   private void serve(Listener.Accepted accepted) {
+    run(
+        accepted,
+        new ClientConnection(
+            accepted.duplex(),
+            new ApiPeer(accepted.principal(), true, null),
+            filter,
+            service,
+            engine));
+  }
+
+  private void run(Listener.Accepted accepted, ClientConnection connection) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     clients.put(accepted.duplex(), ended);
     try {
-      new ClientConnection(accepted.duplex(), accepted.principal(), access, service, engine).run();
+      connection.run();
     } finally {
       clients.remove(accepted.duplex());
       ended.complete(null);

@@ -4,7 +4,6 @@ import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.MessageInput;
 import io.skep.api.http.message.RequestHead;
-import io.skep.model.Principal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,18 +47,23 @@ final class ApiService {
    *
    * @throws ApiException if the body is too large; the rest of it has not been read then
    */
-  ApiResponse answer(
-      RequestHead head,
-      RequestTarget target,
-      Principal principal,
-      MessageInput input,
-      Duplex client)
-      throws IOException {
-    ByteString body = body(head, input, client);
-    return handling
-        .answer(head.method(), target, principal, head.headers(), body)
-        .toCompletableFuture()
-        .join();
+  ApiResponse answer(IncomingRequest request) throws IOException {
+    ByteString body = request.body();
+    RequestHead head = request.head();
+    return request
+        .answer()
+        .orElseGet(
+            () ->
+                request.edited(
+                    handling
+                        .answer(
+                            head.method(),
+                            request.target(),
+                            request.principal(),
+                            head.headers(),
+                            body)
+                        .toCompletableFuture()
+                        .join()));
   }
 
   /**
@@ -72,8 +76,7 @@ final class ApiService {
     return StreamedAnswer.start(head, answer, client, readerDone, system);
   }
 
-  private static ByteString body(RequestHead head, MessageInput input, Duplex client)
-      throws IOException {
+  static ByteString body(RequestHead head, MessageInput input, Duplex client) throws IOException {
     BodyFraming framing = BodyFraming.of(head);
     if (framing.equals(BodyFraming.NONE)) {
       return ByteString.emptyByteString();

@@ -1,8 +1,5 @@
 package io.skep.api.http;
 
-import io.skep.access.Access;
-import io.skep.access.Authorization;
-import io.skep.access.Caller;
 import io.skep.api.http.ResponseInProgress.ConnectionUse;
 import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.ByteOutput;
@@ -10,10 +7,12 @@ import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.MalformedMessageException;
 import io.skep.api.http.message.MessageInput;
 import io.skep.api.http.message.RequestHead;
-import io.skep.model.Principal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,26 +29,23 @@ import org.slf4j.LoggerFactory;
 final class ClientConnection implements Runnable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+  private static final Duration RECHECK = Duration.ofSeconds(2);
 
   private final Duplex client;
-  private final Principal principal;
-  private final Access access;
+  private final ApiPeer peer;
+  private final RequestFilter filter;
   private final ApiService service;
   private final PassThrough engine;
   private final MessageInput input;
   private final CompletableFuture<Void> readerDone = new CompletableFuture<>();
   private @Nullable ResponseInProgress current;
+  private volatile boolean identified;
 
-  /**
-   * Creates a connection.
-   *
-   * @param access what each of its requests requires
-   */
   ClientConnection(
-      Duplex client, Principal principal, Access access, ApiService service, PassThrough engine) {
+      Duplex client, ApiPeer peer, RequestFilter filter, ApiService service, PassThrough engine) {
     this.client = client;
-    this.principal = principal;
-    this.access = access;
+    this.peer = peer;
+    this.filter = filter;
     this.service = service;
     this.engine = engine;
     this.input = new MessageInput(client);
@@ -62,7 +58,7 @@ final class ClientConnection implements Runnable {
     } catch (MalformedMessageException malformed) {
       refuse(new ApiException(400, String.valueOf(malformed.getMessage())));
     } catch (IOException gone) {
-      LOG.debug("client {} disconnected: {}", principal, gone.toString());
+      LOG.debug("client {} disconnected: {}", peer.principal(), gone.toString());
     } finally {
       readerDone.complete(null);
       if (current != null) {
@@ -105,31 +101,63 @@ final class ClientConnection implements Runnable {
    * another one.
    */
   private boolean begin(RequestHead head) throws IOException {
-    RequestTarget target = RequestTarget.parse(head.target());
+    IncomingRequest request = new IncomingRequest(peer, head, input, client);
     try {
-      Authorization.check(Caller.ofApi(principal), access)
-          .ifPresent(
-              denial -> {
-                throw new ApiException(denial.status(), denial.message());
-              });
-      PastRequests.check(head.method(), target, head.headers());
-      if (service.serves(head.method(), target)) {
-        return answer(head, target);
+      PastRequests.check(head.method(), request.target(), head.headers());
+      filter.apply(request);
+      if (!request.principal().equals(peer.principal())) {
+        identified = true;
       }
-      exchange(head, target);
+      if (request.answer().isPresent()
+          || (request.engine().isEmpty() && service.serves(head.method(), request.target()))) {
+        return answer(request);
+      }
+      exchange(request, request.engine().orElse(engine));
       return true;
     } catch (ApiException refusal) {
       refuse(refusal);
       return false;
+    } catch (RuntimeException bug) {
+      LOG.error("{} {} failed", head.method(), request.target().path(), bug);
+      refuse(new ApiException(500, "internal error; see the daemon's log"));
+      return false;
     }
   }
 
-  private boolean answer(RequestHead head, RequestTarget target) throws IOException {
+  /** Whether a request has proved who the client is. */
+  boolean isIdentified() {
+    return identified;
+  }
+
+  /** Closes the connection if a condition of the request fails while its response goes on. */
+  private void watch(IncomingRequest request, ResponseInProgress response) {
+    if (request.conditions().isEmpty()) {
+      return;
+    }
+    CompletableFuture.delayedExecutor(
+            RECHECK.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread)
+        .execute(
+            () -> {
+              if (readerDone.isDone() || response.isKept()) {
+                return;
+              }
+              if (request.conditions().stream().allMatch(BooleanSupplier::getAsBoolean)) {
+                watch(request, response);
+              } else {
+                client.close();
+                response.close();
+              }
+            });
+  }
+
+  private boolean answer(IncomingRequest request) throws IOException {
     current = null;
-    ApiResponse answer = service.answer(head, target, principal, input, client);
+    RequestHead head = request.head();
+    ApiResponse answer = service.answer(request);
     switch (answer.body()) {
       case ApiResponse.Streamed streamed -> {
         current = service.stream(head, answer, client, readerDone);
+        watch(request, current);
         return true;
       }
       case ApiResponse.Whole(ByteString body) -> {
@@ -144,21 +172,21 @@ final class ClientConnection implements Runnable {
   }
 
   /** Forwards a request and its body to the engine. */
-  private void exchange(RequestHead head, RequestTarget target) throws IOException {
-    RequestHead lowered =
-        engine.request(head, target); // may throw, so before connecting to the engine
-    ProxyExchange.Server server = toEngine();
-    BodyFraming framing = BodyFraming.of(head);
+  private void exchange(IncomingRequest request, PassThrough to) throws IOException {
+    RequestHead head = request.head();
+    // These may throw, so they come before the connection to the engine.
+    RequestHead lowered = to.request(head, request.target());
+    var _ = BodyFraming.of(head);
+    ProxyExchange.Server server = connect(to);
     ProxyExchange proxyExchange = new ProxyExchange(head, server, client, readerDone);
     current = proxyExchange;
     Thread.ofVirtual().name("api-answer").start(proxyExchange);
-    ToServer out = new ToServer(server.duplex());
-    out.write(lowered.bytes());
-    input.copyBody(framing, out);
+    watch(request, proxyExchange);
+    request.forward(lowered, new ToServer(server.duplex()));
     proxyExchange.requestSent();
   }
 
-  private ProxyExchange.Server toEngine() {
+  private static ProxyExchange.Server connect(PassThrough engine) {
     try {
       Duplex duplex = engine.open();
       return new ProxyExchange.Server(duplex, new MessageInput(duplex), engine::response);

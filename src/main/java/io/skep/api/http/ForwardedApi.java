@@ -1,5 +1,6 @@
 package io.skep.api.http;
 
+import io.skep.api.http.message.Duplex;
 import io.skep.model.Principal;
 import java.util.Locale;
 import java.util.Set;
@@ -32,6 +33,8 @@ public final class ForwardedApi {
           AFTER.toLowerCase(Locale.ROOT));
 
   private final RequestHandling handling;
+  private final ApiService noRoutes;
+  private final PassThrough engine;
 
   /** Whether only managers may send this header; the name must be in lower case. */
   static boolean isOfManagers(String header) {
@@ -40,6 +43,13 @@ public final class ForwardedApi {
 
   /** Serves these routes. */
   public ForwardedApi(Router router, ActorSystem<?> system) {
+    this(router, new NotFoundHandler(), system);
+  }
+
+  /** Serves these routes, and this engine to managers that open a tunnel. */
+  public ForwardedApi(Router router, PassThrough engine, ActorSystem<?> system) {
+    this.engine = engine;
+    this.noRoutes = new ApiService(system, Router.builder().build(), engine::oldestVersion);
     this.handling = RequestHandling.ofManagers(router, system);
   }
 
@@ -50,5 +60,19 @@ public final class ForwardedApi {
    */
   public CompletionStage<HttpResponse> handle(HttpRequest request, Principal principal) {
     return handling.handle(request, principal);
+  }
+
+  /**
+   * Passes the requests in a tunnel to this node's engine, until it ends. The manager at the other
+   * end has authorized them.
+   */
+  public void serveEngine(Duplex tunnel) {
+    new ClientConnection(
+            tunnel,
+            new ApiPeer(Principal.system("tunnel"), true, null),
+            RequestFilter.NONE,
+            noRoutes,
+            engine)
+        .run();
   }
 }

@@ -16,6 +16,7 @@ final class PastRequests {
   private static final List<RoutePattern> KNOWN =
       Stream.of(
               "/swarm",
+              "/skep/v1/overview",
               "/services",
               "/services/{id}",
               "/tasks",

@@ -11,16 +11,17 @@ import java.util.Optional;
  * <p>{@code {name}} matches one non-empty segment. {@code {name*}} matches one or more segments
  * including the slashes between them, as in image names.
  */
-record RoutePattern(List<String> segments) {
+public record RoutePattern(List<String> segments) {
 
-  RoutePattern {
+  public RoutePattern {
     segments = List.copyOf(segments);
     if (segments.stream().filter(RoutePattern::spans).count() > 1) {
       throw new IllegalArgumentException("segments: " + segments + " (expected: at most one {x*})");
     }
   }
 
-  static RoutePattern of(String path) {
+  /** Parses a path, which starts with a slash. */
+  public static RoutePattern of(String path) {
     if (!path.startsWith("/")) {
       throw new IllegalArgumentException("path: " + path + " (expected: to start with /)");
     }
@@ -28,7 +29,7 @@ record RoutePattern(List<String> segments) {
   }
 
   /** The values of the named parts if the path matches; else empty. */
-  Optional<Map<String, String>> match(List<String> path) {
+  public Optional<Map<String, String>> match(List<String> path) {
     String first = segments.getFirst();
     if (path.isEmpty() || (!first.startsWith("{") && !first.equals(path.getFirst()))) {
       return Optional.empty();

@@ -30,6 +30,13 @@ public final class Router {
     return new Builder();
   }
 
+  /** All routes in order, each as {@code METHOD /path}. */
+  public List<String> names() {
+    return routes.stream()
+        .map(route -> route.method() + " /" + String.join("/", route.pattern().segments()))
+        .toList();
+  }
+
   Optional<Match> match(String method, RequestTarget target) {
     List<String> segments = target.segments();
     for (Route route : routes) {

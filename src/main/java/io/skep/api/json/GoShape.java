@@ -87,6 +87,9 @@ final class GoShape {
     if (type == boolean.class || type == Boolean.class) {
       return expect(node.isBoolean(), node, "bool", place);
     }
+    if (type == Long.class) {
+      return integer(node, "int64", place);
+    }
     if (type == double.class) {
       return expect(node.isNumber(), node, "float32", place);
     }

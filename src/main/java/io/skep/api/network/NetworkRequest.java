@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The body of {@code POST /networks/create}. */
 @DockerJson
-record NetworkRequest(
+public record NetworkRequest(
     @Nullable String name,
     @Nullable String driver,
     @Nullable String scope,
@@ -39,7 +39,7 @@ record NetworkRequest(
   /**
    * Whether the network belongs to the swarm. Configuration-only networks always belong to a node.
    */
-  boolean spans() {
+  public boolean spans() {
     return !configOnly && ("overlay".equals(driver) || "swarm".equals(scope) || ingress);
   }
 
@@ -48,7 +48,8 @@ record NetworkRequest(
     return "overlay".equals(driver) && "local".equals(scope);
   }
 
-  NetworkSpec spec() {
+  /** The spec that the swarm would store. */
+  public NetworkSpec spec() {
     String named = driver == null || driver.isEmpty() ? "overlay" : driver;
     String addresses = ipam == null ? null : ipam.driver();
     String given = addresses == null ? "" : addresses;

@@ -1,6 +1,8 @@
 package io.skep.api.proxy;
 
 import io.skep.api.http.ListenAddress;
+import io.skep.api.http.PassThrough;
+import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.Headers;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,9 @@ public final class EngineClient {
 
   /** The same where the engine adds up the sizes of files. */
   private static final long SIZES_SECONDS = 600;
+
+  /** In bytes; no worker may fill the memory of a manager. */
+  private static final int LARGEST_CALL = 4 << 20;
 
   private final ListenAddress address;
 
@@ -70,7 +76,7 @@ public final class EngineClient {
           long limit = path.contains("size=") ? SIZES_SECONDS : DEADLINE_SECONDS;
           CompletionStage<Answer> bounded = answer.orTimeout(limit, TimeUnit.SECONDS);
           bounded.whenComplete((done, failure) -> engine.close());
-          answer.complete(exchange(engine, method, path, headers, body));
+          answer.complete(exchange(engine, method, path, headers, body, Integer.MAX_VALUE));
         });
     return answer;
   }
@@ -100,8 +106,32 @@ public final class EngineClient {
     return answer;
   }
 
+  /**
+   * Sends a request with a JSON body, which may be empty, to the engine of any node. Blocks for up
+   * to a minute.
+   *
+   * @throws ApiException if the engine does not respond
+   */
+  public static Answer call(PassThrough engine, String method, String path, ByteString body) {
+    String lowered =
+        engine.request(head(method, path, Headers.NONE, 0), RequestTarget.parse(path)).target();
+    try (Duplex connection = engine.open()) {
+      CompletableFuture.delayedExecutor(DEADLINE_SECONDS, TimeUnit.SECONDS)
+          .execute(connection::close);
+      return exchange(
+          connection,
+          method,
+          lowered,
+          Headers.NONE.with("Content-Type", "application/json"),
+          body,
+          LARGEST_CALL);
+    } catch (IOException e) {
+      throw engine.unreachable(e);
+    }
+  }
+
   private static Answer exchange(
-      Duplex engine, String method, String path, Headers headers, ByteString body)
+      Duplex engine, String method, String path, Headers headers, ByteString body, int largest)
       throws IOException {
     engine.write(head(method, path, headers, body.size()).bytes());
     try {
@@ -113,7 +143,15 @@ public final class EngineClient {
     MessageInput input = new MessageInput(engine);
     ResponseHead head = input.readResponse();
     ByteStrings bytes = new ByteStrings();
-    input.decodeBody(BodyFraming.of(method, head), bytes);
+    AtomicLong size = new AtomicLong();
+    input.decodeBody(
+        BodyFraming.of(method, head),
+        piece -> {
+          if (size.addAndGet(piece.remaining()) > largest) {
+            throw new IOException("the response is larger than " + largest + " bytes");
+          }
+          bytes.write(piece);
+        });
     return new Answer(head, bytes.all());
   }
 

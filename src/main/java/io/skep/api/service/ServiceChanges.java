@@ -8,6 +8,7 @@ import io.skep.api.Mutations;
 import io.skep.api.ObjectLookup;
 import io.skep.api.ObjectLookup.Found;
 import io.skep.api.Versions;
+import io.skep.api.automation.Automation;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -218,6 +219,7 @@ public final class ServiceChanges {
     }
     ErrorResponses.require(ServiceSpecs.invalid(spec));
     ErrorResponses.require(TemplateChecks.fault(spec));
+    Automation.check(spec);
     return spec;
   }
 

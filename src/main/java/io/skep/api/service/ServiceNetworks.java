@@ -12,11 +12,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the networks of a service, given by name or id, to ids. */
-final class ServiceNetworks {
+public final class ServiceNetworks {
   private ServiceNetworks() {}
 
   /** Returns the spec with network ids; throws {@link ApiException} if a network does not exist. */
-  static ServiceSpec resolved(SwarmView view, ServiceSpec spec) {
+  public static ServiceSpec resolved(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     List<NetworkAttachment> ofTask = task == null ? null : task.networks();
     return task == null || ofTask == null || ofTask.isEmpty()

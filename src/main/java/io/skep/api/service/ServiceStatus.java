@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * counts them, and so may show {@code 2/1} replicas for a while.
  */
 @DockerJson
-record ServiceStatus(long runningTasks, long desiredTasks, long completedTasks) {
+public record ServiceStatus(long runningTasks, long desiredTasks, long completedTasks) {
 
-  static ServiceStatus of(SwarmView view, ServiceId id, Service service) {
+  /** Counts the tasks. */
+  public static ServiceStatus of(SwarmView view, ServiceId id, Service service) {
     long running = 0;
     long wanted = 0;
     long completed = 0;

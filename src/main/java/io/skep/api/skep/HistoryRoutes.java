@@ -104,7 +104,7 @@ public final class HistoryRoutes {
         case SECRET, CONFIG, NETWORK, SUBSCRIPTION ->
             view.shared().names().getOrDefault(new ObjectName(kind, asked), asked);
         case SWARM -> "swarm";
-        case REQUEST, REFUSAL, HISTORY, TERM -> asked;
+        case REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> asked;
       };
     } catch (ApiException e) {
       if (e.status() == 404) {

@@ -16,6 +16,8 @@ import io.skep.entity.node.NodeState;
 import io.skep.model.spec.ApiString;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.Reachability;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,11 +47,13 @@ public final class Metrics {
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final MetricsSource measured;
+  private final TaskMetrics taskMetrics;
   private final Histogram requests =
       Histogram.builder()
           .name("skep_request_duration_seconds")
           .help("Time until the API began to respond, without requests forwarded to the engine")
           .labelNames("method", "code")
+          .withoutExemplars()
           .classicOnly()
           .classicUpperBounds(SECONDS)
           .register(registry);
@@ -57,6 +61,7 @@ public final class Metrics {
       Histogram.builder()
           .name("skep_journal_write_duration_seconds")
           .help("Time until an event written by this manager was committed")
+          .withoutExemplars()
           .classicOnly()
           .classicUpperBounds(SECONDS)
           .register(registry);
@@ -64,6 +69,7 @@ public final class Metrics {
   /** Registers all metrics. */
   public Metrics(MetricsSource measured) {
     this.measured = measured;
+    this.taskMetrics = new TaskMetrics(registry, measured);
     JvmMetrics.builder().register(registry);
     gauge("skep_journal_last_index", "Index of the last committed event", Managing::lastIndex);
     gauge("skep_view_index", "Index of the last event in the view", it -> it.view().index());
@@ -224,6 +230,11 @@ public final class Metrics {
   /** Records how long it took until a write to the journal was durable, in nanoseconds. */
   public void wrote(long nanos) {
     writes.observe(seconds(nanos));
+  }
+
+  /** Records how long tasks took to be placed and started; for the events of the own term. */
+  public void decided(SwarmView view, List<LoggedEvent> events) {
+    events.forEach(event -> taskMetrics.observe(view, event));
   }
 
   private static double seconds(long nanos) {

@@ -2,6 +2,7 @@ package io.skep.api.skep;
 
 import io.skep.api.Gate;
 import io.skep.api.Idempotency;
+import io.skep.api.access.AccessRoutes;
 import io.skep.api.http.Router;
 import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.api.undo.UndoRoutes;
@@ -31,6 +32,8 @@ public final class NativeRoutes {
     new WhatIfRoutes(gate, reader).addTo(routes);
     new RetentionRoutes(gate).addTo(routes);
     new UpgradeRoutes(gate).addTo(routes);
+    new AccessRoutes(gate).addChanges(routes);
+    new RebalanceRoutes(gate, reader).addTo(routes);
     new TokenRoutes(gate).addTo(routes);
     new SubscriptionRoutes(gate).addTo(routes);
     new NetworkRoutes(gate).addTo(routes);

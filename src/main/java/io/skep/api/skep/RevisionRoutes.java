@@ -13,6 +13,7 @@ import io.skep.api.ObjectLookup;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.service.ServiceRollback;
@@ -21,6 +22,7 @@ import io.skep.model.EntityKind;
 import io.skep.state.SwarmView;
 import io.skep.state.history.Revision;
 import io.skep.state.history.Revisions;
+import io.skep.state.history.SpecDiff;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +80,14 @@ public final class RevisionRoutes {
     ArrayNode array = json.putArray("revisions");
     Revision before = null;
     for (Revision revision : revisions) {
-      array.add(json(revision).put("changed", revision.changed(before)));
+      array.add(
+          json(revision)
+              .put("changed", revision.changed(before))
+              .<ObjectNode>set(
+                  "changes",
+                  SpecDiff.of(
+                      before == null ? Json.object() : DockerMapper.tree(before.spec()),
+                      DockerMapper.tree(revision.spec()))));
       before = revision;
     }
     return ApiResponse.json(200, json);
@@ -128,7 +137,8 @@ public final class RevisionRoutes {
                 .thenCompose(revision -> ServiceRollback.to(swarm, request, asked, revision)));
   }
 
-  private static Revision revision(ActiveSwarm swarm, String asked, long number) {
+  /** Reads a revision of a service from disk; throws {@link ApiException} if there is none. */
+  public static Revision revision(ActiveSwarm swarm, String asked, long number) {
     String id = ObjectLookup.service(swarm.view().current(), asked).id().value();
     List<Revision> revisions =
         Revisions.of(swarm.history().of(EntityKind.SERVICE.persistenceId(id)));
@@ -138,7 +148,8 @@ public final class RevisionRoutes {
         .orElseThrow(() -> ErrorResponses.of(new NoSuchRevision(id, number, revisions.size())));
   }
 
-  private static long number(String text) {
+  /** Parses the number of a revision; throws {@link ApiException} 400. */
+  public static long number(String text) {
     if (text.matches("[0-9]{1,18}")) {
       return Long.parseLong(text);
     }

@@ -2,6 +2,7 @@ package io.skep.api.swarm;
 
 import io.skep.api.ErrorResponses;
 import io.skep.api.http.ApiException;
+import io.skep.discovery.Discovery;
 import io.skep.model.spec.ApiString;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.swarm.SwarmSpec;
@@ -79,7 +80,10 @@ public final class InitChecks {
     if (remote == null || remote.isEmpty()) {
       throw new ApiException(400, "at least 1 RemoteAddr is required to join");
     }
-    List<String> managers = remote.stream().map(InitChecks::manager).toList();
+    List<String> managers =
+        remote.stream()
+            .map(each -> each.startsWith(Discovery.SCHEME) ? each : manager(each))
+            .toList();
     AddressOption advertise = advertise(asked.advertiseAddr(), listen);
     AddressOption dataPath = nonZero(asked.dataPathAddr(), 0, DATA_PATH);
     return new SwarmJoin(

@@ -32,7 +32,7 @@ record Specs(SwarmView view) {
       case CONFIG -> spec(view.shared().configs().get(new ConfigId(id)), SealedPayload::spec);
       case NETWORK ->
           spec(view.shared().networks().get(new NetworkId(id)), network -> network.spec());
-      case TASK, SUBSCRIPTION, REQUEST, REFUSAL, HISTORY, TERM -> Optional.empty();
+      case TASK, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> Optional.empty();
     };
   }
 

@@ -2,6 +2,8 @@ package io.skep.daemon.manager;
 
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.node.NodeCommand;
@@ -124,5 +126,15 @@ final class LeaderCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta) {
     return lead(commands -> commands.history(removed, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
+    return lead(commands -> commands.access(change, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
+    return lead(commands -> commands.exec(id, entered, meta));
   }
 }

@@ -71,6 +71,7 @@ public final class SwarmManager implements AutoCloseable {
   private final LeaderAnnouncer leaderAnnouncer;
   private final Autolock autolock;
   private final LogBroker logs;
+  private final EngineTunnels tunnels;
   private final NetworkCheck networkCheck;
   private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
   private final ViewCheckpoints checkpoints;
@@ -148,6 +149,7 @@ public final class SwarmManager implements AutoCloseable {
                 "gate",
                 Props.empty());
     this.leaderAnnouncer = new LeaderAnnouncer(node.actors(), system, gossip, links, gate, clocks);
+    this.tunnels = new EngineTunnels(context, node.actors(), gate);
     this.autolock = new Autolock(context.keys(), system.view());
     this.logs =
         new LogBroker(
@@ -303,6 +305,7 @@ public final class SwarmManager implements AutoCloseable {
             ids);
     return JoinRoutes.of(joinService, context.client())
         .and(SessionRoutes.of(node.actors(), gate, logs))
+        .and(tunnels.routes())
         .and(new NetworkCheckRoute(system, networkCheck).routes())
         .and(new ViewDigests(system.view(), journal.log(), readers).routes())
         .and(new ManagerPromotion(system, context, ids).routes())
@@ -378,6 +381,10 @@ public final class SwarmManager implements AutoCloseable {
   /** Completes when this manager has been removed from the Raft group. */
   public CompletionStage<Void> removed() {
     return system.managers().removed();
+  }
+
+  public EngineTunnels tunnels() {
+    return tunnels;
   }
 
   public ManagerSystem system() {

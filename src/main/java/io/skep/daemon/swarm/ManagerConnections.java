@@ -6,6 +6,7 @@ import io.skep.ca.control.CertificateRenewer;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.ManagerRenewalClient;
+import io.skep.daemon.manager.EngineTunnels;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.protocol.Frame;
 import io.skep.protocol.TaskLogs;
@@ -51,6 +52,7 @@ public final class ManagerConnections {
 
   private final NodeContext context;
   private final NodeGossip gossip;
+  private final ManagerDiscovery discovery;
   private final Consumer<List<String>> saveManagers;
   private final ActorRef<AgentLink.Message> link;
   private final ActorRef<CertificateRenewer.Message> renewal;
@@ -74,6 +76,7 @@ public final class ManagerConnections {
       Consumer<List<String>> saveManagers) {
     this.context = context;
     this.gossip = gossip;
+    this.discovery = new ManagerDiscovery(context.settings().discovery());
     this.saveManagers = saveManagers;
     this.managers = context.state().managers();
     SecureRandom random = new SecureRandom();
@@ -241,12 +244,18 @@ public final class ManagerConnections {
 
     @Override
     public void notReached(String why) {
+      discovery.search(found -> link.tell(new AgentLink.Discovered(found)));
       boolean shutOut = why.contains("certificate") || why.contains(HUNG_UP);
       String now = unreached(plain(why), managers) + (shutOut ? SHUT_OUT : WAY);
       if (failure.isEmpty() || (shutOut && !now.equals(failure))) {
         LOG.warn("{}", now);
       }
       failure = now;
+    }
+
+    @Override
+    public void tunnel(Frame.Tunnel wanted) {
+      EngineTunnels.call(context, wanted);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.skep.ca.UnlockKey;
 import io.skep.daemon.DaemonOptions;
 import io.skep.daemon.DataDirectory;
 import io.skep.daemon.StartupException;
+import io.skep.daemon.manager.SwarmManager;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +53,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private volatile @Nullable LockedSwarm locked;
   private volatile @Nullable SwarmState changing;
   private volatile @Nullable ForwardedApi api;
-  private volatile LongConsumer writes = nanos -> {};
+  private volatile Consumer<SwarmManager> managing = manager -> {};
 
   /** Creates the host without starting anything. Join requests use the given actor system. */
   public SwarmHost(
@@ -79,9 +79,9 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     api = forwarded;
   }
 
-  /** Sets a consumer for the duration of each journal write, in nanoseconds. */
-  public void measure(LongConsumer taken) {
-    writes = taken;
+  /** Sets what is done each time that this node starts as a manager. */
+  public void onManaging(Consumer<SwarmManager> started) {
+    managing = started;
   }
 
   private SwarmNode.Surroundings around() {
@@ -130,7 +130,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   private void enter(SwarmNode next) {
     swarmNode = next;
-    next.manager().ifPresent(manager -> manager.system().journal().measure(writes));
+    next.manager().ifPresent(managing);
     if (next.isElsewhere()) {
       LOG.error("{}", next.localStatus().error());
       soon(() -> awaitAddress(next));

@@ -68,7 +68,10 @@ final class SwarmJoiner {
   void begin(SwarmJoin request, CompletableFuture<Void> done) {
     try {
       door.requireOutside().run();
-      NodeEnrollment nodeEnrollment = NodeEnrollment.of(request, options.defaultAdvertiseAddress());
+      NodeEnrollment nodeEnrollment =
+          NodeEnrollment.of(
+              new ManagerDiscovery(options.settings().discovery()).resolve(request),
+              options.defaultAdvertiseAddress());
       PendingJoin joining = new PendingJoin(nodeEnrollment, options, system, done);
       pending = joining;
       joining.start(

@@ -250,6 +250,7 @@ public final class SwarmNode implements AutoCloseable {
                   });
     }
     if (manager != null) {
+      new ManagerDiscovery(context.settings().discovery()).announce(manager.system());
       exit.watch(
           manager.removed(), this::state, () -> surroundings.renewed().accept(NodeRole.MANAGER));
     }

@@ -27,6 +27,7 @@ import io.skep.entity.payload.SealedPayload;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.copy.EventSource;
+import io.skep.journal.copy.EventTarget;
 import io.skep.journal.copy.JournalCopy;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.model.EntityKind;
@@ -181,15 +182,12 @@ public final class SwarmRestore {
       replaceCa(commands, keys.vault(), ca);
     }
     replaceNodes(commands, state, request.takeOver());
-    try (RaftEventTarget target =
+    try (EventTarget target =
         RaftEventTarget.create(
             JournalOpening.folder(folder), state.nodeId().value(), state.raft())) {
       new JournalCopy(past.last().index(), old.cipher(), cipher, progress).run(events, target);
       target.add(commands.events());
       target.complete();
-      if (request.takeOver()) {
-        target.supersede();
-      }
     }
     List<String> lost = lost(keys);
     if (old.hasOldKeys()) {

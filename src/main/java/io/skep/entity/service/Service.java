@@ -2,6 +2,7 @@ package io.skep.entity.service;
 
 import io.skep.model.Sealed;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -29,5 +30,12 @@ public record Service(
   public String name() {
     String name = spec.name();
     return name == null ? "" : name;
+  }
+
+  /** Whether no update or rollback is under way or paused. */
+  public boolean hasSettled() {
+    return updateStatus == null
+        || UpdateState.COMPLETED.is(updateStatus.state())
+        || UpdateState.ROLLBACK_COMPLETED.is(updateStatus.state());
   }
 }

@@ -107,9 +107,4 @@ public final class RaftEventTarget implements EventTarget {
   public void close() {
     store.close();
   }
-
-  /** Lets the completed journal begin with a term that is higher than all of the old swarm. */
-  public void supersede() throws IOException {
-    GroupStorage.supersede(GroupConfig.alone(journal.resolve("raft"), node).groupDir());
-  }
 }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Immutable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The spec of a service; the API returns it as it was sent. */
@@ -33,5 +35,45 @@ public record ServiceSpec(
   public ServiceSpec withNetworks(@Nullable List<NetworkAttachment> next) {
     return new ServiceSpec(
         name, labels, taskTemplate, mode, updateConfig, rollbackConfig, next, endpointSpec);
+  }
+
+  /** Returns this spec with another mode, as for scaling. */
+  public ServiceSpec withMode(@Nullable ServiceMode next) {
+    return new ServiceSpec(
+        name, labels, taskTemplate, next, updateConfig, rollbackConfig, networks, endpointSpec);
+  }
+
+  /** Returns this spec with one more label, or another value for it. */
+  public ServiceSpec withLabel(String key, String value) {
+    Map<String, String> next = new TreeMap<>(Immutable.sortedOrEmpty(labels));
+    next.put(key, value);
+    return new ServiceSpec(
+        name, next, taskTemplate, mode, updateConfig, rollbackConfig, networks, endpointSpec);
+  }
+
+  /** Returns the value of a label. */
+  public Optional<String> label(String key) {
+    return Optional.ofNullable(labels == null ? null : labels.get(key));
+  }
+
+  /** Returns the image; empty if there is none. */
+  public String image() {
+    return taskTemplate == null ? "" : taskTemplate.image();
+  }
+
+  /** Whether this is a job. */
+  public boolean runsToCompletion() {
+    return mode != null && (mode.replicatedJob() != null || mode.globalJob() != null);
+  }
+
+  /** Returns the number of replicas; empty for jobs and global services. */
+  public Optional<Long> replicas() {
+    return runsToCompletion() || (mode != null && mode.global() != null)
+        ? Optional.empty()
+        : Optional.of(
+            Optional.ofNullable(mode)
+                .map(ServiceMode::replicated)
+                .map(Replicated::replicas)
+                .orElse(1L));
   }
 }

@@ -3,6 +3,7 @@ package io.skep.model.spec;
 import io.skep.model.Immutable;
 import io.skep.model.spec.container.ContainerSpec;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The template for the tasks of a service. */
@@ -81,5 +82,10 @@ public record TaskSpec(
         logDriver,
         forceUpdate,
         next);
+  }
+
+  /** Returns the image; empty if there is none. */
+  public String image() {
+    return containerSpec == null ? "" : Objects.requireNonNullElse(containerSpec.image(), "");
   }
 }

@@ -68,7 +68,7 @@ final class ForcedConfiguration {
    * <p>The term is written before the log entry. If the entry is missing after a crash, this only
    * looks like an election that failed.
    */
-  static long raiseTerm(Path meta) throws IOException {
+  private static long raiseTerm(Path meta) throws IOException {
     var properties = new Properties();
     properties.load(new StringReader(Files.readString(meta)));
     long held = Long.parseLong(properties.getProperty("term"));

@@ -131,9 +131,4 @@ public final class GroupStorage {
       }
     }
   }
-
-  /** Raises the term of a stopped member above all terms that other members may have led. */
-  public static void supersede(Path group) throws IOException {
-    ForcedConfiguration.raiseTerm(RaftMetadataFiles.meta(group.resolve("current")));
-  }
 }

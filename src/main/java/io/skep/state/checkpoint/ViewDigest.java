@@ -28,6 +28,7 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
   public static ViewDigest of(SwarmView view) {
     SortedMap<String, String> parts = new TreeMap<>();
     parts.put("swarm", single(view.cluster()));
+    parts.put("policy", single(view.policy()));
     parts.put("nodes", entries(view.nodes()));
     parts.put("services", entries(view.services()));
     parts.put("tasks", entries(view.tasks()));

@@ -88,7 +88,7 @@ public record DisplayNames(SwarmView view) {
 
   /** Returns the name of a user, the hostname of a node, or the name of a component. */
   public String who(Principal who) {
-    String name = who.name().replaceFirst("@[^@]*$", "");
+    String name = who.name().replaceFirst("@[^@.]*$", "");
     return switch (who.kind()) {
       case "node" -> node(new NodeId(name));
       case "user" -> name.replaceFirst("\\(\\d+\\)$", "");

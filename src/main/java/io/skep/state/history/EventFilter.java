@@ -113,14 +113,14 @@ public final class EventFilter implements Predicate<LoggedEvent> {
 
   private boolean isByNode(LoggedEvent event) {
     Principal principal = event.recorded().meta().principal();
-    String node = EntityKind.NODE.persistenceId(principal.name().replaceFirst("@[^@]*$", ""));
+    String node = EntityKind.NODE.persistenceId(principal.name().replaceFirst("@[^@.]*$", ""));
     return principal.kind().equals("node") && author.filter(it -> it.isKnown(node)).isPresent();
   }
 
   private static boolean isBy(LoggedEvent event, String wanted) {
     String whole = event.recorded().meta().principal().toString();
     String name = event.recorded().meta().principal().name();
-    String anywhere = name.replaceFirst("@[^@]*$", "");
+    String anywhere = name.replaceFirst("@[^@.]*$", "");
     return whole.equals(wanted)
         || whole.startsWith(wanted + "@")
         || name.equals(wanted)

@@ -1,5 +1,7 @@
 package io.skep.state.history;
 
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
@@ -13,6 +15,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.journal.TermOpened;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -47,7 +50,9 @@ public record EventSummary(String by, String subject, String deed, String detail
     String by = new DisplayNames(after).who(logged.recorded().meta().principal());
     return switch (logged.recorded().event()) {
       case NodeEvent event -> node(by, before, after, new NodeId(logged.id()), event);
-      case ServiceEvent event -> service(by, before, after, new ServiceId(logged.id()), event);
+      case ServiceEvent event ->
+          service(by, before, after, new ServiceId(logged.id()), event)
+              .because(motive(logged.recorded().meta()));
       case TaskEvent event -> task(by, before, after, new TaskId(logged.id()), event);
       case CommandRefused event ->
           new EventSummary(
@@ -56,6 +61,10 @@ public record EventSummary(String by, String subject, String deed, String detail
               REFUSED,
               event.reason()
                   + (event.repeated() == null ? "" : ", " + event.repeated() + " times"));
+      case ContainerEntered event ->
+          new EventSummary(
+              by, event.container(), event.action(), String.join(" ", event.command()));
+      case AccessEvent event -> new EventSummary(by, "access", deed(logged), detail(event));
       case EmptiedEvent event ->
           new EventSummary(by, shared(before, after, logged), "removed the event's content", "");
       case HistoryRemoved event ->
@@ -69,6 +78,13 @@ public record EventSummary(String by, String subject, String deed, String detail
           new EventSummary(by, shared(before, after, logged), deed(logged), detail(event));
       default -> new EventSummary(by, shared(before, after, logged), deed(logged), "");
     };
+  }
+
+  /** Why a component has changed a service of its own accord; empty for users and consequences. */
+  private static String motive(Meta meta) {
+    return meta.principal().kind().equals("system") && meta.cause().requestId().isPresent()
+        ? meta.cause().value().replaceFirst("^\\S+ ", "")
+        : "";
   }
 
   /** Returns a sentence such as {@code root updated web: replicas 2 -> 3}. */
@@ -116,6 +132,19 @@ public record EventSummary(String by, String subject, String deed, String detail
       case SubscriptionEvent.SubscriptionCreated it -> "";
       case SubscriptionEvent.RedeliveryStarted it -> "";
       case SubscriptionEvent.SubscriptionRemoved it -> "";
+    };
+  }
+
+  private static String detail(AccessEvent event) {
+    return switch (event) {
+      case AccessEvent.AccessEnabled it -> "";
+      case AccessEvent.RoleDefined it -> it.role() + " " + it.rules();
+      case AccessEvent.RolesGranted it -> it.subject() + " " + it.roles();
+      case AccessEvent.CredentialIssued it -> it.type() + " " + it.id() + " for " + it.subject();
+      case AccessEvent.CredentialRevoked it -> it.id();
+      case AccessEvent.ProtectionChanged it -> it.rules().toString();
+      case AccessEvent.ApprovalRequested it -> it.id() + " " + it.request();
+      case AccessEvent.RequestApproved it -> it.id();
     };
   }
 

@@ -1,5 +1,6 @@
 package io.skep.state.history;
 
+import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.config.ConfigEvent.ConfigCreated;
 import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.node.NodeEvent.NodeJoined;
@@ -65,6 +66,8 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
 
   private boolean isFirst(LoggedEvent first) {
     return switch (first.recorded().event()) {
+      case ContainerEntered entered ->
+          entered.service().equals(wanted) || entered.container().startsWith(wanted + ".");
       case CommandRefused refused -> isRefusal(refused);
       case TaskCreated task when isService ->
           task.serviceName().equals(wanted) || task.serviceId().value().equals(wanted);

@@ -36,7 +36,8 @@ public final class Facade implements AutoCloseable {
         List.of(
             new ListenAddress.Unix(folder.resolve("skep.sock")),
             ListenAddress.parse("tcp://127.0.0.1:0"));
-    return new Facade(ApiServer.start(SYSTEM, addresses, builder.build(), local));
+    return new Facade(
+        ApiServer.start(SYSTEM, addresses, builder.build(), local, RequestFilter.NONE));
   }
 
   public ListenAddress unix() {

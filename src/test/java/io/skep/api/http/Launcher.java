@@ -29,7 +29,8 @@ final class Launcher {
     SystemRoutes.add(
         routes, engineProxy, SwarmInfo.none(), SwarmEvents.none(), "dev", Clock.systemUTC());
     DowngradedRoutes.add(routes, engineProxy);
-    ApiServer server = ApiServer.start(system, addresses, routes.build(), engineProxy);
+    ApiServer server =
+        ApiServer.start(system, addresses, routes.build(), engineProxy, RequestFilter.NONE);
     System.out.println("ready " + server.addresses());
     Thread.currentThread().join();
   }

@@ -110,6 +110,7 @@ final class ReplayCheckTest {
         view.removals(),
         view.removedNodes(),
         view.shared(),
-        view.horizon());
+        view.horizon(),
+        view.policy());
   }
 }

@@ -46,4 +46,9 @@ public record Headers(List<Header> all) {
         .flatMap(value -> Stream.of(value.split(",", -1)))
         .anyMatch(part -> part.trim().equalsIgnoreCase(token));
   }
+
+  /** Returns the headers with one more. */
+  public Headers with(String name, String value) {
+    return new Headers(Stream.concat(all.stream(), Stream.of(new Header(name, value))).toList());
+  }
 }

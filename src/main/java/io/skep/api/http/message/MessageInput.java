@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads the messages that arrive on a connection, one after the other. */
 public final class MessageInput {
@@ -138,5 +139,10 @@ public final class MessageInput {
     if (!awaitBytes()) {
       throw new EOFException("the connection ended inside a body");
     }
+  }
+
+  /** Blocks until there is data, which the caller takes from the buffer; empty at the end. */
+  public Optional<ByteBuffer> readSome() throws IOException {
+    return awaitBytes() ? Optional.of(buffer) : Optional.empty();
   }
 }

@@ -36,4 +36,9 @@ public record RequestHead(String method, String target, String protocol, Headers
     return HeadLines.render(method + " " + target + " " + protocol, headers)
         .getBytes(StandardCharsets.ISO_8859_1);
   }
+
+  /** Returns the same request with other headers. */
+  public RequestHead withHeaders(Headers other) {
+    return new RequestHead(method, target, protocol, other);
+  }
 }

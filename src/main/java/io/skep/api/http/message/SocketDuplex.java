@@ -2,6 +2,7 @@ package io.skep.api.http.message;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
@@ -78,5 +79,10 @@ public final class SocketDuplex implements Duplex {
     } catch (IOException failed) {
       LOG.debug("closing a socket failed: {}", failed.getMessage());
     }
+  }
+
+  /** The socket of a TCP connection, to put TLS on top of it. */
+  public Socket socket() {
+    return channel.socket();
   }
 }

@@ -89,7 +89,18 @@ public final class ServiceStatistics {
       case NODE -> true;
       case SERVICE -> event.sequenceNr() == 1 || services.containsKey(idOf(event));
       case TASK -> event.sequenceNr() == 1 || tasks.containsKey(idOf(event));
-      case SWARM, SECRET, CONFIG, NETWORK, SUBSCRIPTION, REQUEST, REFUSAL, HISTORY, TERM -> false;
+      case SWARM,
+          SECRET,
+          CONFIG,
+          NETWORK,
+          SUBSCRIPTION,
+          REQUEST,
+          REFUSAL,
+          ACCESS,
+          EXEC,
+          HISTORY,
+          TERM ->
+          false;
     };
   }
 

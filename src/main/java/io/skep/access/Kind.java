@@ -1,0 +1,35 @@
+package io.skep.access;
+
+import java.util.Locale;
+
+/** What a request is about. */
+public enum Kind {
+  /** A service with its tasks and their containers. */
+  SERVICE,
+  NODE,
+  NETWORK,
+  SECRET,
+  CONFIG,
+  /** The swarm's settings, metrics, tokens and keys. */
+  SWARM,
+  /** The events and past states of all objects, and subscriptions to them. */
+  HISTORY,
+  /** The policy. */
+  ACCESS,
+  /** Any container on the manager's own engine. */
+  CONTAINER,
+  IMAGE,
+  VOLUME,
+  /** All else of the manager's engine and daemon. */
+  HOST;
+
+  /** Whether such objects belong to the swarm, not to one host. */
+  public boolean isShared() {
+    return compareTo(CONTAINER) < 0;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,19 @@
+package io.skep.access;
+
+import java.util.List;
+
+/** What somebody may do. All that no rule allows is denied. */
+public record Rights(List<Rule> rules) {
+  /** Those of an admin. */
+  public static final Rights ALL = new Rights(List.of(Rule.parse("*:*")));
+
+  /** Whether a rule covers the action. */
+  public boolean allow(Action action) {
+    return rules.stream().anyMatch(rule -> rule.covers(action));
+  }
+
+  /** Whether there may be an object with which the action is allowed. */
+  public boolean allowSome(Action action) {
+    return rules.stream().anyMatch(rule -> rule.touches(action));
+  }
+}

@@ -1,0 +1,77 @@
+package io.skep.access;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A set of actions, written as {@code VERBS:KINDS[:LABELS]}, such as {@code
+ * read,update:service:team=a}. A star stands for all verbs or kinds. An object must have all the
+ * labels.
+ */
+public record Rule(Set<Verb> verbs, Set<Kind> kinds, Map<String, String> labels) {
+  /** Parses a rule; throws {@link IllegalArgumentException} with what was expected. */
+  public static Rule parse(String text) {
+    String[] parts = text.split(":", 3);
+    if (parts.length < 2) {
+      throw new IllegalArgumentException(
+          "rule: "
+              + text
+              + " (expected: VERBS:KINDS[:LABELS], such as read,update:service:team=a)");
+    }
+    Map<String, String> labels = new TreeMap<>();
+    for (String label : parts.length == 3 ? parts[2].split(",", -1) : new String[0]) {
+      String[] pair = label.split("=", 2);
+      if (pair.length < 2 || pair[0].isEmpty() || labels.put(pair[0], pair[1]) != null) {
+        throw new IllegalArgumentException(
+            "label: " + label + " (expected: KEY=VALUE, each key once)");
+      }
+    }
+    return new Rule(
+        some("verb", parts[0], Verb.values()), some("kind", parts[1], Kind.values()), labels);
+  }
+
+  private static <T> Set<T> some(String what, String names, T[] all) {
+    if (names.equals("*")) {
+      return Set.of(all);
+    }
+    return Stream.of(names.split(",", -1))
+        .map(
+            name ->
+                Stream.of(all)
+                    .filter(each -> name.equals(each.toString()))
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            new IllegalArgumentException(
+                                "%s: %s (expected: * or some of %s)"
+                                    .formatted(what, name, Arrays.toString(all)))))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Whether this rule is about all objects that the action may concern. */
+  public boolean covers(Action action) {
+    return touches(action) && (action.labels() != null || labels.isEmpty());
+  }
+
+  /** Whether this rule is about some object that the action may concern. */
+  public boolean touches(Action action) {
+    Map<String, String> given = action.labels();
+    return verbs.contains(action.verb())
+        && kinds.contains(action.kind())
+        && (given == null || given.entrySet().containsAll(labels.entrySet()));
+  }
+
+  @Override
+  public String toString() {
+    return Stream.<Collection<?>>of(new TreeSet<>(verbs), new TreeSet<>(kinds), labels.entrySet())
+        .filter(part -> !part.isEmpty())
+        .map(part -> part.stream().map(String::valueOf).collect(Collectors.joining(",")))
+        .collect(Collectors.joining(":"));
+  }
+}

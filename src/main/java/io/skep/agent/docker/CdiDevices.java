@@ -1,0 +1,76 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.node.GenericResource;
+import io.skep.model.spec.node.NamedResource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Devices of the Container Device Interface as generic resources: {@code vendor.com/class=name}.
+ */
+final class CdiDevices {
+  private CdiDevices() {}
+
+  /**
+   * Returns those in the engine's {@code /info}, each device once. Vendors list a device under
+   * several names, so {@code all} does not count, nor do other names in a class that has numbers.
+   */
+  static List<GenericResource> discovered(JsonNode info) {
+    Map<String, SortedSet<String>> names = new TreeMap<>();
+    for (JsonNode device : info.path("DiscoveredDevices")) {
+      String[] id = device.path("ID").asText().split("=", 2);
+      if (device.path("Source").asText().equals("cdi") && id.length == 2 && !id[1].equals("all")) {
+        names.computeIfAbsent(id[0], kind -> new TreeSet<>()).add(id[1]);
+      }
+    }
+    return names.entrySet().stream()
+        .flatMap(
+            kind ->
+                kind.getValue().stream()
+                    .filter(
+                        name ->
+                            isNumber(name)
+                                || kind.getValue().stream().noneMatch(CdiDevices::isNumber))
+                    .map(name -> new GenericResource(new NamedResource(kind.getKey(), name), null)))
+        .toList();
+  }
+
+  private static boolean isNumber(String name) {
+    return name.matches("\\d+(:\\d+)?");
+  }
+
+  /** Returns the declared resources, and the discovered ones of other kinds. */
+  static List<GenericResource> besides(List<GenericResource> declared, JsonNode info) {
+    Set<String> kinds = declared.stream().map(CdiDevices::kind).collect(Collectors.toSet());
+    return Stream.concat(
+            declared.stream(),
+            discovered(info).stream().filter(each -> !kinds.contains(kind(each))))
+        .toList();
+  }
+
+  private static String kind(GenericResource resource) {
+    return EngineApi.JSON.<JsonNode>valueToTree(resource).findPath("Kind").asText();
+  }
+
+  /** Adds the devices among the resources of a task to its {@code HostConfig}. */
+  static void request(List<GenericResource> assigned, ObjectNode host) {
+    for (GenericResource resource : assigned) {
+      NamedResource named = resource.namedResourceSpec();
+      if (named != null && kind(resource).contains("/")) {
+        host.withArrayProperty("DeviceRequests")
+            .addObject()
+            .put("Driver", "cdi")
+            .putArray("DeviceIDs")
+            .add(named.kind() + "=" + named.value());
+      }
+    }
+  }
+}

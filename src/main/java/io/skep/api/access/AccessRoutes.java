@@ -1,0 +1,234 @@
+package io.skep.api.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Rights;
+import io.skep.access.Rule;
+import io.skep.api.ActiveSwarm;
+import io.skep.api.ErrorResponses;
+import io.skep.api.Gate;
+import io.skep.api.Mutations;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.ca.CertificateAuthority;
+import io.skep.ca.Pem;
+import io.skep.ca.PkiException;
+import io.skep.ca.RootCa;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.AccessEvent.AccessEnabled;
+import io.skep.entity.access.AccessEvent.CredentialIssued;
+import io.skep.entity.access.AccessEvent.CredentialRevoked;
+import io.skep.entity.access.AccessEvent.ProtectionChanged;
+import io.skep.entity.access.AccessEvent.RequestApproved;
+import io.skep.entity.access.AccessEvent.RoleDefined;
+import io.skep.entity.access.AccessEvent.RolesGranted;
+import io.skep.entity.access.Approval;
+import io.skep.entity.access.Policy;
+import io.skep.model.EntityKind;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** {@code /skep/v1/access}: shows and changes the policy. */
+public final class AccessRoutes {
+  private static final String PATH = "/skep/v1/access";
+  private static final long MOST_SECONDS = Duration.ofDays(3650).toSeconds();
+
+  private final Gate gate;
+
+  /** Creates the routes. */
+  public AccessRoutes(Gate gate) {
+    this.gate = gate;
+  }
+
+  /** Adds the routes that the leader answers. */
+  public void addChanges(Router.Builder routes) {
+    routes.post(
+        PATH + "/enable",
+        change(
+            (request, answer) -> {
+              RootCa ca = RootCa.create(request.receivedAt(), new SecureRandom());
+              return new AccessEnabled(ca.certificate(), gate.manager().secrets().seal(ca.key()));
+            }));
+    routes.post(
+        PATH + "/roles",
+        change(
+            (request, answer) ->
+                new RoleDefined(request.json().path("role").asText(), texts(request, "rules"))));
+    routes.post(
+        PATH + "/grants",
+        change(
+            (request, answer) ->
+                new RolesGranted(
+                    request.json().path("subject").asText(), texts(request, "roles"))));
+    routes.post(
+        PATH + "/protection",
+        change((request, answer) -> new ProtectionChanged(texts(request, "rules"))));
+    routes.post(PATH + "/credentials", change(this::issue));
+    routes.delete(
+        PATH + "/credentials/{id}",
+        change((request, answer) -> new CredentialRevoked(request.variable("id"))));
+    routes.post(
+        PATH + "/approvals/{id}",
+        change(
+            (request, answer) -> {
+              policy()
+                  .approval(request.variable("id"), request.receivedAt())
+                  .ifPresent(each -> answer.setAll(json(each)));
+              answer.put("approver", request.principal().subject()).remove("expires");
+              return new RequestApproved(
+                  request.variable("id"), request.principal().subject(), request.receivedAt());
+            }));
+  }
+
+  /** Adds the routes that each manager answers itself. */
+  public void addViews(Router.Builder routes, Identities identities) {
+    routes.get(PATH, view(request -> json(policy())));
+    routes.get(
+        PATH + "/self",
+        view(
+            request ->
+                Json.object()
+                    .put("subject", request.principal().subject())
+                    .putPOJO(
+                        "rules",
+                        identities.rights(request.principal()).rules().stream()
+                            .map(Rule::toString)
+                            .toList())));
+    routes.get(
+        PATH + "/approvals",
+        view(request -> approvals(request, identities.rights(request.principal()))));
+  }
+
+  private Policy policy() {
+    return gate.manager().view().current().policy();
+  }
+
+  private Handler view(Function<ApiRequest, JsonNode> answer) {
+    return gate.viewing(
+        request -> CompletableFuture.completedFuture(ApiResponse.json(200, answer.apply(request))));
+  }
+
+  /** The function returns the change, and may add fields to the response. */
+  private Handler change(BiFunction<ApiRequest, ObjectNode, AccessEvent> change) {
+    return gate.leading(
+        request -> {
+          ActiveSwarm swarm = gate.manager();
+          ObjectNode answer = Json.object();
+          return Mutations.run(
+              swarm,
+              request,
+              EntityKind.ACCESS,
+              "",
+              () ->
+                  swarm
+                      .commands()
+                      .access(change.apply(request, answer), ErrorResponses.meta(request))
+                      .thenAccept(ErrorResponses::requireDone)
+                      .thenApply(done -> ApiResponse.json(200, answer)));
+        });
+  }
+
+  private static List<String> texts(ApiRequest request, String field) {
+    JsonNode list = request.json().path(field);
+    if (!list.isArray()) {
+      throw new ApiException(400, field + ": " + list + " (expected: a list, which may be empty)");
+    }
+    return list.valueStream().map(JsonNode::asText).toList();
+  }
+
+  private AccessEvent issue(ApiRequest request, ObjectNode answer) {
+    JsonNode asked = request.json();
+    AccessEnabled ca = policy().ca();
+    if (ca == null) {
+      throw new ApiException(400, "access control is off: run 'skep access enable'");
+    }
+    long seconds = asked.path("ttlSeconds").asLong();
+    if (seconds < 1 || seconds > MOST_SECONDS) {
+      throw new ApiException(
+          400,
+          "ttlSeconds: %s (expected: 1 to %d)".formatted(asked.path("ttlSeconds"), MOST_SECONDS));
+    }
+    String id = gate.manager().ids().next();
+    String subject = asked.path("subject").asText();
+    Instant end = request.receivedAt().plusSeconds(seconds);
+    answer.put("id", id).put("expires", end.toString()).put("ca", ca.certificate());
+    if (!asked.has("request")) {
+      String token = Tokens.create();
+      answer.put("token", token);
+      return new CredentialIssued(id, subject, "token", Tokens.fingerprint(token), end);
+    }
+    try {
+      String certificate =
+          CertificateAuthority.of(ca.certificate(), gate.manager().secrets().open(ca.key()))
+              .signForApi(
+                  asked.path("request").asText(), subject, List.of(), request.receivedAt(), end);
+      answer.put("certificate", certificate);
+      return new CredentialIssued(
+          id, subject, "certificate", Tokens.fingerprint(Pem.first(certificate)), end);
+    } catch (PkiException e) {
+      throw new ApiException(400, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The client's own, and those that it may approve. */
+  private JsonNode approvals(ApiRequest request, Rights rights) {
+    return Json.object()
+        .arrayNode()
+        .addAll(
+            policy().approvals().values().stream()
+                .filter(each -> request.receivedAt().isBefore(each.expiresAt()))
+                .filter(
+                    each ->
+                        each.asked().subject().equals(request.principal().subject())
+                            || each.asked().actions().stream().allMatch(rights::allow))
+                .map(AccessRoutes::json)
+                .toList());
+  }
+
+  private static ObjectNode json(Approval approval) {
+    return Json.object()
+        .put("id", approval.asked().id())
+        .put("subject", approval.asked().subject())
+        .put("request", approval.asked().request())
+        .put("approver", approval.approver())
+        .put("expires", approval.expiresAt().toString());
+  }
+
+  private static ObjectNode json(Policy policy) {
+    Map<String, List<String>> roles = new TreeMap<>(Policy.BUILT_IN);
+    roles.putAll(policy.roles());
+    AccessEnabled ca = policy.ca();
+    ObjectNode json =
+        Json.object()
+            .put("enabled", ca != null)
+            .put("ca", ca == null ? null : ca.certificate())
+            .putPOJO("roles", roles)
+            .putPOJO("grants", policy.grants())
+            .putPOJO("protection", policy.protection());
+    ArrayNode credentials = json.putArray("credentials");
+    policy
+        .credentials()
+        .values()
+        .forEach(
+            each ->
+                credentials
+                    .addObject()
+                    .put("id", each.id())
+                    .put("subject", each.subject())
+                    .put("type", each.type())
+                    .put("expires", each.expiresAt().toString()));
+    return json;
+  }
+}

@@ -1,0 +1,77 @@
+package io.skep.api.access;
+
+import io.skep.access.Kind;
+import io.skep.api.ObjectLookup;
+import io.skep.api.network.NetworkRoutes;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
+import io.skep.state.SharedObjects;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** An object as the policy sees it. */
+record Labelled(String id, String name, Map<String, String> labels) {
+  /**
+   * Finds an object as its handlers do; throws {@link ApiException} if there is not exactly one.
+   */
+  static Labelled find(SwarmView view, Kind kind, String asked) {
+    return switch (kind) {
+      case SERVICE -> {
+        var found = ObjectLookup.service(view, asked);
+        yield of(found.id(), found.value().name(), found.value().spec().labels());
+      }
+      case NODE -> {
+        var found = ObjectLookup.node(view, asked);
+        yield of(found.id(), ObjectLookup.hostname(found.value()), found.value().spec().labels());
+      }
+      case NETWORK -> {
+        var found = NetworkRoutes.find(view, asked);
+        yield of(found.id(), found.value().name(), found.value().spec().labels());
+      }
+      case SECRET -> payload(EntityKind.SECRET, view.shared().secrets(), asked);
+      case CONFIG -> payload(EntityKind.CONFIG, view.shared().configs(), asked);
+      case SWARM, HISTORY, ACCESS, CONTAINER, IMAGE, VOLUME, HOST ->
+          throw new IllegalArgumentException(kind + " has no labels");
+    };
+  }
+
+  /** The labels of all objects. */
+  static Stream<Map<String, String>> all(SwarmView view) {
+    SharedObjects shared = view.shared();
+    return Stream.of(
+            view.services().values().stream().map(each -> each.value().spec().labels()),
+            view.nodes().values().stream().map(each -> each.value().spec().labels()),
+            shared.networks().values().stream().map(each -> each.value().spec().labels()),
+            shared.secrets().values().stream().map(each -> each.value().spec().labels()),
+            shared.configs().values().stream().map(each -> each.value().spec().labels()))
+        .flatMap(labels -> labels)
+        .map(Immutable::sortedOrEmpty);
+  }
+
+  /** A task has the present labels of its service. */
+  static Labelled task(SwarmView view, String id, Task task) {
+    return of(
+        id,
+        task.serviceName(),
+        view.service(task.serviceId())
+            .map(each -> each.value().spec().labels())
+            .orElse(task.serviceLabels()));
+  }
+
+  private static <K> Labelled payload(
+      EntityKind kind, Map<K, Versioned<SealedPayload>> all, String asked) {
+    var found =
+        ObjectLookup.find(
+            kind, asked, all, Object::toString, (id, each) -> each.name().equals(asked));
+    return of(found.id(), found.value().name(), found.value().spec().labels());
+  }
+
+  private static <K> Labelled of(K id, String name, @Nullable Map<String, String> labels) {
+    return new Labelled(id.toString(), name, Immutable.sortedOrEmpty(labels));
+  }
+}

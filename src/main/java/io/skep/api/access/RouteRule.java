@@ -1,0 +1,104 @@
+package io.skep.api.access;
+
+import io.skep.access.Kind;
+import io.skep.access.Rule;
+import io.skep.access.Verb;
+import io.skep.api.http.RequestTarget;
+import io.skep.api.http.RoutePattern;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** What a route needs: a row of {@code routes.txt}. */
+record RouteRule(String method, RoutePattern path, Scope scope, List<Verb> verbs, Kind kind) {
+  static final List<RouteRule> ALL = read();
+
+  /** For all paths without a row. */
+  static final RouteRule OTHERWISE = parse("* /{path*} all privileged:host");
+
+  /** To which objects the verbs must apply. */
+  enum Scope {
+    /** Open to anybody. */
+    PUBLIC,
+    /** Open to all who have proved who they are. */
+    NAMED,
+    /**
+     * Open to users of the socket as themselves, so that no token can be turned into a longer one.
+     */
+    LOCAL,
+    /** To at least one that may exist. */
+    SOME,
+    /** The same, and the response shows only those. */
+    LIST,
+    /** To all of the kind. */
+    ALL,
+    /** To the one in the path, and the one in the body. */
+    OBJECT,
+    /** To the service of the container in the path; if it has none, to all containers. */
+    CONTAINER,
+    /** The same for the container of the exec in the path. */
+    EXEC,
+    /** To those of the request that is approved. */
+    APPROVAL
+  }
+
+  static RouteRule of(String method, RequestTarget target) {
+    List<String> segments = target.segments();
+    return ALL.stream()
+        .filter(rule -> rule.method.equals(method) && rule.path.match(segments).isPresent())
+        .findFirst()
+        .orElse(OTHERWISE);
+  }
+
+  /** Whether an engine, which routes by the decoded path, sees the same segments as Skep. */
+  static boolean isPlain(RequestTarget target) {
+    return target.path().startsWith("/")
+        && target.segments().stream().noneMatch(each -> each.contains("/") || each.equals(".."));
+  }
+
+  /** The position of the object in the path; -1 if the path names none. */
+  int position() {
+    return Math.max(path.segments().indexOf("{id}"), path.segments().indexOf("{task}"));
+  }
+
+  /** The object as the client names it. */
+  String asked(RequestTarget target) {
+    return position() < 0 ? "" : target.segments().get(position());
+  }
+
+  /** The last segment of the path, such as {@code update}. */
+  String operation() {
+    return path.segments().getLast();
+  }
+
+  private static List<RouteRule> read() {
+    try (InputStream in =
+        Objects.requireNonNull(RouteRule.class.getResourceAsStream("routes.txt"))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("#"))
+          .map(RouteRule::parse)
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static RouteRule parse(String line) {
+    String[] cells = line.split(" +");
+    Rule needs =
+        cells.length > 3 ? Rule.parse(cells[3]) : new Rule(Set.of(), Set.of(Kind.ACCESS), Map.of());
+    return new RouteRule(
+        cells[0],
+        RoutePattern.of(cells[1]),
+        Scope.valueOf(cells[2].toUpperCase(Locale.ROOT)),
+        needs.verbs().stream().sorted().toList(),
+        needs.kinds().iterator().next());
+  }
+}

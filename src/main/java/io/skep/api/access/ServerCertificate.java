@@ -1,0 +1,96 @@
+package io.skep.api.access;
+
+import com.typesafe.config.Config;
+import io.skep.api.ActiveSwarm;
+import io.skep.api.ObjectLookup;
+import io.skep.api.swarm.SwarmLifecycle;
+import io.skep.ca.CertificateAuthority;
+import io.skep.ca.CertificateRequest;
+import io.skep.ca.PemContext;
+import io.skep.ca.PkiException;
+import io.skep.entity.access.AccessEvent.AccessEnabled;
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives TLS to the API of a manager whose policy is enforced. The certificate is made, or read from
+ * its files, anew every hour.
+ */
+public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
+  private static final Duration RENEWAL = Duration.ofHours(1);
+  private static final Duration VALID = Duration.ofDays(90);
+
+  private record Made(AccessEnabled ca, Instant time, SSLContext context) {}
+
+  private @Nullable Made last;
+  private final SwarmLifecycle lifecycle;
+  private final Config settings;
+
+  /** Creates it with the settings of {@code skep.tls}. */
+  public ServerCertificate(SwarmLifecycle lifecycle, Config settings) {
+    this.lifecycle = lifecycle;
+    this.settings = settings;
+  }
+
+  @Override
+  public synchronized Optional<SSLContext> get() {
+    ActiveSwarm swarm = lifecycle.manager().orElse(null);
+    AccessEnabled ca = swarm == null ? null : swarm.view().current().policy().ca();
+    if (swarm == null || ca == null) {
+      return Optional.empty();
+    }
+    Instant now = Instant.now();
+    if (last == null || !last.ca().equals(ca) || now.isAfter(last.time().plus(RENEWAL))) {
+      try {
+        last = new Made(ca, now, create(swarm, ca, now));
+      } catch (IOException | PkiException e) {
+        LOG.error("no certificate for the API, see skep.tls: {}", e.toString());
+      }
+    }
+    return Optional.ofNullable(last).map(Made::context);
+  }
+
+  private SSLContext create(ActiveSwarm swarm, AccessEnabled ca, Instant now) throws IOException {
+    if (!settings.getString("certificate-file").isEmpty()) {
+      return PemContext.of(
+          ca.certificate(),
+          Files.readString(Path.of(settings.getString("certificate-file"))),
+          Files.readString(Path.of(settings.getString("key-file"))));
+    }
+    Set<String> hosts = new TreeSet<>(settings.getStringList("names"));
+    hosts.add("localhost");
+    lifecycle
+        .node()
+        .flatMap(swarm.view().current()::node)
+        .ifPresent(
+            node -> {
+              hosts.add(ObjectLookup.hostname(node.value()));
+              hosts.add(Objects.requireNonNullElse(node.value().status().address(), ""));
+            });
+    NetworkInterface.networkInterfaces()
+        .flatMap(NetworkInterface::inetAddresses)
+        .filter(address -> !address.isLinkLocalAddress())
+        .forEach(address -> hosts.add(address.getHostAddress().replaceFirst("%.*", "")));
+    hosts.remove("");
+    CertificateRequest own = CertificateRequest.create(new SecureRandom());
+    String chain =
+        CertificateAuthority.of(ca.certificate(), swarm.secrets().open(ca.key()))
+            .signForApi(own.request(), "manager", hosts, now, now.plus(VALID));
+    return PemContext.of(ca.certificate(), chain, own.key());
+  }
+}

@@ -1,0 +1,83 @@
+package io.skep.api.access;
+
+import io.skep.model.Principal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * The one-time links and the sessions of browsers. They exist only in the memory of this daemon.
+ * Thread-safe.
+ */
+public final class Sessions {
+  private static final Duration LINK = Duration.ofMinutes(5);
+  private static final Duration SESSION = Duration.ofHours(12);
+  private static final int MOST = 10_000;
+
+  private record SignIn(Principal principal, List<String> groups, Instant expiresAt) {}
+
+  private final SequencedMap<String, SignIn> links = new LinkedHashMap<>();
+  private final SequencedMap<String, SignIn> sessions = new LinkedHashMap<>();
+  private final InstantSource clock;
+
+  /** Creates it without sessions. */
+  public Sessions(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  /** Returns a code that becomes a session once, within five minutes. */
+  public synchronized String link(Principal principal, List<String> groups) {
+    return add(links, new SignIn(principal, groups, clock.instant().plus(LINK)));
+  }
+
+  /**
+   * Returns the token of a session of twelve hours; empty if the code is wrong, used or expired.
+   */
+  public synchronized Optional<String> redeem(String code) {
+    return Optional.ofNullable(links.remove(Tokens.fingerprint(code)))
+        .filter(this::isValid)
+        .map(
+            link ->
+                add(
+                    sessions,
+                    new SignIn(link.principal(), link.groups(), clock.instant().plus(SESSION))));
+  }
+
+  /** Ends all sessions of a client. */
+  public synchronized void end(Principal principal) {
+    sessions.values().removeIf(each -> each.principal().equals(principal));
+  }
+
+  synchronized Optional<Principal> find(String fingerprint) {
+    return Optional.ofNullable(sessions.get(fingerprint))
+        .filter(this::isValid)
+        .map(SignIn::principal);
+  }
+
+  /** The groups that a client had when it last signed in. */
+  synchronized List<String> groups(Principal principal) {
+    return sessions.reversed().values().stream()
+        .filter(each -> each.principal().equals(principal))
+        .findFirst()
+        .map(SignIn::groups)
+        .orElse(List.of());
+  }
+
+  private boolean isValid(SignIn signIn) {
+    return clock.instant().isBefore(signIn.expiresAt());
+  }
+
+  private String add(SequencedMap<String, SignIn> all, SignIn signIn) {
+    all.values().removeIf(each -> !isValid(each));
+    if (all.size() >= MOST) {
+      all.pollFirstEntry();
+    }
+    String token = Tokens.create();
+    all.put(Tokens.fingerprint(token), signIn);
+    return token;
+  }
+}

@@ -1,0 +1,60 @@
+package io.skep.api.exec;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiVersion;
+import io.skep.api.http.PassThrough;
+import io.skep.api.http.RequestTarget;
+import io.skep.api.http.message.Duplex;
+import io.skep.api.http.message.RequestHead;
+import io.skep.api.http.message.ResponseHead;
+import io.skep.api.swarm.SwarmLifecycle;
+import io.skep.model.NodeId;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The engines of all nodes, as a manager reaches them.
+ *
+ * @param tunnels connects to that of another node; throws {@link ApiException} if it cannot
+ */
+public record NodeEngines(
+    SwarmLifecycle lifecycle, PassThrough local, Function<NodeId, Duplex> tunnels) {
+  /** Whether that is this node. */
+  public boolean isLocal(NodeId node) {
+    return lifecycle.node().filter(node::equals).isPresent();
+  }
+
+  /** Returns the engine of a node, without connecting to it. */
+  public PassThrough of(NodeId node) {
+    return isLocal(node) ? local : new Remote(() -> tunnels.apply(node));
+  }
+
+  /** The node's own daemon adapts requests to the version of its engine. */
+  private record Remote(Supplier<Duplex> tunnel) implements PassThrough {
+    @Override
+    public Duplex open() {
+      return tunnel.get();
+    }
+
+    @Override
+    public ApiVersion oldestVersion() {
+      return ApiVersion.MINIMUM;
+    }
+
+    @Override
+    public RequestHead request(RequestHead head, RequestTarget target) {
+      return head;
+    }
+
+    /** No worker may run scripts in the origin of the dashboard. */
+    @Override
+    public ResponseHead response(ResponseHead head) {
+      return head.withHeaders(head.headers().with("Content-Security-Policy", "sandbox"));
+    }
+
+    @Override
+    public ApiException unreachable(Throwable cause) {
+      return new ApiException(503, "the task's node does not answer: " + cause.getMessage());
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.skep.api.exec;
+
+import io.skep.api.ObjectLookup;
+import io.skep.api.http.ApiException;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * The container of a task.
+ *
+ * @param name its name on the engine, which managers choose; the id is only the node's word
+ */
+public record TaskContainer(String name, String id, NodeId node, Task task) {
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{1,64}");
+
+  /** Fewer digits mean only local containers, or a service {@code db} would be taken for one. */
+  private static final int LEAST_DIGITS = 4;
+
+  /** Returns the container; empty if the task has none yet. */
+  public static Optional<TaskContainer> of(SwarmView view, TaskId id) {
+    return view.task(id)
+        .map(Versioned::value)
+        .flatMap(
+            task -> {
+              NodeId node = task.nodeId();
+              return node == null
+                  ? Optional.empty()
+                  : idOf(task)
+                      .map(
+                          container ->
+                              new TaskContainer(
+                                  ObjectLookup.taskName(id, task), container, node, task));
+            });
+  }
+
+  /** Returns the id of the container; empty if the task has none yet. */
+  public static Optional<String> idOf(Task task) {
+    return Optional.ofNullable(task.status().containerStatus())
+        .map(ContainerStatus::containerId)
+        .filter(id -> !id.isEmpty());
+  }
+
+  /**
+   * Finds a container by the start of its id, its name, or its slot: {@code web.1} or {@code
+   * web.HOSTNAME}. In a slot the one that runs counts, else the newest.
+   *
+   * @throws ApiException 400 if several ids match
+   */
+  static Optional<TaskContainer> find(SwarmView view, String asked, Predicate<NodeId> isLocal) {
+    if (ID.matcher(asked).matches()) {
+      List<TaskContainer> found =
+          view.tasks().entrySet().stream()
+              .filter(
+                  each ->
+                      idOf(each.getValue().value()).filter(id -> id.startsWith(asked)).isPresent())
+              .flatMap(each -> of(view, each.getKey()).stream())
+              .filter(each -> asked.length() >= LEAST_DIGITS || isLocal.test(each.node))
+              .toList();
+      if (found.size() > 1 && asked.length() >= LEAST_DIGITS) {
+        throw new ApiException(400, "multiple IDs found with provided prefix: " + asked);
+      }
+      return found.stream().findFirst();
+    }
+    String[] parts = asked.split("\\.", 2);
+    return view.serviceNamed(parts[0]).filter(service -> parts.length == 2).stream()
+        .flatMap(service -> view.tasksOf(service).stream())
+        .flatMap(id -> of(view, id).stream())
+        .filter(each -> each.name.equals(asked) || each.isIn(view, parts[1]))
+        .max(
+            Comparator.comparing((TaskContainer each) -> each.task.state() == TaskState.RUNNING)
+                .thenComparing(each -> each.task.createdAt()));
+  }
+
+  private boolean isIn(SwarmView view, String slot) {
+    return task.slot() > 0
+        ? slot.equals(Long.toString(task.slot()))
+        : slot.equals(node.value())
+            || view.node(node)
+                .filter(each -> ObjectLookup.hostname(each.value()).equals(slot))
+                .isPresent();
+  }
+}

@@ -1,0 +1,130 @@
+package io.skep.api.exec;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.Json;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.proxy.EngineClient;
+import io.skep.model.Principal;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.util.ByteString;
+
+/** Sends requests about the container of a task to the engine that has it. Thread-safe; blocks. */
+public final class TaskProxy {
+  private static final int MOST_EXECS = 10_000;
+
+  private record Exec(String subject, String id) {}
+
+  /** The execs that were created through this manager, the least recently used first. */
+  private final SequencedMap<Exec, TaskContainer> execs = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final NodeEngines engines;
+
+  /** Creates the proxy of a daemon. */
+  public TaskProxy(NodeEngines engines) {
+    this.engines = engines;
+  }
+
+  /**
+   * Finds the task whose container is meant. A plain container of this host with that name comes
+   * first.
+   */
+  public Optional<TaskContainer> container(SwarmView view, String asked) {
+    return TaskContainer.find(view, asked, engines::isLocal)
+        .filter(
+            found ->
+                asked.equals(found.id())
+                    || asked.equals(found.name())
+                    || !isOtherHere(asked, found));
+  }
+
+  private boolean isOtherHere(String asked, TaskContainer found) {
+    try {
+      EngineClient.Answer answer =
+          EngineClient.call(
+              engines.local(),
+              "GET",
+              "/containers/" + URLEncoder.encode(asked, StandardCharsets.UTF_8) + "/json",
+              ByteString.emptyByteString());
+      return answer.head().status() != 404
+          && !Json.tree(answer.body()).path("Id").asText().equals(found.id());
+    } catch (ApiException | IOException noEngine) {
+      return false;
+    }
+  }
+
+  /** Finds the task in which this client has created an exec. */
+  public synchronized Optional<TaskContainer> exec(Principal client, String id) {
+    return Optional.ofNullable(execs.get(new Exec(client.subject(), id)));
+  }
+
+  private synchronized void remember(Exec exec, TaskContainer container) {
+    execs.put(exec, container);
+    if (execs.size() > MOST_EXECS) {
+      execs.pollFirstEntry();
+    }
+  }
+
+  /** Directs a request to the container. */
+  public void route(IncomingRequest request, TaskContainer container) throws IOException {
+    List<String> path = request.target().segments();
+    if (path.getFirst().equals("containers")) {
+      request.pin(1, engines.isLocal(container.node()) ? container.id() : container.name());
+    }
+    if (path.getLast().equals("exec")) {
+      request.answerWith(createExec(request, container));
+    } else if (!engines.isLocal(container.node())) {
+      BooleanSupplier isUp =
+          () ->
+              engines
+                  .lifecycle()
+                  .manager()
+                  .flatMap(swarm -> swarm.view().current().node(container.node()))
+                  .filter(node -> !node.value().isDown())
+                  .isPresent();
+      if (!isUp.getAsBoolean()) {
+        // Not 503, so that "docker inspect" goes on to the task.
+        throw new ApiException(
+            404, "No such container: " + container.name() + ": its node is down");
+      }
+      request.continueWhile(isUp);
+      if (!path.getFirst().equals("skep")) {
+        request.sendTo(engines.of(container.node()));
+      }
+    }
+  }
+
+  private ApiResponse createExec(IncomingRequest request, TaskContainer container)
+      throws IOException {
+    EngineClient.Answer answer =
+        EngineClient.call(
+            engines.of(container.node()),
+            "POST",
+            request.target().toString(),
+            Json.line(DockerMapper.tree(ExecConfig.of(request))));
+    if (answer.head().status() == 201) {
+      remember(
+          new Exec(request.principal().subject(), Json.tree(answer.body()).path("Id").asText()),
+          container);
+    }
+    return new ApiResponse(
+        answer.head().status(),
+        Optional.of("application/json"),
+        List.of(),
+        new ApiResponse.Whole(answer.body()));
+  }
+
+  /** The engines that it reaches. */
+  public NodeEngines engines() {
+    return engines;
+  }
+}

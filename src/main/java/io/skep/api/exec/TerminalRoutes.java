@@ -1,0 +1,153 @@
+package io.skep.api.exec;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.PassThrough;
+import io.skep.api.http.Router;
+import io.skep.api.http.message.Duplex;
+import io.skep.api.http.message.Headers;
+import io.skep.api.http.message.MessageInput;
+import io.skep.api.http.message.RequestHead;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts an exec with a TTY for browsers, which cannot take a connection over: the output is one
+ * long response, and the input comes in requests of its own.
+ */
+public final class TerminalRoutes {
+  private static final String PATH = "/skep/v1/exec/{id}/";
+  private static final byte[] START = "{\"Tty\":true}".getBytes(StandardCharsets.US_ASCII);
+
+  /** Control-C and Control-D, as the engine lets a shell run on whose client has gone. */
+  private static final byte[] HANG_UP = {3, 4};
+
+  private static final Logger LOG = LoggerFactory.getLogger(TerminalRoutes.class);
+
+  private final Map<String, Duplex> open = new ConcurrentHashMap<>();
+  private final TaskProxy tasks;
+  private final Executor threads;
+
+  /** Creates the routes; the executor must allow blocking. */
+  public TerminalRoutes(TaskProxy tasks, Executor threads) {
+    this.tasks = tasks;
+    this.threads = threads;
+  }
+
+  /** Adds the routes to the table. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .post(
+            PATH + "terminal",
+            request -> CompletableFuture.supplyAsync(() -> start(request), threads))
+        .post(
+            PATH + "input", request -> CompletableFuture.supplyAsync(() -> type(request), threads));
+  }
+
+  private PassThrough engine(ApiRequest request) {
+    String id = request.variable("id");
+    return tasks
+        .engines()
+        .of(
+            tasks
+                .exec(request.principal(), id)
+                .orElseThrow(() -> new ApiException(404, "No such exec instance: " + id))
+                .node());
+  }
+
+  private ApiResponse start(ApiRequest request) {
+    String id = request.variable("id");
+    PassThrough engine = engine(request);
+    try {
+      Duplex terminal = engine.open();
+      MessageInput output = upgrade(terminal, id);
+      open.put(id, terminal);
+      return ApiResponse.stream(
+          200,
+          Optional.of("application/octet-stream"),
+          Source.unfoldAsync(
+                  output,
+                  rest ->
+                      CompletableFuture.supplyAsync(
+                          () -> next(rest).map(bytes -> Pair.create(rest, bytes)), threads))
+              .watchTermination(
+                  (_, done) ->
+                      done.whenCompleteAsync((end, failure) -> hangUp(id, terminal), threads)));
+    } catch (IOException e) {
+      throw engine.unreachable(e);
+    }
+  }
+
+  private static MessageInput upgrade(Duplex terminal, String id) throws IOException {
+    Headers headers =
+        Headers.NONE
+            .with("Host", "docker")
+            .with("Connection", "Upgrade")
+            .with("Upgrade", "tcp")
+            .with("Content-Type", "application/json")
+            .with("Content-Length", Integer.toString(START.length));
+    try {
+      terminal.write(
+          new RequestHead("POST", "/exec/" + id + "/start", "HTTP/1.1", headers).bytes());
+      terminal.write(START);
+      MessageInput output = new MessageInput(terminal);
+      int status = output.readResponse().status();
+      if (status != 101) {
+        throw new ApiException(409, "the engine refuses to start the exec, with status " + status);
+      }
+      return output;
+    } catch (IOException | ApiException e) {
+      terminal.close();
+      throw e;
+    }
+  }
+
+  private static Optional<ByteString> next(MessageInput output) {
+    try {
+      return output.readSome().map(ByteString::fromByteBuffer);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void hangUp(String id, Duplex terminal) {
+    open.remove(id, terminal);
+    try (terminal) {
+      for (byte key : HANG_UP) {
+        terminal.write(new byte[] {key});
+        LockSupport.parkNanos(
+            Duration.ofMillis(200).toNanos()); // the first empties the TTY's queue
+      }
+    } catch (IOException e) {
+      LOG.debug("exec {} has ended by itself", id, e);
+    }
+  }
+
+  private ApiResponse type(ApiRequest request) {
+    PassThrough engine = engine(request);
+    Duplex terminal = open.get(request.variable("id"));
+    if (terminal == null) {
+      throw new ApiException(409, "the terminal is not open");
+    }
+    try {
+      terminal.write(request.body().toArrayUnsafe());
+      return ApiResponse.empty(204);
+    } catch (IOException e) {
+      throw engine.unreachable(e);
+    }
+  }
+}

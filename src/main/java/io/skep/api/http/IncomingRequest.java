@@ -1,0 +1,160 @@
+package io.skep.api.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.http.message.BodyFraming;
+import io.skep.api.http.message.ByteOutput;
+import io.skep.api.http.message.Duplex;
+import io.skep.api.http.message.MessageInput;
+import io.skep.api.http.message.RequestHead;
+import io.skep.model.Principal;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request whose head has arrived, with what the {@link RequestFilter} has decided on it. Not
+ * thread-safe.
+ */
+public final class IncomingRequest {
+  private final ApiPeer peer;
+  private final MessageInput input;
+  private final Duplex client;
+  private RequestHead head;
+  private RequestTarget target;
+  private Principal principal;
+  private @Nullable ByteString body;
+  private @Nullable PassThrough engine;
+  private @Nullable ApiResponse answer;
+  private UnaryOperator<ApiResponse> editor = UnaryOperator.identity();
+  private final List<BooleanSupplier> conditions = new ArrayList<>();
+
+  IncomingRequest(ApiPeer peer, RequestHead head, MessageInput input, Duplex client) {
+    this.peer = peer;
+    this.head = head;
+    this.input = input;
+    this.client = client;
+    this.target = RequestTarget.parse(head.target());
+    this.principal = peer.principal();
+  }
+
+  public ApiPeer peer() {
+    return peer;
+  }
+
+  public RequestHead head() {
+    return head;
+  }
+
+  public RequestTarget target() {
+    return target;
+  }
+
+  public Query query() {
+    return Query.parse(target.rawQuery());
+  }
+
+  public Principal principal() {
+    return principal;
+  }
+
+  /** Reads the whole body, once; throws {@link ApiException} if it is too large. */
+  public ByteString body() throws IOException {
+    if (body == null) {
+      body = ApiService.body(head, input, client);
+      // A client can take as long as it likes to send it.
+      if (!conditions.stream().allMatch(BooleanSupplier::getAsBoolean)) {
+        throw new ApiException(
+            403, "authorization denied: it has ended while the request was sent");
+      }
+    }
+    return body;
+  }
+
+  /** Returns the body as JSON; throws {@link ApiException} if it is none. */
+  public JsonNode json() throws IOException {
+    return JsonBody.read(body());
+  }
+
+  /** Replaces the body, which has been read. */
+  public void replaceBody(JsonNode other) {
+    body = Json.line(other);
+  }
+
+  /** Names the client, and drops its credentials so that no engine sees them. */
+  public void actAs(Principal who) {
+    principal = who;
+    head = head.withHeaders(head.headers().without("authorization"::equals));
+  }
+
+  /** Replaces a segment of the path, counted from 0, by an id. */
+  public void pin(int segment, String id) {
+    String[] parts = target.path().split("/", -1);
+    parts[segment + 1] = URLEncoder.encode(id, StandardCharsets.UTF_8);
+    target =
+        new RequestTarget(
+            target.version(), target.versionText(), String.join("/", parts), target.rawQuery());
+    head = head.withTarget(target.toString());
+  }
+
+  /** Has another engine answer than this host's. */
+  public void sendTo(PassThrough other) {
+    engine = other;
+  }
+
+  /** Answers without a handler. */
+  public void answerWith(ApiResponse response) {
+    answer = response;
+  }
+
+  /** Changes the response of a handler. Those of engines stay as they are. */
+  public void editAnswer(UnaryOperator<ApiResponse> change) {
+    editor = change;
+  }
+
+  /** Cuts a long response off within seconds when this is no longer true. */
+  public void continueWhile(BooleanSupplier condition) {
+    conditions.add(condition);
+  }
+
+  Optional<PassThrough> engine() {
+    return Optional.ofNullable(engine);
+  }
+
+  Optional<ApiResponse> answer() {
+    return Optional.ofNullable(answer);
+  }
+
+  ApiResponse edited(ApiResponse response) {
+    return editor.apply(response);
+  }
+
+  List<BooleanSupplier> conditions() {
+    return conditions;
+  }
+
+  /** Writes this head and the body, which is streamed unless it was read before. */
+  void forward(RequestHead lowered, ByteOutput to) throws IOException {
+    if (body == null) {
+      to.write(lowered.bytes());
+      input.copyBody(BodyFraming.of(head), to);
+      return;
+    }
+    to.write(
+        lowered
+            .withHeaders(
+                lowered
+                    .headers()
+                    .without(Set.of("content-length", "transfer-encoding", "expect")::contains)
+                    .with("Content-Length", Integer.toString(body.size())))
+            .bytes());
+    to.write(body.toArrayUnsafe());
+  }
+}

@@ -1,0 +1,123 @@
+package io.skep.api.skep;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.ActiveSwarm;
+import io.skep.api.ErrorResponses;
+import io.skep.api.Gate;
+import io.skep.api.ObjectLookup;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.service.DryRun;
+import io.skep.entity.CommandResult;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.model.Meta;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.orchestrator.Rebalancing;
+import io.skep.state.SwarmView;
+import io.skep.state.history.DisplayNames;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** {@code POST /skep/v1/rebalance}; see {@link Rebalancing}. */
+final class RebalanceRoutes {
+  private final Gate gate;
+  private final Executor threads;
+
+  RebalanceRoutes(Gate gate, Executor threads) {
+    this.gate = gate;
+    this.threads = threads;
+  }
+
+  void addTo(Router.Builder routes) {
+    routes.post(
+        "/skep/v1/rebalance",
+        gate.leading(request -> CompletableFuture.supplyAsync(() -> rebalance(request), threads)));
+  }
+
+  private ApiResponse rebalance(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView start = swarm.view().current();
+    List<ServiceId> named =
+        request
+            .json()
+            .path("services")
+            .valueStream()
+            .map(name -> ObjectLookup.service(start, name.asText()).id())
+            .distinct()
+            .toList();
+    Meta meta = ErrorResponses.meta(request);
+    DisplayNames names = new DisplayNames(start);
+    ObjectNode result = Json.object();
+    ArrayNode moves = result.putArray("moves");
+    ObjectNode skipped = result.putObject("skipped");
+    SwarmView view = start;
+    for (ServiceId id : named.isEmpty() ? new TreeMap<>(start.serviceNames()).values() : named) {
+      Service service = start.service(id).orElseThrow().value();
+      Optional<String> obstacle = obstacle(service, !named.isEmpty());
+      Rebalancing plan =
+          obstacle.isPresent() || service.spec().replicas().isEmpty()
+              ? null
+              : Rebalancing.of(view, id, meta, () -> new TaskId(swarm.ids().next())).orElse(null);
+      if (plan != null && !DryRun.isAsked(request)) {
+        obstacle =
+            update(
+                swarm,
+                id,
+                new UpdateService(plan.spec(), service.revision(), service.registryAuth()),
+                meta);
+      }
+      if (obstacle.isPresent()) {
+        skipped.put(service.name(), obstacle.get());
+      } else if (plan != null) {
+        plan.moves()
+            .forEach(
+                move ->
+                    moves
+                        .addObject()
+                        .put("task", service.name() + "." + move.slot())
+                        .put("from", names.node(move.from()))
+                        .put("to", names.node(move.to())));
+        view = plan.end();
+      }
+    }
+    return ApiResponse.json(200, result);
+  }
+
+  /** Returns why it was refused, so that the other services can go on. */
+  private static Optional<String> update(
+      ActiveSwarm swarm, ServiceId id, UpdateService command, Meta meta) {
+    CommandResult result = ApiException.await(swarm.commands().service(id, command, meta));
+    if (result instanceof CommandResult.Refused refused) {
+      return Optional.of(refused.why().message());
+    }
+    ErrorResponses.requireDone(result);
+    return Optional.empty();
+  }
+
+  private static Optional<String> obstacle(Service service, boolean isNamed) {
+    if (!service.hasSettled()) {
+      return Optional.of("its update is not complete");
+    }
+    if (service.spec().label("io.skep.approval").isPresent()) {
+      return Optional.of("its changes need approval");
+    }
+    boolean writes =
+        DockerMapper.tree(service.spec())
+            .at("/TaskTemplate/ContainerSpec/Mounts")
+            .valueStream()
+            .anyMatch(mount -> mount.has("Source") && !mount.path("ReadOnly").asBoolean());
+    return writes && !isNamed && service.spec().replicas().isPresent()
+        ? Optional.of("its data would stay behind; name it to move it anyway")
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,219 @@
+package io.skep.api.ui;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jwt.JWT;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.oauth2.sdk.AuthorizationCode;
+import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
+import com.nimbusds.oauth2.sdk.GeneralException;
+import com.nimbusds.oauth2.sdk.ResponseType;
+import com.nimbusds.oauth2.sdk.Scope;
+import com.nimbusds.oauth2.sdk.TokenRequest;
+import com.nimbusds.oauth2.sdk.TokenResponse;
+import com.nimbusds.oauth2.sdk.auth.ClientSecretBasic;
+import com.nimbusds.oauth2.sdk.auth.Secret;
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import com.nimbusds.oauth2.sdk.id.ClientID;
+import com.nimbusds.oauth2.sdk.id.Issuer;
+import com.nimbusds.oauth2.sdk.id.State;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallenge;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
+import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
+import com.nimbusds.openid.connect.sdk.Nonce;
+import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
+import com.nimbusds.openid.connect.sdk.UserInfoRequest;
+import com.nimbusds.openid.connect.sdk.UserInfoSuccessResponse;
+import com.nimbusds.openid.connect.sdk.claims.ClaimsSet;
+import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
+import com.nimbusds.openid.connect.sdk.claims.UserInfo;
+import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
+import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
+import com.typesafe.config.Config;
+import io.skep.api.access.Sessions;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.model.Principal;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signs a browser in by the authorization code flow with PKCE. The verifier is in a cookie, and its
+ * digest is state and nonce, so the daemon remembers nothing of those who never return. Blocks.
+ */
+final class OpenIdConnect {
+  private static final String COOKIE = "skep-sign-in=";
+  private static final Pattern VERIFIER = Pattern.compile(COOKIE + "([\\w-]{43})");
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  private final Config settings;
+  private final OIDCProviderMetadata provider;
+  private final ClientID client;
+  private final URI callback;
+
+  OpenIdConnect(Config settings) {
+    this.settings = settings;
+    if (Stream.of("issuer", "client-id", "url")
+        .map(settings::getString)
+        .anyMatch(String::isEmpty)) {
+      throw new ApiException(
+          404, "no sign-in is set up (expected: issuer, client-id and url in skep.oidc)");
+    }
+    this.client = new ClientID(settings.getString("client-id"));
+    this.callback = URI.create(settings.getString("url")).resolve("/ui/oidc/callback");
+    try {
+      this.provider =
+          OIDCProviderMetadata.resolve(
+              new Issuer(settings.getString("issuer")), TIMEOUT_MILLIS, TIMEOUT_MILLIS);
+    } catch (IOException | GeneralException e) {
+      throw new ApiException(
+          502, "the identity provider does not describe itself: " + e.getMessage());
+    }
+  }
+
+  ApiResponse login() {
+    CodeVerifier verifier = new CodeVerifier();
+    URI to =
+        new AuthenticationRequest.Builder(
+                ResponseType.CODE, Scope.parse(settings.getString("scopes")), client, callback)
+            .endpointURI(provider.getAuthorizationEndpointURI())
+            .state(new State(digest(verifier)))
+            .nonce(new Nonce(digest(verifier)))
+            .codeChallenge(verifier, CodeChallengeMethod.S256)
+            .build()
+            .toURI();
+    return UiRoutes.redirect(to.toString()).with("Set-Cookie", cookie(verifier.getValue(), 600));
+  }
+
+  ApiResponse callback(ApiRequest request, Sessions sessions) {
+    CodeVerifier verifier =
+        request
+            .headers()
+            .values("Cookie")
+            .flatMap(all -> VERIFIER.matcher(all).results())
+            .map(found -> new CodeVerifier(found.group(1)))
+            .filter(each -> digest(each).equals(request.query().text("state")))
+            .findFirst()
+            .orElseThrow(() -> refused("it was not begun in this browser within ten minutes"));
+    String code =
+        request
+            .query()
+            .value("code")
+            .filter(text -> !text.isBlank())
+            .orElseThrow(() -> refused(request.query().text("error")));
+    try {
+      OIDCTokens tokens = redeem(code, verifier);
+      IDTokenClaimsSet identity = validate(tokens.getIDToken(), verifier);
+      ClaimsSet claims =
+          identity.getClaim(settings.getString("name-claim")) == null
+                  && provider.getUserInfoEndpointURI() != null
+              ? userInfo(tokens, identity)
+              : identity;
+      List<String> groups =
+          Objects.requireNonNullElse(
+              claims.getStringListClaim(settings.getString("groups-claim")), List.of());
+      return UiRoutes.redirect("/ui/#link=" + sessions.link(user(claims), groups))
+          .with("Set-Cookie", cookie("", 0));
+    } catch (IOException | GeneralException | BadJOSEException | JOSEException e) {
+      throw refused(e.getMessage());
+    }
+  }
+
+  private OIDCTokens redeem(String code, CodeVerifier verifier)
+      throws IOException, GeneralException {
+    AuthorizationCodeGrant grant =
+        new AuthorizationCodeGrant(new AuthorizationCode(code), callback, verifier);
+    String secret = settings.getString("client-secret-file");
+    HTTPRequest request =
+        (secret.isEmpty()
+                ? new TokenRequest.Builder(provider.getTokenEndpointURI(), client, grant)
+                : new TokenRequest.Builder(
+                    provider.getTokenEndpointURI(),
+                    new ClientSecretBasic(
+                        client, new Secret(Files.readString(Path.of(secret)).strip())),
+                    grant))
+            .build()
+            .toHTTPRequest();
+    TokenResponse response = OIDCTokenResponseParser.parse(limited(request).send());
+    if (!response.indicatesSuccess()) {
+      throw refused(response.toErrorResponse().getErrorObject().getCode());
+    }
+    return response.toSuccessResponse().getTokens().toOIDCTokens();
+  }
+
+  private IDTokenClaimsSet validate(JWT token, CodeVerifier verifier)
+      throws IOException, BadJOSEException, JOSEException {
+    if (!(token instanceof SignedJWT signed)
+        || !JWSAlgorithm.Family.SIGNATURE.contains(signed.getHeader().getAlgorithm())) {
+      throw refused("the ID token is not signed with a key of the provider");
+    }
+    return new IDTokenValidator(
+            provider.getIssuer(),
+            client,
+            signed.getHeader().getAlgorithm(),
+            provider.getJWKSetURI().toURL(),
+            new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS))
+        .validate(token, new Nonce(digest(verifier)));
+  }
+
+  /** Providers may leave the claims out of the ID token (OpenID Connect Core, section 5.4). */
+  private ClaimsSet userInfo(OIDCTokens tokens, IDTokenClaimsSet identity)
+      throws IOException, GeneralException {
+    UserInfo info =
+        UserInfoSuccessResponse.parse(
+                limited(
+                        new UserInfoRequest(
+                                provider.getUserInfoEndpointURI(), tokens.getAccessToken())
+                            .toHTTPRequest())
+                    .send())
+            .getUserInfo();
+    if (info == null || !info.getSubject().equals(identity.getSubject())) {
+      throw refused("the provider does not describe the user of the ID token");
+    }
+    return info;
+  }
+
+  private static HTTPRequest limited(HTTPRequest request) {
+    request.setConnectTimeout(TIMEOUT_MILLIS);
+    request.setReadTimeout(TIMEOUT_MILLIS);
+    return request;
+  }
+
+  private Principal user(ClaimsSet claims) {
+    String claim = settings.getString("name-claim");
+    Principal user =
+        new Principal("oidc", Objects.requireNonNullElse(claims.getStringClaim(claim), ""));
+    // A name must not look like that of another user behind a manager.
+    if (!user.name().matches("\\p{Graph}{1,255}") || !user.subject().equals(user.toString())) {
+      throw refused("the provider gives no usable " + claim + "; see skep.oidc.name-claim");
+    }
+    if (claim.equals("email") && !Objects.equals(claims.getBooleanClaim("email_verified"), true)) {
+      throw refused("the provider has not verified " + user.name());
+    }
+    return user;
+  }
+
+  private static String digest(CodeVerifier verifier) {
+    return CodeChallenge.compute(CodeChallengeMethod.S256, verifier).getValue();
+  }
+
+  private static String cookie(String value, int seconds) {
+    return COOKIE + value + "; Path=/ui/oidc; Secure; HttpOnly; SameSite=Lax; Max-Age=" + seconds;
+  }
+
+  private static ApiException refused(@Nullable String why) {
+    return new ApiException(401, "the sign-in failed: " + why);
+  }
+}

@@ -1,0 +1,153 @@
+package io.skep.api.ui;
+
+import io.skep.access.Rights;
+import io.skep.api.ActiveSwarm;
+import io.skep.api.Gate;
+import io.skep.api.access.Identities;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.AsOf;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.json.ByteLists;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /skep/v1/overview}: an {@link Overview}, and with {@code follow} its changes as
+ * server-sent events. These are gathered for a second, or for up to three if they take more than a
+ * hundredth of that to compute. Without clients it costs nothing.
+ */
+public final class OverviewRoute {
+  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final int REST = 100;
+  private static final Duration SILENCE = Duration.ofSeconds(10);
+
+  private record Sent(Overview overview, Rights rights) {}
+
+  private @Nullable Feed feed;
+  private final Gate gate;
+  private final Identities identities;
+  private final Executor threads;
+
+  /** Creates the route. */
+  public OverviewRoute(Gate gate, Identities identities, Executor threads) {
+    this.gate = gate;
+    this.identities = identities;
+    this.threads = threads;
+  }
+
+  /** Adds the route to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.get("/skep/v1/overview", gate.viewing(gate.ofView(this::answer)));
+  }
+
+  private CompletionStage<ApiResponse> answer(ApiRequest request, Supplier<SwarmView> view) {
+    Rights rights = identities.rights(request.principal());
+    if (!request.query().flag("follow")
+        || AsOf.of(request.query(), request.headers()).isPresent()) {
+      return CompletableFuture.supplyAsync(
+          () ->
+              ByteLists.one(
+                  Overview.EMPTY
+                      .next(view.get())
+                      .after(Overview.EMPTY, rights)
+                      .getBytes(StandardCharsets.UTF_8)),
+          threads);
+    }
+    ActiveSwarm swarm = gate.manager();
+    Feed changes = feed(swarm.view());
+    long first = view.get().index();
+    Source<ByteString, ?> messages =
+        Source.unfoldAsync(
+            new Sent(Overview.EMPTY, rights),
+            sent ->
+                changes
+                    .from(Math.max(first, sent.overview().view().index() + 1))
+                    .thenApply(
+                        next -> {
+                          Rights now = identities.rights(request.principal());
+                          String json =
+                              next.after(
+                                  now.equals(sent.rights()) ? sent.overview() : Overview.EMPTY,
+                                  now);
+                          return Optional.of(Pair.create(new Sent(next, now), message(json)));
+                        }));
+    return CompletableFuture.completedFuture(
+        ApiResponse.stream(
+            200,
+            Optional.of("text/event-stream"),
+            messages.keepAlive(
+                SILENCE,
+                () ->
+                    message(
+                        Json.object()
+                            .put("stale", swarm.leader().stale().orElse(""))
+                            .toString()))));
+  }
+
+  private static ByteString message(String json) {
+    return ByteString.fromString("data: " + json + "\n\n");
+  }
+
+  private synchronized Feed feed(LiveView live) {
+    if (feed == null || !feed.live.equals(live)) {
+      feed = new Feed(live);
+    }
+    return feed;
+  }
+
+  /** Computes each overview once, when the first client waits for it. */
+  private final class Feed {
+    private final LiveView live;
+    private Overview latest = Overview.EMPTY;
+    private long notBefore = System.nanoTime();
+    private @Nullable CompletionStage<Overview> pending;
+
+    Feed(LiveView live) {
+      this.live = live;
+    }
+
+    /** Returns an overview that includes the event with this index. */
+    synchronized CompletionStage<Overview> from(long index) {
+      if (latest.view().index() >= index) {
+        return CompletableFuture.completedFuture(latest);
+      }
+      if (pending == null) {
+        Executor rested =
+            CompletableFuture.delayedExecutor(
+                notBefore - System.nanoTime(), TimeUnit.NANOSECONDS, threads);
+        Overview before = latest;
+        pending =
+            CompletableFuture.supplyAsync(() -> index, rested)
+                .thenCompose(live::reached)
+                .thenApplyAsync(reached -> advance(before), threads);
+      }
+      return pending.thenCompose(next -> from(index));
+    }
+
+    private Overview advance(Overview before) {
+      long begun = System.nanoTime();
+      Overview next = before.next(live.current());
+      long end = System.nanoTime();
+      synchronized (this) {
+        latest = next;
+        pending = null;
+        notBefore = end + Math.clamp(REST * (end - begun), PAUSE_NANOS, 3 * PAUSE_NANOS);
+      }
+      return next;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.skep.api.ui;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The files of the dashboard, as they are written: there is no build step. They have no data of the
+ * swarm.
+ */
+final class UiAssets {
+  /** The paths in the jars of the libraries, with the versions of the pom. */
+  private static final Map<String, String> LIBRARIES =
+      Map.of(
+          "lib/lit-html.js",
+          "_static/lit-html/3.3.3/lit-html.js",
+          "lib/xterm.js",
+          "webjars/xterm/4.9.0/lib/xterm.js",
+          "lib/xterm.css",
+          "webjars/xterm/4.9.0/css/xterm.css",
+          "lib/xterm-addon-fit.js",
+          "webjars/xterm-addon-fit/0.3.0/lib/xterm-addon-fit.js");
+
+  private static final String POLICY =
+      "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'";
+
+  private UiAssets() {}
+
+  static ApiResponse of(String name) {
+    String library = LIBRARIES.get(name);
+    if (library == null && !name.matches("[a-z]+\\.(html|css|js)")) {
+      throw new ApiException(404, "page not found");
+    }
+    try (InputStream in =
+        UiAssets.class.getResourceAsStream(
+            library == null ? name : "/META-INF/resources/" + library)) {
+      if (in == null) {
+        throw new ApiException(404, "page not found");
+      }
+      String type = name.substring(name.lastIndexOf('.') + 1).replace("js", "javascript");
+      return new ApiResponse(
+              200,
+              Optional.of("text/" + type + "; charset=utf-8"),
+              List.of(),
+              new ApiResponse.Whole(ByteString.fromArrayUnsafe(in.readAllBytes())))
+          .with("Content-Security-Policy", POLICY)
+          .with("X-Content-Type-Options", "nosniff")
+          .with("Cache-Control", "no-cache");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

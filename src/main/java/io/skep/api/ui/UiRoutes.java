@@ -1,0 +1,105 @@
+package io.skep.api.ui;
+
+import com.typesafe.config.Config;
+import io.skep.api.Gate;
+import io.skep.api.access.Sessions;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Json;
+import io.skep.api.http.ListenAddress;
+import io.skep.api.http.Router;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /ui}, and the ways to sign in. A session is a bearer token, not a cookie, which browsers
+ * would also send to all other ports of the host.
+ */
+public final class UiRoutes {
+  private @Nullable ListenAddress loopback;
+
+  /** Opens a port whose clients need a token. */
+  public interface Ports {
+    ListenAddress open(ListenAddress.Tcp address) throws IOException;
+  }
+
+  private final Gate gate;
+  private final Sessions sessions;
+  private final Ports ports;
+  private final Config oidc;
+  private final Executor threads;
+
+  /** Creates the routes, with the settings of {@code skep.oidc}. */
+  public UiRoutes(Gate gate, Sessions sessions, Ports ports, Config oidc, Executor threads) {
+    this.gate = gate;
+    this.sessions = sessions;
+    this.ports = ports;
+    this.oidc = oidc;
+    this.threads = threads;
+  }
+
+  /** Adds the routes to the table. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .get("/ui", blocking(request -> redirect("/ui/")))
+        .get("/ui/", blocking(request -> UiAssets.of("index.html")))
+        .post("/ui/session", blocking(this::session))
+        .get("/ui/oidc/login", blocking(request -> new OpenIdConnect(oidc).login()))
+        .get(
+            "/ui/oidc/callback",
+            blocking(request -> new OpenIdConnect(oidc).callback(request, sessions)))
+        .get("/ui/{file*}", blocking(request -> UiAssets.of(request.variable("file"))))
+        .post("/skep/v1/ui/links", blocking(this::link))
+        .delete(
+            "/skep/v1/ui/session",
+            blocking(
+                request -> {
+                  sessions.end(request.principal());
+                  return ApiResponse.empty(204);
+                }));
+  }
+
+  private Handler blocking(Function<ApiRequest, ApiResponse> handler) {
+    return request -> CompletableFuture.supplyAsync(() -> handler.apply(request), threads);
+  }
+
+  static ApiResponse redirect(String to) {
+    return ApiResponse.empty(302).with("Location", to).with("Cache-Control", "no-store");
+  }
+
+  /** Without a valid link, tells whether there is another way. */
+  private ApiResponse session(ApiRequest request) {
+    return ApiResponse.json(
+        200,
+        Json.object()
+            .put("token", sessions.redeem(request.json().path("link").asText()).orElse(null))
+            .put("oidc", !oidc.getString("issuer").isEmpty()));
+  }
+
+  private synchronized ApiResponse link(ApiRequest request) {
+    gate.manager();
+    int port = request.json().path("port").asInt();
+    try {
+      if (loopback == null) {
+        loopback = ports.open(new ListenAddress.Tcp(InetAddress.getLoopbackAddress(), port));
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      throw new ApiException(400, String.valueOf(e.getMessage()));
+    }
+    return ApiResponse.json(
+        201,
+        Map.of(
+            "url",
+            loopback.toString().replace("tcp:", "http:")
+                + "/ui/#link="
+                + sessions.link(request.principal(), List.of())));
+  }
+}

@@ -1,0 +1,5 @@
+/** Serves the dashboard, whose own files are resources of this package. */
+@NullMarked
+package io.skep.api.ui;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package io.skep.daemon;
+
+import io.skep.api.Gate;
+import io.skep.api.access.AccessControl;
+import io.skep.api.access.AccessLog;
+import io.skep.api.access.AccessRoutes;
+import io.skep.api.access.Identities;
+import io.skep.api.access.ServerCertificate;
+import io.skep.api.access.Sessions;
+import io.skep.api.exec.NodeEngines;
+import io.skep.api.exec.TaskProxy;
+import io.skep.api.exec.TerminalRoutes;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiServer;
+import io.skep.api.http.ListenAddress;
+import io.skep.api.http.RequestFilter;
+import io.skep.api.http.Router;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.api.ui.OverviewRoute;
+import io.skep.api.ui.UiRoutes;
+import io.skep.daemon.manager.EngineTunnels;
+import io.skep.daemon.swarm.SwarmHost;
+import io.skep.daemon.swarm.SwarmNode;
+import io.skep.state.LiveView;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Puts together what lets clients in: their identities, the dashboard, and the ways to other nodes.
+ */
+final class ClientAccess {
+  private final SwarmHost host;
+  private final Gate gate;
+  private final Settings settings;
+  private final Sessions sessions = new Sessions(InstantSource.system());
+  private final Identities identities;
+  private final TaskProxy tasks;
+  private final CompletableFuture<ApiServer> server = new CompletableFuture<>();
+
+  ClientAccess(SwarmHost host, EngineProxy engine, DataDirectory data, Settings settings) {
+    this.host = host;
+    this.gate = new Gate(host);
+    this.settings = settings;
+    this.identities = new Identities(host, sessions, data.swarm().resolve("access.enabled"));
+    this.tasks =
+        new TaskProxy(new NodeEngines(host, engine, node -> tunnels(host).open(gate, node)));
+  }
+
+  /** Adds the routes at which other managers ask the leader. */
+  static void addInternal(Router.Builder routes, SwarmHost host) {
+    Gate gate = new Gate(host);
+    new AccessLog(gate).addTo(routes);
+    routes.post(EngineTunnels.ASK, gate.leading(request -> tunnels(host).ask(request)));
+  }
+
+  private static EngineTunnels tunnels(SwarmHost host) {
+    return host.membership()
+        .flatMap(SwarmNode::manager)
+        .orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER))
+        .tunnels();
+  }
+
+  void addTo(Router.Builder routes, Executor threads) {
+    new AccessRoutes(gate).addViews(routes, identities);
+    new TerminalRoutes(tasks, threads).addTo(routes);
+    new OverviewRoute(gate, identities, threads).addTo(routes);
+    new UiRoutes(
+            gate,
+            sessions,
+            address -> server.join().addGuardedPort(address, null),
+            settings.all().getConfig("skep.oidc"),
+            threads)
+        .addTo(routes);
+  }
+
+  RequestFilter filter(ActorSystem<?> system) {
+    return new AccessControl(host, identities, tasks, system);
+  }
+
+  NodeEngines engines() {
+    return tasks.engines();
+  }
+
+  void follow(LiveView live) {
+    identities.follow(live);
+  }
+
+  /** Opens the server to the socket's group, and to other hosts if the settings ask for that. */
+  void open(ApiServer started) throws IOException {
+    server.complete(started);
+    started.giveSocketsTo(settings.all().getString("skep.api.socket-group"));
+    Optional<ListenAddress.Tcp> address = settings.tlsAddress();
+    if (address.isPresent()) {
+      started.addGuardedPort(
+          address.get(), new ServerCertificate(host, settings.all().getConfig("skep.tls")));
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.skep.entity.access;
+
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Rule;
+import io.skep.access.Verb;
+import io.skep.entity.access.AccessEvent.AccessEnabled;
+import io.skep.entity.access.AccessEvent.CredentialIssued;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who may do what; see {@code docs/access.md}.
+ *
+ * @param ca null until the policy is enforced
+ * @param roles the rules of each role that is not built in
+ * @param grants the roles of each subject
+ * @param credentials by fingerprint
+ * @param protection the rules for what needs approval
+ * @param approvals by id
+ */
+public record Policy(
+    @Nullable AccessEnabled ca,
+    Map<String, List<String>> roles,
+    Map<String, List<String>> grants,
+    Map<String, CredentialIssued> credentials,
+    List<String> protection,
+    Map<String, Approval> approvals) {
+  /** The id of the only entity. */
+  public static final String ID = "policy";
+
+  /** That of a new swarm. */
+  public static final Policy NONE =
+      new Policy(null, Map.of(), Map.of(), Map.of(), List.of(), Map.of());
+
+  private static final String VIEW =
+      "read,logs:service,node,network,secret,config,swarm,history,container,image,volume";
+
+  /** The rules of the roles that every swarm has. */
+  public static final Map<String, List<String>> BUILT_IN =
+      Map.of(
+          "viewer",
+          List.of(VIEW),
+          "operator",
+          List.of(
+              VIEW,
+              "create,update,delete,use:service,network,secret,config",
+              "use:volume",
+              "update:node"),
+          "admin",
+          List.of("*:*"));
+
+  private static final Rule LABELLED = Rule.parse("update,delete,exec:*:io.skep.approval=required");
+  private static final Set<Verb> HARMLESS = Set.of(Verb.READ, Verb.LOGS, Verb.APPROVE);
+
+  /** Returns the rights of somebody who is all of these subjects. */
+  public Rights rights(List<String> subjects) {
+    return new Rights(
+        subjects.stream()
+            .flatMap(subject -> grants.getOrDefault(subject, List.of()).stream())
+            .flatMap(
+                role -> BUILT_IN.getOrDefault(role, roles.getOrDefault(role, List.of())).stream())
+            .map(Rule::parse)
+            .toList());
+  }
+
+  /**
+   * Whether the action needs a second person. While anything does, so do changes of the policy:
+   * else an admin could invent the second person.
+   *
+   * @param labels those of all objects
+   */
+  public boolean protects(Action action, Supplier<Stream<Map<String, String>>> labels) {
+    if (ca == null || HARMLESS.contains(action.verb()) || !action.kind().isShared()) {
+      return false;
+    }
+    return action.kind() == Kind.ACCESS
+        ? !protection.isEmpty()
+            || labels
+                .get()
+                .anyMatch(each -> each.entrySet().containsAll(LABELLED.labels().entrySet()))
+        : LABELLED.covers(action)
+            || protection.stream().map(Rule::parse).anyMatch(rule -> rule.touches(action));
+  }
+
+  /** Returns an approval that has not expired, whether it is given or pending. */
+  public Optional<Approval> approval(String id, Instant now) {
+    return Optional.ofNullable(approvals.get(id)).filter(each -> now.isBefore(each.expiresAt()));
+  }
+}

@@ -1,0 +1,161 @@
+package io.skep.entity.access;
+
+import io.skep.access.Rule;
+import io.skep.entity.Decider;
+import io.skep.entity.access.AccessEvent.AccessEnabled;
+import io.skep.entity.access.AccessEvent.ApprovalRequested;
+import io.skep.entity.access.AccessEvent.CredentialIssued;
+import io.skep.entity.access.AccessEvent.CredentialRevoked;
+import io.skep.entity.access.AccessEvent.ProtectionChanged;
+import io.skep.entity.access.AccessEvent.RequestApproved;
+import io.skep.entity.access.AccessEvent.RoleDefined;
+import io.skep.entity.access.AccessEvent.RolesGranted;
+import io.skep.model.Decision;
+import io.skep.model.Immutable;
+import io.skep.model.Meta;
+import io.skep.model.Rejection;
+import io.skep.model.Rejection.Code;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The decider of the policy. */
+public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Policy> {
+  private static final String NAME = "[a-zA-Z0-9][\\w.-]{0,63}";
+  private static final int MOST_PENDING = 100;
+
+  private record Invalid(Code code, String message) implements Rejection {}
+
+  @Override
+  public Decision<AccessEvent> decide(@Nullable Policy state, AccessEvent command) {
+    if (state == null) {
+      return command instanceof AccessEnabled
+          ? Decision.accept(command)
+          : refuse(Code.FAILED_PRECONDITION, "access control is off: run 'skep access enable'");
+    }
+    return switch (command) {
+      case AccessEnabled again -> Decision.nothing();
+      case RoleDefined role -> define(state, role);
+      case RolesGranted grant -> grant(state, grant);
+      case CredentialIssued issued ->
+          issued.subject().matches(NAME) ? Decision.accept(issued) : badName(issued.subject());
+      case CredentialRevoked(String id) ->
+          state.credentials().values().stream().anyMatch(each -> each.id().equals(id))
+              ? Decision.accept(command)
+              : refuse(Code.NOT_FOUND, "credential " + id + " not found");
+      case ProtectionChanged(List<String> rules) -> ifValid(rules, command);
+      case ApprovalRequested asked -> ask(state, asked);
+      case RequestApproved approved -> approve(state, approved);
+    };
+  }
+
+  private static Decision<AccessEvent> define(Policy state, RoleDefined role) {
+    if (Policy.BUILT_IN.containsKey(role.role())) {
+      return refuse(
+          Code.INVALID_ARGUMENT, "role " + role.role() + " is built in (expected: another name)");
+    }
+    if (role.rules().isEmpty()
+        && state.grants().values().stream().anyMatch(roles -> roles.contains(role.role()))) {
+      return refuse(Code.FAILED_PRECONDITION, "role " + role.role() + " is in use");
+    }
+    return role.role().matches(NAME) ? ifValid(role.rules(), role) : badName(role.role());
+  }
+
+  private static Decision<AccessEvent> grant(Policy state, RolesGranted grant) {
+    Set<String> known = new TreeSet<>(Policy.BUILT_IN.keySet());
+    known.addAll(state.roles().keySet());
+    if (!known.containsAll(grant.roles())) {
+      return refuse(
+          Code.INVALID_ARGUMENT, "roles: " + grant.roles() + " (expected: some of " + known + ")");
+    }
+    return grant.subject().matches(NAME + "|(unix|oidc|group):.{1,255}")
+        ? Decision.accept(grant)
+        : badName(grant.subject());
+  }
+
+  private static Decision<AccessEvent> ask(Policy state, ApprovalRequested asked) {
+    if (state.approval(asked.id(), asked.time()).isPresent()) {
+      return Decision.nothing();
+    }
+    long pending =
+        state.approvals().values().stream()
+            .filter(
+                each ->
+                    each.approver() == null
+                        && each.asked().subject().equals(asked.subject())
+                        && asked.time().isBefore(each.expiresAt()))
+            .count();
+    return pending < MOST_PENDING
+        ? Decision.accept(asked)
+        : refuse(Code.FAILED_PRECONDITION, pending + " of your requests wait for approval already");
+  }
+
+  private static Decision<AccessEvent> approve(Policy state, RequestApproved approved) {
+    Approval approval = state.approval(approved.id(), approved.time()).orElse(null);
+    if (approval == null) {
+      return refuse(Code.NOT_FOUND, "request " + approved.id() + " not found, or expired");
+    }
+    if (approval.asked().subject().equals(approved.approver())) {
+      return refuse(Code.PERMISSION_DENIED, "this is your own request (expected: a second person)");
+    }
+    return approval.approver() == null ? Decision.accept(approved) : Decision.nothing();
+  }
+
+  private static Decision<AccessEvent> ifValid(List<String> rules, AccessEvent event) {
+    try {
+      rules.forEach(Rule::parse);
+      return Decision.accept(event);
+    } catch (IllegalArgumentException e) {
+      return refuse(Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Decision<AccessEvent> badName(String name) {
+    return refuse(
+        Code.INVALID_ARGUMENT,
+        "name: " + name + " (expected: up to 64 letters, digits, . _ and -)");
+  }
+
+  private static Decision<AccessEvent> refuse(Code code, String message) {
+    return Decision.refuse(new Invalid(code, message));
+  }
+
+  @Override
+  public Policy apply(@Nullable Policy state, AccessEvent event, Meta meta) {
+    Policy old = state == null ? Policy.NONE : state;
+    AccessEnabled ca = old.ca();
+    List<String> protection = old.protection();
+    var roles = new TreeMap<>(old.roles());
+    var grants = new TreeMap<>(old.grants());
+    var credentials = new TreeMap<>(old.credentials());
+    var approvals = new TreeMap<>(old.approvals());
+    switch (event) {
+      case AccessEnabled e -> ca = e;
+      case RoleDefined e -> roles.put(e.role(), e.rules());
+      case RolesGranted e -> grants.put(e.subject(), e.roles());
+      case CredentialIssued e -> credentials.put(e.fingerprint(), e);
+      case CredentialRevoked e -> credentials.values().removeIf(each -> each.id().equals(e.id()));
+      case ProtectionChanged e -> protection = e.rules();
+      case ApprovalRequested e ->
+          approvals.put(e.id(), new Approval(e, null, e.time().plus(Approval.PENDING)));
+      case RequestApproved e ->
+          approvals.computeIfPresent(
+              e.id(),
+              (id, each) ->
+                  new Approval(each.asked(), e.approver(), e.time().plus(Approval.APPROVED)));
+    }
+    roles.values().removeIf(List::isEmpty);
+    grants.values().removeIf(List::isEmpty);
+    credentials.values().removeIf(each -> each.expiresAt().isBefore(meta.time()));
+    approvals.values().removeIf(each -> each.expiresAt().isBefore(meta.time()));
+    return new Policy(
+        ca,
+        Immutable.sortedOrEmpty(roles),
+        Immutable.sortedOrEmpty(grants),
+        Immutable.sortedOrEmpty(credentials),
+        protection,
+        Immutable.sortedOrEmpty(approvals));
+  }
+}

@@ -1,0 +1,167 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Moves tasks of a replicated service to nodes that have fewer. That is an update which changes
+ * only a label: it marks the tasks of some slots as outdated. So it has the service's own
+ * parallelism, delay and order, and goes on under another leader.
+ *
+ * @param spec the one to update the service to
+ * @param end the swarm afterwards, by the {@link Forecast}
+ */
+public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
+  /** Has the revision and the slots, as {@code 7:,1,4,}: their tasks of earlier revisions move. */
+  private static final String LABEL = "io.skep.rebalance";
+
+  private static final Pattern REVISION = Pattern.compile("(\\d{1,18}):");
+  private static final int MOST_MOVES = 200;
+
+  /** A task that is expected to move. */
+  public record Move(long slot, NodeId from, NodeId to) {}
+
+  /** The tasks on a node; the scheduler looks at those of the service first. */
+  private record Load(long own, long all) {
+    static final Comparator<Load> ORDER =
+        Comparator.comparingLong(Load::own).thenComparingLong(Load::all);
+
+    Load plus(Load other) {
+      return new Load(own + other.own, all + other.all);
+    }
+  }
+
+  static boolean moves(ServiceSpec spec, Task task) {
+    return spec.label(LABEL)
+        .filter(
+            value -> {
+              Matcher revision = REVISION.matcher(value);
+              return revision.lookingAt()
+                  && task.revision() < Long.parseLong(revision.group(1))
+                  && value.contains("," + task.slot() + ",");
+            })
+        .isPresent();
+  }
+
+  /** Plans up to 200 moves; empty if the scheduler would not spread the service more evenly. */
+  public static Optional<Rebalancing> of(
+      SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids) {
+    Service service = view.service(id).orElseThrow().value();
+    Map<Long, NodeId> before = places(view, id);
+    // Resources, ports and preferences may send a task back to its node. It need not restart then.
+    for (List<Long> slots = surplus(view, id, service); !slots.isEmpty(); ) {
+      ServiceSpec spec =
+          service
+              .spec()
+              .withLabel(
+                  LABEL,
+                  slots.stream()
+                      .map(String::valueOf)
+                      .collect(Collectors.joining(",", (service.revision() + 1) + ":,", ",")));
+      SwarmView end =
+          Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids).end();
+      Map<Long, NodeId> after = places(end, id);
+      List<Move> moves =
+          slots.stream()
+              .map(
+                  slot -> {
+                    NodeId from = Objects.requireNonNull(before.get(slot));
+                    return new Move(slot, from, after.getOrDefault(slot, from));
+                  })
+              .filter(move -> !move.from().equals(move.to()))
+              .toList();
+      if (moves.size() == slots.size()) {
+        return Load.ORDER.compare(unevenness(end, id), unevenness(view, id)) < 0
+            ? Optional.of(new Rebalancing(spec, moves, end))
+            : Optional.empty();
+      }
+      slots = moves.stream().map(Move::slot).toList();
+    }
+    return Optional.empty();
+  }
+
+  /** Takes slots from the fullest node, as long as that would not make the emptiest as full. */
+  private static List<Long> surplus(SwarmView view, ServiceId id, Service service) {
+    Map<NodeId, Load> loads = new TreeMap<>();
+    view.nodes()
+        .forEach(
+            (node, entry) -> {
+              if (entry.value().isReady()
+                  && entry.value().isActive()
+                  && Eligibility.meets(
+                      node, entry.value(), ServiceContext.template(service).placement())) {
+                loads.put(node, load(view, id, node));
+              }
+            });
+    Comparator<NodeId> byLoad =
+        Comparator.comparing(node -> Objects.requireNonNull(loads.get(node)), Load.ORDER);
+    Map<Long, NodeId> movable = places(view, id);
+    movable.values().retainAll(loads.keySet());
+    List<Long> slots = new ArrayList<>();
+    while (!movable.isEmpty() && slots.size() < MOST_MOVES) {
+      Map.Entry<Long, NodeId> fullest =
+          Collections.max(movable.entrySet(), Map.Entry.comparingByValue(byLoad));
+      NodeId emptiest = Collections.min(loads.keySet(), byLoad);
+      loads.merge(fullest.getValue(), new Load(-1, -1), Load::plus);
+      if (byLoad.compare(emptiest, fullest.getValue()) >= 0) {
+        break;
+      }
+      loads.merge(emptiest, new Load(1, 1), Load::plus);
+      slots.add(fullest.getKey());
+      movable.remove(slots.getLast());
+    }
+    return slots.stream().sorted().toList();
+  }
+
+  private static Stream<Task> runnable(SwarmView view, Set<TaskId> tasks) {
+    return tasks.stream()
+        .flatMap(task -> view.task(task).stream())
+        .map(Versioned::value)
+        .filter(Task::isRunnable);
+  }
+
+  private static Map<Long, NodeId> places(SwarmView view, ServiceId id) {
+    Map<Long, NodeId> places = new TreeMap<>();
+    runnable(view, view.tasksOf(id))
+        .filter(task -> task.state() == TaskState.RUNNING)
+        .forEach(task -> places.put(task.slot(), Objects.requireNonNull(task.nodeId())));
+    return places;
+  }
+
+  private static Load load(SwarmView view, ServiceId id, NodeId node) {
+    return runnable(view, view.tasksOn(node))
+        .map(task -> new Load(task.serviceId().equals(id) ? 1 : 0, 1))
+        .reduce(new Load(0, 0), Load::plus);
+  }
+
+  /** The sums of the squares, which are smallest if all nodes have the same. */
+  private static Load unevenness(SwarmView view, ServiceId id) {
+    return view.nodes().keySet().stream()
+        .map(node -> load(view, id, node))
+        .map(each -> new Load(each.own * each.own, each.all * each.all))
+        .reduce(new Load(0, 0), Load::plus);
+  }
+}

@@ -1,0 +1,237 @@
+package io.skep.api.automation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.http.ListenAddress;
+import io.skep.api.json.DockerMapper;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.testbed.JsonServer;
+import io.skep.testbed.LocalDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What labels ask for, rebalancing, and how it all shows in metrics and traces. */
+final class AutomationTest {
+  @TempDir static Path folder;
+  private static JsonServer others;
+  private static LocalDaemon daemon;
+  private static String address;
+
+  @BeforeAll
+  static void start() throws IOException {
+    others = new JsonServer();
+    others.answer("/version", "{'ApiVersion':'1.47','MinAPIVersion':'1.24'}");
+    daemon =
+        new LocalDaemon(
+            folder.resolve("manager"),
+            ListenAddress.parse(others.url().replace("http", "tcp")),
+            "skep.autoscale { interval = 1s, prometheus = \"" + others.url() + "\" }",
+            "skep.traces.endpoint = \"" + others.url() + "/v1/traces\"");
+    address = daemon.init();
+  }
+
+  @AfterEach
+  void clear() {
+    daemon
+        .get("/services")
+        .forEach(
+            each ->
+                daemon.skep("api", "DELETE", "/services/" + each.path("ID").asText()).orThrow());
+    daemon.awaitRunning(0);
+  }
+
+  @AfterAll
+  static void stop() {
+    daemon.close();
+    others.close();
+  }
+
+  @Test
+  void aJobRunsByItsScheduleButNeverBesideItself() {
+    create("endless", "a", "'io.skep.cron':'*/2 * * * * *'", "'ReplicatedJob':{}");
+    create("short", "missing", "'io.skep.cron':'*/2 * * * * *'", "'ReplicatedJob':{}");
+    awaitLog("short", "cron", "was due at", "revision 3");
+    assertThat(revisions("endless")).isOne();
+  }
+
+  @Test
+  void aNewDigestIsAnUpdateUnlessItWasRolledBack() {
+    String path = "/distribution/a:1/json";
+    others.answer(path, "{'Descriptor':{'digest':'sha256:" + "1".repeat(64) + "'}}");
+    create("tracked", "a:1", "'io.skep.image.track':'1s'", "'Replicated':{'Replicas':0}");
+    awaitLog("tracked", "image-tracker", "new digest");
+    daemon.skep("rollback", "tracked").orThrow();
+    int asked = others.requests(path).size();
+    await().atMost(LocalDaemon.SOON).until(() -> others.requests(path).size() > asked + 1);
+    assertThat(revisions("tracked")).isEqualTo(3);
+    others.answer(path, "{'Descriptor':{'digest':'sha256:" + "2".repeat(64) + "'}}");
+    awaitLog("tracked", "revision 4");
+  }
+
+  @Test
+  void aQueryScalesWithinTheLimitsAndNoAnswerChangesNothing() {
+    String labels =
+        "'@max':'4','@query':'queue','@target':'10','@cooldown':".replace("@", Scaling.PREFIX);
+    create("workers", "a", labels + "'0s'", "'Replicated':{'Replicas':2}");
+    create("resting", "a", labels + "'1h'", "'Replicated':{'Replicas':2}");
+    awaitLog("workers", "0 series");
+    others.answer("/api/v1/query", "{'data':{'result':[{'value':[0,'900']}]}}");
+    awaitLog("workers", "autoscaler", "replicas 2 -> 4");
+    others.answer("/api/v1/query", "{'data':{'result':[{'value':[0,'0']}]}}");
+    awaitLog("workers", "replicas 4 -> 1");
+    assertThat(revisions("resting")).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4,200,4", "4,215,4", "4,230,5", "4,100,2", "4,0,2", "4,9000,8"})
+  void smallChangesOfTheLoadAreTolerated(long now, double total, long next) {
+    assertThat(
+            new Scaling(2, 8, Map.of(Scaling.Metric.CPU, 50.0), "", Duration.ZERO)
+                .replicas(now, Map.of(Scaling.Metric.CPU, total)))
+        .isEqualTo(next);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "30 2 * * *,2026-07-01T00:30:00Z",
+    "@daily,2026-07-01T22:00:00Z",
+    "0 0 * * sun,2026-07-04T22:00:00Z"
+  })
+  void schedulesHaveTheirTimeZone(String text, Instant next) {
+    ServiceSpec job =
+        DockerMapper.read(LocalDaemon.json("{\"Mode\":{\"GlobalJob\":{}}}"), ServiceSpec.class)
+            .withLabel("io.skep.cron", text)
+            .withLabel("io.skep.cron.timezone", "Europe/Berlin");
+    assertThat(Schedule.of(job).orElseThrow().after(Instant.parse("2026-07-01T00:00:00.5Z")))
+        .isEqualTo(next);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'io.skep.cron':'often'",
+        "'io.skep.image.track':'yes'",
+        "'io.skep.autoscale.cpu':'50'"
+      })
+  void wrongLabelsAreRefused(String label) {
+    assertThatThrownBy(() -> create("wrong", "a", label, "'GlobalJob':{}"))
+        .hasMessageContaining("(expected: ");
+  }
+
+  @Test
+  void rebalancingMovesOnlyWhatItMust() throws IOException {
+    create("web", "a", "", "'Replicated':{'Replicas':5}");
+    List<JsonNode> before = daemon.awaitRunning(5);
+    try (LocalDaemon worker = new LocalDaemon(folder.resolve("worker"))) {
+      worker.join(daemon, address, "Worker");
+      await()
+          .atMost(LocalDaemon.SOON)
+          .until(
+              () ->
+                  LocalDaemon.json(daemon.skep("rebalance", "--plan", "--json").orThrow())
+                          .path("moves")
+                          .size()
+                      == 2);
+      assertThat(revisions("web")).isOne();
+      daemon.skep("rebalance").orThrow();
+      awaitLog("web", "update completed");
+      List<JsonNode> after = daemon.awaitRunning(5);
+      assertThat(after).filteredOn(before::contains).hasSize(3);
+      assertThat(after)
+          .filteredOn(task -> !task.path("NodeID").equals(before.getFirst().path("NodeID")))
+          .hasSize(2);
+      assertThat(daemon.skep("rebalance").orThrow()).startsWith("Nothing to move");
+      worker.post("/swarm/leave", "");
+    }
+  }
+
+  @Test
+  void aCommandIsOneTraceUpToItsContainer() {
+    daemon.create("traced");
+    String container =
+        daemon.awaitRunning(1).getFirst().at("/Status/ContainerStatus/ContainerID").asText();
+    String service = daemon.get("/services/traced").path("ID").asText();
+    await()
+        .atMost(LocalDaemon.SOON)
+        .untilAsserted(
+            () -> {
+              // In OTLP a span begins with field 1, the 16 bytes of its trace, and field 2, its own
+              // 8.
+              List<String> spans =
+                  List.of(
+                      String.join("", others.requests("/v1/traces"))
+                          .split("(?s)\\x0a\\x10(?=.{16}\\x12\\x08)"));
+              assertThat(
+                      spans.stream()
+                          .filter(
+                              span ->
+                                  span.contains("service|" + service)
+                                      || (span.contains("task running")
+                                          && span.contains("traced.1.")
+                                          && span.contains(container)))
+                          .map(span -> span.substring(0, 16))
+                          .toList())
+                  .hasSize(2)
+                  .satisfies(traces -> assertThat(traces.getFirst()).isEqualTo(traces.getLast()));
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"alerts.yaml", "grafana.json"})
+  void alertsAndPanelsUseMetricsThatExist(String file) throws IOException {
+    daemon.create("measured");
+    daemon.awaitRunning(1);
+    List<String> used =
+        Pattern.compile("skep_\\w+")
+            .matcher(Files.readString(Path.of("deploy/monitoring", file)))
+            .results()
+            .map(found -> "\n" + found.group())
+            .toList();
+    await()
+        .atMost(LocalDaemon.SOON)
+        .untilAsserted(
+            () ->
+                assertThat(daemon.skep("api", "GET", "/skep/v1/metrics").orThrow())
+                    .contains(used)
+                    .containsPattern("skep_task_start_duration_seconds_count [1-9]"));
+  }
+
+  private static void create(String name, String image, String labels, String mode) {
+    daemon.post(
+        "/services/create",
+        "{'Name':'%s','TaskTemplate':{'ContainerSpec':{'Image':'%s'},'RestartPolicy':{'Condition':'none'}},'Labels':{%s},'Mode':{%s},"
+                .formatted(name, image, labels, mode)
+            + "'UpdateConfig':"
+            + (mode.contains("Job") ? "null" : "{'Parallelism':1,'Monitor':1000000}")
+            + "}");
+  }
+
+  private static int revisions(String service) {
+    return daemon.get("/skep/v1/services/" + service + "/revisions").path("revisions").size();
+  }
+
+  private static void awaitLog(String service, String... texts) {
+    await()
+        .atMost(LocalDaemon.SOON)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(
+            () -> assertThat(daemon.skep("log", "--service", service).orThrow()).contains(texts));
+  }
+}

@@ -1,0 +1,113 @@
+package io.skep.testbed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.openqa.selenium.By;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+
+/** Debian's Chromium without a screen. Tests that need it are skipped where it is not installed. */
+public final class Browser implements AutoCloseable {
+  private final ChromeDriver driver;
+
+  public Browser() {
+    Assumptions.assumeTrue(
+        Ran.isOnPath("chromium") && Ran.isOnPath("chromedriver"), "needs chromium-driver");
+    ChromeOptions options =
+        new ChromeOptions()
+            .setBinary("/usr/bin/chromium")
+            .addArguments(
+                "--headless",
+                "--no-sandbox",
+                "--disable-gpu",
+                "--disable-dev-shm-usage",
+                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+    options.setAcceptInsecureCerts(true);
+    this.driver =
+        new ChromeDriver(
+            new ChromeDriverService.Builder()
+                .usingDriverExecutable(Path.of("/usr/bin/chromedriver").toFile())
+                .build(),
+            options);
+    resize(1280, 640);
+  }
+
+  public void open(String url) {
+    driver.get(url);
+  }
+
+  public void resize(int width, int height) {
+    driver.executeCdpCommand(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+  }
+
+  /** Waits until the first such element has all these texts. */
+  public void see(String selector, String... texts) {
+    soon(
+        () -> assertThat(find(selector).getText()).as(() -> "errors: " + errors()).contains(texts));
+  }
+
+  public void click(String selector) {
+    soon(() -> find(selector + ":not(:disabled)").click());
+  }
+
+  public WebElement find(String selector) {
+    return driver.findElement(By.cssSelector(selector));
+  }
+
+  public int count(String selector) {
+    return driver.findElements(By.cssSelector(selector)).size();
+  }
+
+  public void press(CharSequence... keys) {
+    new Actions(driver).sendKeys(keys).perform();
+  }
+
+  /** Whether the page is wider than its window. */
+  public boolean overflows() {
+    return (Boolean)
+        driver.executeScript("return document.documentElement.scrollWidth > innerWidth");
+  }
+
+  /** What scripts have thrown, and what the page was not allowed. */
+  public List<String> errors() {
+    return driver.manage().logs().get("browser").getAll().stream()
+        .map(LogEntry::getMessage)
+        .filter(line -> line.contains("Uncaught") || line.contains("Content Security"))
+        .toList();
+  }
+
+  /** Saves what it shows in {@code target/screenshots}, from where the documentation's come. */
+  public void photograph(String name) throws IOException {
+    Files.write(
+        Files.createDirectories(Path.of("target/screenshots")).resolve(name + ".png"),
+        driver.getScreenshotAs(OutputType.BYTES));
+  }
+
+  private static void soon(Runnable check) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(200))
+        .ignoreExceptions()
+        .untilAsserted(check::run);
+  }
+
+  @Override
+  public void close() {
+    driver.quit();
+  }
+}
