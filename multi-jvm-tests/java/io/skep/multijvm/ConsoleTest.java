@@ -184,6 +184,11 @@ final class ConsoleTest {
       browser.click("#apply");
       browser.press("1");
       browser.see("a.row[href$=checkout]", "1/1 ●");
+      browser.find("[name=replicas]").sendKeys(Keys.ARROW_UP, Keys.ENTER);
+      browser.see("dialog", "Scale checkout", "start slot 2");
+      browser.click("#apply");
+      browser.see("a.row[href$=checkout]", "2/2");
+      browser.click("aside h2");
       lookAround(browser);
       assertThat(browser.errors()).isEmpty();
       browser.click("header button:last-child");
@@ -206,6 +211,9 @@ final class ConsoleTest {
     browser.click(".tile[href$=web]");
     browser.see("main", "on 1 of them");
     browser.photograph("nodes");
+    browser.click("main .bar button");
+    browser.see("dialog", "tasks move");
+    browser.press(Keys.ESCAPE);
     browser.press("4");
     browser.click("#shell");
     browser.see("#terminal", "#");

@@ -1,8 +1,6 @@
 package io.skep.orchestrator;
 
 import io.skep.model.NodeId;
-import io.skep.model.spec.Replicated;
-import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +28,7 @@ final class ReplicatedPlan {
     for (SlotTasks slot : SlotTasks.byNumber(service.view(), service.id())) {
       (rollingUpdate.isOccupied(slot) ? occupied : vacant).add(slot);
     }
-    long wanted = replicas();
+    long wanted = service.service().spec().replicas().orElse(1L);
     List<SlotTasks> kept = keep(occupied, wanted);
     Set<Long> keptNumbers = new HashSet<>();
     kept.forEach(slot -> keptNumbers.add(slot.slot().number()));
@@ -43,13 +41,6 @@ final class ReplicatedPlan {
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
     kept.forEach(slot -> restartSupervisor.tend(slot, rollingUpdate.isStartFirst()));
     rollingUpdate.draft(kept, refilled);
-  }
-
-  private long replicas() {
-    ServiceMode mode = service.service().spec().mode();
-    Replicated replicated = mode == null ? null : mode.replicated();
-    Long replicas = replicated == null ? null : replicated.replicas();
-    return replicas == null ? 1 : replicas;
   }
 
   /**

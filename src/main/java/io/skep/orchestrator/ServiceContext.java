@@ -9,7 +9,6 @@ import io.skep.model.NodeId;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
@@ -57,8 +56,7 @@ record ServiceContext(
   }
 
   boolean isJob() {
-    ServiceMode mode = service().spec().mode();
-    return mode != null && (mode.replicatedJob() != null || mode.globalJob() != null);
+    return service().spec().runsToCompletion();
   }
 
   /** Returns the final desired state of the service's tasks. */

@@ -8,16 +8,29 @@ import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Lookup;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
 
 /** Finding managers. The tests with etcd and Consul need these programs in the PATH. */
 final class DiscoveryTest {
@@ -87,5 +100,36 @@ final class DiscoveryTest {
       strings = {"etcd://a", "discovery://zk/a", "discovery://etcd/host:1", "discovery://dns/"})
   void wrongNamesSayWhatIsExpected(String name) {
     assertThatThrownBy(() -> Discovery.of(name)).hasMessageContaining("(expected: ");
+  }
+
+  @Test
+  void srvRecordsGiveHostsAndPorts() throws IOException {
+    try (DatagramSocket server = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      server.setSoTimeout(60_000);
+      Lookup.setDefaultResolver(
+          new SimpleResolver((InetSocketAddress) server.getLocalSocketAddress()));
+      FutureTask<List<String>> found =
+          new FutureTask<>(Discovery.of("discovery://dns/_skep._tcp.example.")::find);
+      Thread.startVirtualThread(found);
+      DatagramPacket packet = new DatagramPacket(new byte[512], 512);
+      server.receive(packet);
+      Message answer = new Message(packet.getData());
+      answer.getHeader().setFlag(Flags.QR);
+      answer.addRecord(
+          new SRVRecord(
+              answer.getQuestion().getName(),
+              DClass.IN,
+              1,
+              0,
+              0,
+              2400,
+              Name.fromString("m1.example.")),
+          Section.ANSWER);
+      packet.setData(answer.toWire());
+      server.send(packet);
+      assertThat(found).succeedsWithin(LocalDaemon.SOON).isEqualTo(List.of("m1.example:2400"));
+    } finally {
+      Lookup.refreshDefault();
+    }
   }
 }

@@ -9,7 +9,6 @@ import io.skep.model.AllocatedAddress;
 import io.skep.model.ServiceAddresses;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.EndpointSpec;
-import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.state.SwarmView;
@@ -53,7 +52,7 @@ public final class ServiceJson {
     if (service.updateStatus() != null) {
       json.writeObjectField("UpdateStatus", service.updateStatus());
     }
-    if (isJob(service.spec().mode())) {
+    if (service.spec().runsToCompletion()) {
       job(json, service);
     }
     json.writeEndObject();
@@ -89,10 +88,6 @@ public final class ServiceJson {
     MetaJson.version(json, "JobIteration", service.revision() - 1);
     json.writeStringField("LastExecution", GoTime.format(service.updatedAt()));
     json.writeEndObject();
-  }
-
-  public static boolean isJob(@Nullable ServiceMode mode) {
-    return mode != null && (mode.replicatedJob() != null || mode.globalJob() != null);
   }
 
   /** Adds the status to the JSON of a service. */

@@ -45,7 +45,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
     return new ServiceStatus(
         running,
         desired(service.spec().mode(), wanted),
-        ServiceJson.isJob(service.spec().mode()) ? completed : 0);
+        service.spec().runsToCompletion() ? completed : 0);
   }
 
   private static boolean isWanted(Task task) {

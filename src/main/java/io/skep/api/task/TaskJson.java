@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.json.GoTime;
 import io.skep.api.json.MetaJson;
-import io.skep.api.service.ServiceJson;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
@@ -31,7 +30,7 @@ final class TaskJson {
     boolean job =
         entry.value().desired() == TaskState.COMPLETE
             || view.service(entry.value().serviceId())
-                .filter(service -> ServiceJson.isJob(service.value().spec().mode()))
+                .filter(service -> service.value().spec().runsToCompletion())
                 .isPresent();
     return DockerMapper.write(json -> write(json, view, id, entry, job));
   }
