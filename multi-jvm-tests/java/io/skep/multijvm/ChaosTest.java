@@ -44,9 +44,14 @@ final class ChaosTest {
     discard();
   }
 
-  /** Each fault but those of a database, which {@link CassandraFailoverTest} plays. */
+  /**
+   * Each fault but those of a database, which {@link CassandraFailoverTest} plays, and the long
+   * rolling restart, which {@link FollowersTest} has too.
+   */
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CASSANDRA_.*")
+  @EnumSource(
+      mode = EnumSource.Mode.MATCH_NONE,
+      names = {"CASSANDRA_.*", "ROLLING_RESTART"})
   void theLawsHoldUnder(Fault fault) throws IOException {
     if (swarm == null) {
       progress("starting a swarm");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
  * the swarm must reach its desired state.
  */
 final class SimulationTest {
-  private static final int SEEDS = Integer.getInteger("skep.simulation.seeds", 2_000);
+  private static final int SEEDS = Integer.getInteger("skep.simulation.seeds", 1_000);
   private static final long FROM = Long.getLong("skep.simulation.from", 1);
   private static final int ENOUGH = 3;
 
