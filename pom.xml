@@ -619,8 +619,9 @@
               <compilerArgs combine.children="append">
                 <!-- processing: complains of every annotation that no processor claims.
                      serial: no Java serialization here, so serialVersionUID means nothing.
-                     classfile: speaks of annotations inside the libraries' own class files. -->
-                <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+                     classfile: speaks of annotations inside the libraries' own class files.
+                     path: the manifest of cron-utils names a jar that is not beside it. -->
+                <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
                 <arg>-Werror</arg>
                 <!-- The second JIT compiler takes more time from javac than it saves. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
