@@ -11,7 +11,7 @@ is made of Debian's packages, and needs root but neither an engine nor a registr
 EOF
 }
 
-# Those that jdeps finds in the libraries, and those that are loaded as services or used by jcmd.
+# Those that the libraries use (see jdeps), and those that are loaded as services or used by jcmd.
 modules=java.base,java.desktop,java.instrument,java.logging,java.management,java.naming,java.net.http
 modules=$modules,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.jcmd,jdk.jfr,jdk.management
 modules=$modules,jdk.naming.dns,jdk.net,jdk.unsupported

@@ -66,7 +66,7 @@ on '. /usr/share/bash-completion/completions/skep; complete -p skep; systemd-ana
 on 'grep -m 1 daemon.aot /proc/$(systemctl show -P MainPID skep)/maps'
 
 step "networks, ports and secrets within the unit's limits"
-swarm 'echo hush | docker secret create word - && docker network create -d overlay back
+swarm 'echo hush | docker secret create word - && docker network create -d overlay --opt encrypted back
   timeout 90 docker service create -q --name web --network back -p 8080:8080 --user 1000 --no-resolve-image \
     --secret source=word,uid=1000,mode=0400 --stop-grace-period 1s skep-sample httpd -f -p 8080 -h /run/secrets'
 serves() {
@@ -110,6 +110,7 @@ boot second
 on 'docker load -qi /shared/image.tar; apt-get install -qqy /dist/skep_*.deb; systemctl stop skep
   skep restore /shared/nightly.age --key-file /shared/key --advertise-addr 192.0.2.1; systemctl start skep'
 soon serves
+swarm 'docker node rm $(docker node ls -qf role=worker)' # the old manager
 
 if ls "$dist"/*-linux-*.tar.gz >/dev/null 2>&1; then
   step "the tarball"
