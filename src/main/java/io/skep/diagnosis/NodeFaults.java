@@ -70,7 +70,7 @@ final class NodeFaults {
               name(id),
               "",
               "is " + node.status().state() + (message.isEmpty() ? "" : ": " + message),
-              "start its daemon, or remove the node: docker node rm --force " + name(id)));
+              "start its daemon, or remove the node: docker node rm --force " + id));
     }
     return missing(node)
         .map(

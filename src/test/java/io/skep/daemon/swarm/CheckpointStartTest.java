@@ -7,9 +7,11 @@ import io.skep.daemon.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -63,11 +65,17 @@ final class CheckpointStartTest {
             folder.resolve("skep.conf"), "skep.checkpoints { distance = 5, rest = 0 }");
     try (SwarmMember first = SwarmMember.founder(folder.resolve("first"), Settings.load(settings));
         SwarmMember second = first.joinedBy(folder.resolve("second"), "Manager")) {
-      for (int service = 0;
-          first.manager().replay().checks() == 0 || second.manager().replay().compared() == 0;
-          service++) {
-        first.post("/services/create", "{\"Name\":\"web%d\"}".formatted(service));
-      }
+      AtomicInteger configs = new AtomicInteger();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(3))
+          .until(
+              () -> {
+                first.post(
+                    "/configs/create",
+                    "{\"Name\":\"c%d\",\"Data\":\"eA==\"}".formatted(configs.incrementAndGet()));
+                return first.manager().replay().checks() > 0
+                    && second.manager().replay().compared() > 0;
+              });
       assertThat(first.manager().replay().difference()).isEmpty();
       assertThat(second.manager().replay().difference()).isEmpty();
     }
