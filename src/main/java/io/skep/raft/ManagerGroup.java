@@ -249,9 +249,12 @@ public final class ManagerGroup implements AutoCloseable {
     return !senders.isEmpty();
   }
 
-  /** If this member is the leader, sends the commit index to the followers without waiting. */
-  public void tellCommitted() {
-    senders.tell();
+  /**
+   * If this member is the leader, sends the commit index to the followers without waiting. Returns
+   * whether any of them lacked it.
+   */
+  public boolean tellCommitted() {
+    return senders.tell();
   }
 
   /** If this member is the leader, cancels the addition of members that no longer respond. */

@@ -2,6 +2,7 @@ package io.skep.journal.raft;
 
 import io.skep.raft.ManagerGroup;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,12 @@ final class CommitNotifier {
    */
   private static final long PATIENCE_MILLIS = 20;
 
+  private static final long LONGEST_MILLIS = 5_000;
+
   private final JournalThreads threads;
   private final Supplier<@Nullable ManagerGroup> running;
   private final AtomicBoolean planned = new AtomicBoolean();
+  private final AtomicLong rounds = new AtomicLong();
 
   /**
    * Creates a notifier.
@@ -42,14 +46,19 @@ final class CommitNotifier {
 
   private void told() {
     planned.set(false);
-    tell();
+    repeat(rounds.incrementAndGet(), PATIENCE_MILLIS);
   }
 
-  /** Informs the followers that do not have the latest commit index yet. */
-  void tell() {
-    var group = running.get();
-    if (group != null) {
-      group.tellCommitted();
+  /** A follower that has not written the entry yet ignores the message, so it is sent again. */
+  private void repeat(long round, long pause) {
+    if (round == rounds.get() && tell() && pause < LONGEST_MILLIS) {
+      threads.afterMillis(4 * pause, () -> repeat(round, 4 * pause));
     }
+  }
+
+  /** Informs the followers that do not have the latest commit index yet; false if all have. */
+  boolean tell() {
+    var group = running.get();
+    return group != null && group.tellCommitted();
   }
 }

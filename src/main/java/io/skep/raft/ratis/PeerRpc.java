@@ -87,15 +87,21 @@ public final class PeerRpc implements RpcType {
       }
     }
 
-    /** Sends the commit index to each follower that does not have it yet. Returns at once. */
-    public void tell() {
+    /**
+     * Sends the commit index to each follower that does not have it yet. Returns at once whether
+     * there was one.
+     */
+    public boolean tell() {
+      boolean told = false;
       for (var sender : all.values()) {
         if (sender.isRunning()
             && sender.getFollower().getCommitIndex()
                 < sender.getRaftLog().getLastCommittedIndex()) {
           sender.triggerHeartbeat();
+          told = true;
         }
       }
+      return told;
     }
   }
 
