@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * path are replaced by ids, so that what is judged is what is done.
  */
 final class RequestActions {
+  private static final int SHORT_ID = 12;
+
   private final List<Action> actions = new ArrayList<>();
   private final IncomingRequest request;
   private final RouteRule rule;
@@ -211,7 +213,12 @@ final class RequestActions {
       var task = ObjectLookup.task(view, asked);
       return Labelled.task(view, task.id().value(), task.value());
     }
-    return Labelled.find(view, rule.kind(), asked);
+    Labelled found = Labelled.find(view, rule.kind(), asked);
+    if (rule.kind() == Kind.NETWORK && !found.name().equals(asked) && asked.length() < SHORT_ID) {
+      // The name of a network of the engine comes before the start of an id.
+      throw new ApiException(404, "network " + asked + " not found");
+    }
+    return found;
   }
 
   /** Adds what the new spec needs; the id is null for a new object. */

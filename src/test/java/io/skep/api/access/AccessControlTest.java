@@ -309,6 +309,17 @@ final class AccessControlTest {
     }
   }
 
+  /** A network "a" of the engine was taken for the one of the swarm whose id begins so. */
+  @Test
+  void aShortNameIsNotTakenForTheIdOfANetwork() {
+    String id =
+        root.get("/networks/ingress?asOf=" + root.get("/skep/v1/overview").path("index"))
+            .path("Id")
+            .asText();
+    assertThat(send("team", "DELETE", "/networks/" + id, "")).startsWith("403");
+    assertThat(send("team", "DELETE", "/networks/" + id.substring(0, 4), "")).startsWith("404");
+  }
+
   @Test
   void storedCredentialsStayWithTheirRegistry() {
     assertThat(
