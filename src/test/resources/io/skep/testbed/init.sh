@@ -10,6 +10,7 @@ if [ "${3:-}" != lan ]; then
 fi
 mount -t tmpfs tmpfs /run
 mkdir -p /run/netns /run/docker/plugins
+ln -s "$1/docker.sock" /run/docker.sock # where stack files expect the engine
 touch "$1/settled"
 # Bash buries the processes that this host's programs leave behind.
 while :; do
