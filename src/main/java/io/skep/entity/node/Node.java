@@ -25,6 +25,11 @@ public record Node(
     return NodeState.READY.is(status.state());
   }
 
+  /** Whether the node has stopped answering, but is not down yet. Its tasks may be unreachable. */
+  public boolean isSilent() {
+    return NodeState.UNKNOWN.is(status.state()) && NodeStatus.SILENT.equals(status.message());
+  }
+
   /** Whether the node is down. */
   public boolean isDown() {
     return NodeState.DOWN.is(status.state());

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 @DockerJson
 public record NodeStatus(
     String state, @Nullable String message, @JsonProperty("Addr") @Nullable String address) {
+  /** The message of a node in state unknown whose host may have failed. */
+  public static final String SILENT = "it does not answer; its tasks are kept until it is down";
+
   /** Creates a status. */
   public NodeStatus(NodeState state, @Nullable String message, @Nullable String address) {
     this(state.toString(), message, address);
