@@ -137,7 +137,7 @@ final class NetworksTest {
   void servicesFindAndReachEachOtherOnAllHosts() {
     docker(0).ok("network", "create", "-d", "overlay", "back");
     docker(0).ok("network", "create", "-d", "overlay", "other");
-    serve("db", 3, "--network", "name=back,alias=store");
+    serve("db", 3, "--network", "name=back,alias=store", "--hostname", "db-{{.Task.Slot}}");
     serve("rr", 3, "--network", "back", "--endpoint-mode", "dnsrr");
     serve("far", 1, "--network", "other");
     for (int i = 0; i < HOST_COUNT; i++) {
@@ -148,6 +148,7 @@ final class NetworksTest {
               () -> {
                 assertThat(addresses(host, "db", "tasks.db")).hasSize(3);
                 assertThat(addresses(host, "db", "rr")).hasSize(3);
+                assertThat(servers(host, "rr", "http://db-2/cgi-bin/who")).containsExactly("db-2");
                 assertThat(servers(host, "rr", "http://db/cgi-bin/who")).hasSize(3);
                 assertThat(servers(host, "rr", "http://store/cgi-bin/who")).hasSize(3);
               });

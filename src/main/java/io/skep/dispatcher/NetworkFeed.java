@@ -258,12 +258,8 @@ public final class NetworkFeed {
     return Optional.of(
         new TaskEndpoint(
             id.value(),
-            task.serviceName()
-                + "."
-                + (task.slot() == 0 ? node.value() : "" + task.slot())
-                + "."
-                + id,
-            List.of(),
+            TaskNames.name(id, task, node),
+            TaskNames.aliases(view, id, task, node),
             task.serviceId().value(),
             node.value(),
             addresses,

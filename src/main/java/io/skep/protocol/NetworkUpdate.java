@@ -100,7 +100,7 @@ public record NetworkUpdate(
    * @param name of its container
    * @param service the id of its service; empty for a plain container
    * @param addresses by network, without prefix length
-   * @param aliases the other names of a plain container
+   * @param aliases the other names of its container, such as the host name and the short id
    * @param ready whether it takes connections
    */
   public record TaskEndpoint(
@@ -111,10 +111,17 @@ public record NetworkUpdate(
       String node,
       Map<String, String> addresses,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ready) {
+    private static final int SHORT_ID = 12;
+
     /** Copies the map. */
     public TaskEndpoint {
       aliases = aliases == null ? List.of() : List.copyOf(aliases);
       addresses = Immutable.sortedOrEmpty(addresses);
+    }
+
+    /** The part of a container's id that is one of its names, and its default host name. */
+    public static String shortId(String container) {
+      return container.substring(0, Math.min(SHORT_ID, container.length()));
     }
 
     /** The id of a plain container in a network. */

@@ -1,15 +1,10 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.NameTable.Found;
 import io.skep.protocol.OverlayNetwork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,19 +13,9 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.AAAARecord;
-import org.xbill.DNS.ARecord;
-import org.xbill.DNS.DClass;
-import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
-import org.xbill.DNS.OPTRecord;
-import org.xbill.DNS.PTRRecord;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
-import org.xbill.DNS.ReverseMap;
-import org.xbill.DNS.Section;
-import org.xbill.DNS.Type;
 import org.xbill.DNS.WireParseException;
 
 /**
@@ -38,19 +23,6 @@ import org.xbill.DNS.WireParseException;
  * networks only. Passes other names on to the container's own name servers, or to the host's.
  */
 final class NameServer implements Closeable {
-  /** How long containers may keep an answer, in seconds. */
-  private static final long TTL = 1;
-
-  /**
-   * How long clients may open connections to an address that is no longer answered: the last answer
-   * counts for its time to live, and those that ask again only every second or two, as HAProxy and
-   * nginx do when told to, use it until then.
-   */
-  static final Duration REMEMBERED = Duration.ofSeconds(TTL + 2);
-
-  /** The size of an answer over UDP that every client accepts, in bytes. */
-  private static final int PLAIN_UDP = 512;
-
   /** How long a new container's query waits until its connections are prepared. */
   private static final long PATIENCE_MILLIS = 3_000;
 
@@ -127,95 +99,20 @@ final class NameServer implements Closeable {
     Knowledge now = about(from.getHostAddress());
     NetworkedContainer client = now == null ? null : now.clients().get(from.getHostAddress());
     if (question == null || now == null || client == null) {
-      return error(asked, Rcode.REFUSED);
+      return NameAnswers.error(asked, Rcode.REFUSED);
     }
-    Optional<List<Record>> known = known(question, now.names(), client);
+    Optional<byte[]> known =
+        NameAnswers.of(asked, now.names(), client.addresses().keySet(), overTcp);
     if (known.isPresent()) {
-      Message answer = reply(asked, Rcode.NOERROR);
-      answer.getHeader().setFlag(Flags.AA);
-      known.get().forEach(each -> answer.addRecord(each, Section.ANSWER));
-      OPTRecord edns = asked.getOPT();
-      int room = edns == null ? PLAIN_UDP : Math.max(PLAIN_UDP, edns.getPayloadSize());
-      return answer.toWire(overTcp ? Message.MAXLENGTH : room);
+      return known.get();
     }
     List<String> servers =
         client.nameservers().isEmpty() ? upstream.ofHost() : client.nameservers();
     if (servers.isEmpty()) {
-      return error(asked, Rcode.NXDOMAIN);
+      return NameAnswers.error(asked, Rcode.NXDOMAIN);
     }
     byte[] answer = upstream.ask(servers, query, overTcp);
-    return answer.length > 0 ? answer : error(asked, Rcode.SERVFAIL);
-  }
-
-  private static Message reply(Message asked, int code) {
-    Message answer = new Message(asked.getHeader().getID());
-    answer.getHeader().setFlag(Flags.QR);
-    answer.getHeader().setFlag(Flags.RA);
-    if (asked.getHeader().getFlag(Flags.RD)) {
-      answer.getHeader().setFlag(Flags.RD);
-    }
-    answer.getHeader().setRcode(code);
-    Record question = asked.getQuestion();
-    if (question != null) {
-      answer.addRecord(question, Section.QUESTION);
-    }
-    return answer;
-  }
-
-  private static byte[] error(Message asked, int code) {
-    return reply(asked, code).toWire();
-  }
-
-  /** Returns the answer to a question about the client's networks; empty for other names. */
-  private static Optional<List<Record>> known(
-      Record question, NameTable names, NetworkedContainer client) throws IOException {
-    Name name = question.getName();
-    if (question.getType() == Type.PTR) {
-      return pointer(name, names);
-    }
-    List<Found> found = names.find(client.addresses().keySet(), name.toString(true));
-    if (found.isEmpty()) {
-      return Optional.empty();
-    }
-    // The client's connections lead through one network, so one answers.
-    List<Record> records =
-        found.stream()
-            .map(each -> records(question, each))
-            .filter(each -> !each.isEmpty())
-            .findFirst()
-            .orElseGet(ArrayList::new);
-    Collections.shuffle(records);
-    return Optional.of(records);
-  }
-
-  private static List<Record> records(Record question, Found found) {
-    Name name = question.getName();
-    List<Record> records = new ArrayList<>();
-    for (String address : found.addresses()) {
-      if (question.getType() == Type.A || question.getType() == Type.ANY) {
-        records.add(new ARecord(name, DClass.IN, TTL, InetAddress.ofLiteral(address)));
-      }
-      String ipv6 = OverlayNames.ipv6(found.network().pools(), address);
-      if (question.getType() == Type.AAAA && !ipv6.isEmpty()) {
-        records.add(new AAAARecord(name, DClass.IN, TTL, InetAddress.ofLiteral(ipv6)));
-      }
-    }
-    return records;
-  }
-
-  private static Optional<List<Record>> pointer(Name name, NameTable names) {
-    try {
-      String address = ReverseMap.fromName(name).getHostAddress();
-      return names
-          .nameOf(address)
-          .map(found -> List.of(new PTRRecord(name, DClass.IN, TTL, absolute(found))));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
-  }
-
-  private static Name absolute(String name) {
-    return Name.fromConstantString(name + ".");
+    return answer.length > 0 ? answer : NameAnswers.error(asked, Rcode.SERVFAIL);
   }
 
   @Override

@@ -199,7 +199,7 @@ public final class NodeNetworks implements ContainerNetworks {
     long end = System.nanoTime() + limit.toNanos();
     try {
       if (named) {
-        Thread.sleep(limit.compareTo(NameServer.REMEMBERED) < 0 ? limit : NameServer.REMEMBERED);
+        Thread.sleep(limit.compareTo(NameAnswers.REMEMBERED) < 0 ? limit : NameAnswers.REMEMBERED);
       }
       // Connections that were passed on just before count as well, so one look is not enough.
       for (int quiet = 0; quiet < 2 && System.nanoTime() < end; ) {

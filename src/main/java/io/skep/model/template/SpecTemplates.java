@@ -7,6 +7,7 @@ import io.skep.model.spec.container.VolumeOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ public final class SpecTemplates {
         in("expanding hostname failed", () -> templates.text(spec.hostname())),
         in("expanding env failed", () -> templates.environment(spec.env())),
         in("expanding mounts failed", () -> templates.mounts(spec.mounts())));
+  }
+
+  /** Returns the expanded hostname, if the spec has one; throws {@link TemplateException}. */
+  public static Optional<String> hostname(ContainerSpec spec, TaskContext context) {
+    return Optional.ofNullable(new SpecTemplates(context).text(spec.hostname()));
   }
 
   private interface Expansion<T extends @Nullable Object> {

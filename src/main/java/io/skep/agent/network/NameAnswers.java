@@ -1,0 +1,150 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.network.NetworkNames.Found;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.OPTRecord;
+import org.xbill.DNS.PTRRecord;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.ReverseMap;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/** Writes the DNS messages that answer questions about the swarm's names. */
+final class NameAnswers {
+  /** How long containers may keep an answer, in seconds. */
+  private static final long TTL = 1;
+
+  /**
+   * How long clients may open connections to an address that is no longer answered: the last answer
+   * counts for its time to live, and those that ask again only every second or two, as HAProxy and
+   * nginx do when told to, use it until then.
+   */
+  static final Duration REMEMBERED = Duration.ofSeconds(TTL + 2);
+
+  /** The size of an answer over UDP that every client accepts, in bytes. */
+  private static final int PLAIN_UDP = 512;
+
+  /** The size of a record before its data, with a pointer to the question's name, in bytes. */
+  private static final int RECORD_HEAD = 12;
+
+  private NameAnswers() {}
+
+  /**
+   * Answers a client in these networks; empty if the question is for other name servers. As in
+   * Docker, those also get the questions for TXT, SRV and the like about the swarm's names: a host
+   * name or alias is often a public name too.
+   */
+  static Optional<byte[]> of(
+      Message asked, NameTable names, Collection<String> networks, boolean overTcp) {
+    Record question = asked.getQuestion();
+    if (question == null) {
+      return Optional.empty();
+    }
+    Optional<List<Record>> records =
+        switch (question.getType()) {
+          case Type.PTR -> pointer(question.getName(), names, networks);
+          // An answer without MX records lets mail go to the name's own address.
+          case Type.A, Type.AAAA, Type.ANY, Type.MX ->
+              addresses(question, names.find(networks, question.getName().toString(true)));
+          default -> Optional.empty();
+        };
+    return records.map(all -> answer(asked, all, overTcp));
+  }
+
+  /** An answer with nothing but a response code. */
+  static byte[] error(Message asked, int code) {
+    return reply(asked, code).toWire();
+  }
+
+  private static byte[] answer(Message asked, List<Record> records, boolean overTcp) {
+    Message answer = reply(asked, Rcode.NOERROR);
+    answer.getHeader().setFlag(Flags.AA);
+    OPTRecord edns = asked.getOPT();
+    int overUdp = edns == null ? PLAIN_UDP : Math.max(PLAIN_UDP, edns.getPayloadSize());
+    int room = (overTcp ? Message.MAXLENGTH : overUdp) - answer.toWire().length;
+    // The library would drop all records if one is too many, and some clients never try TCP.
+    for (Record each : records) {
+      room -= RECORD_HEAD + each.rdataToWireCanonical().length;
+      if (room < 0) {
+        answer.getHeader().setFlag(Flags.TC);
+        break;
+      }
+      answer.addRecord(each, Section.ANSWER);
+    }
+    return answer.toWire();
+  }
+
+  private static Message reply(Message asked, int code) {
+    Message answer = new Message(asked.getHeader().getID());
+    answer.getHeader().setFlag(Flags.QR);
+    answer.getHeader().setFlag(Flags.RA);
+    if (asked.getHeader().getFlag(Flags.RD)) {
+      answer.getHeader().setFlag(Flags.RD);
+    }
+    answer.getHeader().setRcode(code);
+    Record question = asked.getQuestion();
+    if (question != null) {
+      answer.addRecord(question, Section.QUESTION);
+    }
+    return answer;
+  }
+
+  private static Optional<List<Record>> addresses(Record question, List<Found> found) {
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    // The client's connections lead through one network, so one answers.
+    List<Record> records =
+        found.stream()
+            .map(each -> records(question, each))
+            .filter(each -> !each.isEmpty())
+            .findFirst()
+            .orElseGet(ArrayList::new);
+    Collections.shuffle(records);
+    return Optional.of(records);
+  }
+
+  private static List<Record> records(Record question, Found found) {
+    Name name = question.getName();
+    List<Record> records = new ArrayList<>();
+    for (String address : found.addresses()) {
+      if (question.getType() == Type.A || question.getType() == Type.ANY) {
+        records.add(new ARecord(name, DClass.IN, TTL, InetAddress.ofLiteral(address)));
+      }
+      String ipv6 = OverlayNames.ipv6(found.network().pools(), address);
+      if (question.getType() == Type.AAAA && !ipv6.isEmpty()) {
+        records.add(new AAAARecord(name, DClass.IN, TTL, InetAddress.ofLiteral(ipv6)));
+      }
+    }
+    return records;
+  }
+
+  private static Optional<List<Record>> pointer(
+      Name name, NameTable names, Collection<String> networks) {
+    try {
+      Optional<String> found = names.nameOf(networks, ReverseMap.fromName(name));
+      if (found.isEmpty()) {
+        return Optional.empty();
+      }
+      Name target = Name.fromString(found.get(), Name.root);
+      return Optional.of(List.of(new PTRRecord(name, DClass.IN, TTL, target)));
+    } catch (IOException e) {
+      return Optional.empty(); // It is no address, or DNS cannot carry its name.
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.OverlayNames;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import io.skep.protocol.OverlayNetwork;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The names in one network. Several services and containers may share a name, which then leads to
+ * those of them that are most likely to answer. Immutable.
+ */
+final class NetworkNames {
+  private static final String TASKS = "tasks.";
+
+  /** How likely an address is to answer; the best comes first. */
+  enum Rank {
+    /** It takes connections. */
+    READY,
+    /** A task that starts or stops, or a service without a ready task. */
+    UNREADY
+  }
+
+  /** The IPv4 addresses of a name in a network; they may be none. */
+  record Found(OverlayNetwork network, Rank rank, List<String> addresses) {}
+
+  private record Holders(Rank rank, Set<String> addresses) {}
+
+  private final OverlayNetwork network;
+  private final Map<String, Holders> byName = new HashMap<>();
+  private final Map<String, String> byAddress = new HashMap<>();
+
+  NetworkNames(Endpoints endpoints, OverlayNetwork network) {
+    this.network = network;
+    endpoints.state().services().values().forEach(service -> add(service, endpoints));
+    endpoints.state().tasks().values().forEach(task -> add(task, endpoints.state()));
+  }
+
+  private void add(ServiceEndpoint service, Endpoints endpoints) {
+    List<String> aliases = service.aliases().get(network.id());
+    if (aliases == null) {
+      return;
+    }
+    List<String> tasks = endpoints.of(service.id(), network.id());
+    Rank rank = tasks.isEmpty() ? Rank.UNREADY : Rank.READY;
+    String vip = service.virtualIps().get(network.id());
+    for (String name : Stream.concat(Stream.of(service.name()), aliases.stream()).toList()) {
+      put(name, rank, vip == null ? tasks : List.of(vip));
+      put(TASKS + name, rank, tasks);
+    }
+    if (vip != null) {
+      byAddress.put(vip, service.name());
+    }
+  }
+
+  private void add(TaskEndpoint task, NetworkState state) {
+    String address = task.addresses().get(network.id());
+    Peer node = state.nodes().get(task.node());
+    if (address == null || node == null || node.down()) {
+      return;
+    }
+    Rank rank = task.ready() ? Rank.READY : Rank.UNREADY;
+    put(task.name(), rank, List.of(address));
+    task.aliases().forEach(alias -> put(alias, rank, List.of(address)));
+    byAddress.put(address, task.name());
+  }
+
+  private void put(String name, Rank rank, List<String> addresses) {
+    String key = name.toLowerCase(Locale.ROOT);
+    Holders others = byName.get(key);
+    if (others == null || rank.compareTo(others.rank()) < 0) {
+      byName.put(key, new Holders(rank, new TreeSet<>(addresses)));
+    } else if (rank == others.rank()) {
+      others.addresses().addAll(addresses);
+    }
+  }
+
+  /** Finds a name, which is given in lower case. */
+  Optional<Found> find(String name) {
+    return Optional.ofNullable(byName.get(name))
+        .map(holders -> new Found(network, holders.rank(), List.copyOf(holders.addresses())));
+  }
+
+  /** Finds a name that ends with that of this network, as in {@code db.back}. */
+  Optional<Found> findQualified(String name) {
+    String suffix = "." + network.name().toLowerCase(Locale.ROOT);
+    return name.endsWith(suffix)
+        ? find(name.substring(0, name.length() - suffix.length()))
+        : Optional.empty();
+  }
+
+  /** Returns the name of the container or service at an address, followed by the network's. */
+  Optional<String> nameOf(InetAddress address) {
+    return ipv4(address).map(byAddress::get).map(name -> name + "." + network.name());
+  }
+
+  private Optional<String> ipv4(InetAddress address) {
+    if (address instanceof Inet4Address) {
+      return Optional.of(address.getHostAddress());
+    }
+    return byAddress.keySet().stream()
+        .filter(
+            each -> {
+              String ipv6 = OverlayNames.ipv6(network.pools(), each);
+              return !ipv6.isEmpty() && InetAddress.ofLiteral(ipv6).equals(address);
+            })
+        .findFirst();
+  }
+}

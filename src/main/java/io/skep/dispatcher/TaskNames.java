@@ -1,0 +1,77 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.spec.node.Platform;
+import io.skep.model.template.SpecTemplates;
+import io.skep.model.template.TaskContext;
+import io.skep.model.template.TemplateException;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The names by which other containers find the container of a task. */
+final class TaskNames {
+  private TaskNames() {}
+
+  /** The name of the container. */
+  static String name(TaskId id, Task task, NodeId node) {
+    return task.serviceName() + "." + slot(task, node) + "." + id.value();
+  }
+
+  /**
+   * Its host name and its short id. A task that waits for its predecessor has no host name yet, as
+   * both have the same. The id comes with the news that the task runs, which saves all nodes a
+   * round.
+   */
+  static List<String> aliases(SwarmView view, TaskId id, Task task, NodeId node) {
+    List<String> names = new ArrayList<>();
+    if (task.desired() != TaskState.READY) {
+      hostname(view, id, task, node).ifPresent(names::add);
+    }
+    ContainerStatus status = task.status().containerStatus();
+    String container = status == null ? null : status.containerId();
+    if (container != null && task.state() == TaskState.RUNNING) {
+      names.add(TaskEndpoint.shortId(container));
+    }
+    names.removeIf(String::isEmpty);
+    return names;
+  }
+
+  private static Optional<String> hostname(SwarmView view, TaskId id, Task task, NodeId node) {
+    ContainerSpec container = task.spec().containerSpec();
+    if (container == null || container.hostname() == null) {
+      return Optional.empty();
+    }
+    Optional<NodeDescription> host = view.node(node).map(each -> each.value().description());
+    Optional<Platform> platform = host.map(NodeDescription::platform);
+    TaskContext context =
+        new TaskContext(
+            task.serviceId().value(),
+            task.serviceName(),
+            task.serviceLabels(),
+            node.value(),
+            host.map(NodeDescription::hostname).orElse(""),
+            platform.map(Platform::os).orElse(""),
+            platform.map(Platform::architecture).orElse(""),
+            id.value(),
+            name(id, task, node),
+            slot(task, node));
+    try {
+      return SpecTemplates.hostname(container, context);
+    } catch (TemplateException e) {
+      return Optional.empty(); // The task's node rejects it, and says why.
+    }
+  }
+
+  private static String slot(Task task, NodeId node) {
+    return task.slot() == 0 ? node.value() : Long.toString(task.slot());
+  }
+}
