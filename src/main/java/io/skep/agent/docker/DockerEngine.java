@@ -82,7 +82,18 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public NodeDescription describe() {
-    return NodeReader.read(api.get("/info", QueryString.NONE), resources);
+    return NodeReader.read(api.get("/info", QueryString.NONE), installedPlugins(), resources);
+  }
+
+  private JsonNode installedPlugins() {
+    try {
+      return api.get("/plugins", QueryString.NONE);
+    } catch (EngineException e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      return EngineApi.JSON.createArrayNode(); // A proxy before the engine may forbid this route.
+    }
   }
 
   @Override

@@ -7,11 +7,14 @@ import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.spec.node.PluginDescription;
 import io.skep.model.spec.node.Resources;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a node's description from the engine's {@code /info}, in the order that Swarm uses. */
@@ -20,9 +23,20 @@ final class NodeReader {
   private static final Comparator<PluginDescription> BY_TYPE_AND_NAME =
       Comparator.comparing((PluginDescription plugin) -> plugin.type() + "\0" + plugin.name());
 
+  /** What a plugin offers, as in {@code docker.volumedriver/1.0}. */
+  private static final Pattern INTERFACE = Pattern.compile("docker\\.([^./]+)/.*");
+
+  private static final Map<String, String> TYPES =
+      Map.of("volumedriver", "Volume", "networkdriver", "Network", "logdriver", "Log");
+
   private NodeReader() {}
 
-  static NodeDescription read(JsonNode info, List<GenericResource> declared) {
+  /**
+   * Describes a node.
+   *
+   * @param installed the engine's {@code /plugins}; its {@code /info} leaves most of them out
+   */
+  static NodeDescription read(JsonNode info, JsonNode installed, List<GenericResource> declared) {
     return new NodeDescription(
         info.path("Name").asText(),
         new Platform(info.path("Architecture").asText(), info.path("OSType").asText()),
@@ -33,7 +47,7 @@ final class NodeReader {
         new EngineDescription(
             info.path("ServerVersion").asText(),
             labels(info.path("Labels")),
-            plugins(info.path("Plugins"))),
+            plugins(info.path("Plugins"), installed)),
         null);
   }
 
@@ -64,8 +78,8 @@ final class NodeReader {
     return labels.isEmpty() ? null : labels;
   }
 
-  private static List<PluginDescription> plugins(JsonNode byType) {
-    List<PluginDescription> plugins = new ArrayList<>();
+  private static List<PluginDescription> plugins(JsonNode byType, JsonNode installed) {
+    Set<PluginDescription> plugins = new TreeSet<>(BY_TYPE_AND_NAME);
     byType
         .properties()
         .forEach(
@@ -73,7 +87,15 @@ final class NodeReader {
                 type.getValue()
                     .forEach(
                         name -> plugins.add(new PluginDescription(type.getKey(), name.asText()))));
-    plugins.sort(BY_TYPE_AND_NAME);
-    return plugins;
+    for (JsonNode plugin : installed) {
+      for (JsonNode each : plugin.at("/Config/Interface/Types")) {
+        Matcher offered = INTERFACE.matcher(each.asText());
+        if (plugin.path("Enabled").asBoolean() && offered.matches()) {
+          String type = TYPES.getOrDefault(offered.group(1), offered.group(1));
+          plugins.add(new PluginDescription(type, plugin.path("Name").asText()));
+        }
+      }
+    }
+    return List.copyOf(plugins);
   }
 }
