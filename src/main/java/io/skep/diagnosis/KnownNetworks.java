@@ -10,6 +10,7 @@ import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
+import io.skep.protocol.ServingTasks;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Collection;
@@ -89,9 +90,9 @@ final class KnownNetworks {
 
   /** The tasks of a service that take connections. */
   List<TaskEndpoint> ready(String service) {
-    return told.tasks().stream()
-        .filter(task -> task.service().equals(service) && task.ready())
-        .filter(task -> node(task.node()).filter(node -> !node.down()).isPresent())
+    List<TaskEndpoint> tasks =
+        told.tasks().stream().filter(task -> task.service().equals(service)).toList();
+    return ServingTasks.among(tasks, this::node).stream()
         .sorted(Comparator.comparing(TaskEndpoint::name))
         .toList();
   }

@@ -171,7 +171,8 @@ public final class NetworkFeed {
             plain(address),
             number.get(),
             node.isDown() || apart,
-            text(description == null ? null : description.tunnelKey())));
+            text(description == null ? null : description.tunnelKey()),
+            node.isSilent()));
   }
 
   /** Writes an IPv6 address as the kernel does; empty for one that only its own host can use. */

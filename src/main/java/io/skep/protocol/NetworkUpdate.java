@@ -56,6 +56,7 @@ public record NetworkUpdate(
    * @param down whether its tasks must get no connections
    * @param tunnelKey its public key for WireGuard, in base64; empty if it cannot take part in
    *     encrypted networks
+   * @param silent whether it has stopped answering, but is not down yet
    */
   public record Peer(
       String id,
@@ -63,10 +64,17 @@ public record NetworkUpdate(
       String address,
       int number,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean down,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) String tunnelKey) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String tunnelKey,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean silent) {
     /** Takes an absent key as none. */
     public Peer {
       tunnelKey = Objects.requireNonNullElse(tunnelKey, "");
+    }
+
+    /** A node that is not silent. */
+    public Peer(
+        String id, String name, String address, int number, boolean down, String tunnelKey) {
+      this(id, name, address, number, down, tunnelKey, false);
     }
   }
 

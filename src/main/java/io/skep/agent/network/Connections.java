@@ -20,10 +20,11 @@ import java.util.Set;
  *
  * @param present endpoints that exist
  * @param ready those that take new connections
+ * @param silent those whose node has stopped answering
  */
-record Connections(Set<Target> present, Set<Target> ready) {
+record Connections(Set<Target> present, Set<Target> ready, Set<Target> silent) {
   /** No connections. */
-  static final Connections NONE = new Connections(Set.of(), Set.of());
+  static final Connections NONE = new Connections(Set.of(), Set.of(), Set.of());
 
   /** An address in a network; {@link NetworkEngine#MESH} stands for the routing mesh. */
   record Target(String network, String address) {}
@@ -32,6 +33,7 @@ record Connections(Set<Target> present, Set<Target> ready) {
     Set<String> networks = new HashSet<>();
     Set<Target> present = new HashSet<>();
     Set<Target> ready = new HashSet<>();
+    Set<Target> silent = new HashSet<>();
     for (NetworkedContainer container : containers) {
       networks.addAll(container.addresses().keySet());
       TaskEndpoint task = state.tasks().get(container.task());
@@ -47,11 +49,12 @@ record Connections(Set<Target> present, Set<Target> ready) {
       Peer node = state.nodes().get(task.node());
       for (Map.Entry<String, String> each : task.addresses().entrySet()) {
         if (networks.contains(each.getKey()) && node != null && !node.down()) {
-          add(new Target(each.getKey(), each.getValue()), task.ready(), present, ready);
+          Set<Target> taking = node.silent() ? silent : ready;
+          add(new Target(each.getKey(), each.getValue()), task.ready(), present, taking);
           OverlayNetwork network = state.networks().get(each.getKey());
           String ipv6 = network == null ? "" : OverlayNames.ipv6(network.pools(), each.getValue());
           if (!ipv6.isEmpty()) {
-            add(new Target(each.getKey(), ipv6), task.ready(), present, ready);
+            add(new Target(each.getKey(), ipv6), task.ready(), present, taking);
           }
         }
       }
@@ -59,11 +62,12 @@ record Connections(Set<Target> present, Set<Target> ready) {
     for (Peer node : state.nodes().values()) {
       if (!node.down()) {
         int number = node.number();
-        add(new Target(NetworkEngine.MESH, MeshAddresses.ipv4(number)), true, present, ready);
-        add(new Target(NetworkEngine.MESH, MeshAddresses.ipv6(number)), true, present, ready);
+        Set<Target> taking = node.silent() ? silent : ready;
+        add(new Target(NetworkEngine.MESH, MeshAddresses.ipv4(number)), true, present, taking);
+        add(new Target(NetworkEngine.MESH, MeshAddresses.ipv6(number)), true, present, taking);
       }
     }
-    return new Connections(present, ready);
+    return new Connections(present, ready, silent);
   }
 
   private static void add(Target target, boolean takes, Set<Target> present, Set<Target> ready) {
@@ -76,6 +80,8 @@ record Connections(Set<Target> present, Set<Target> ready) {
   /**
    * Returns commands that end connections to what was there before and is gone now. Datagrams have
    * no connection that could end by itself, so they move on as soon as an endpoint is not ready.
+   * Connections to a silent node stay, as it may return; those that it has not accepted yet move
+   * on.
    */
   String endingSince(Connections before, Collection<NetworkedContainer> containers) {
     StringBuilder script = new StringBuilder();
@@ -87,6 +93,9 @@ record Connections(Set<Target> present, Set<Target> ready) {
     for (Target target : before.ready) {
       if (!ready.contains(target) && present.contains(target)) {
         end(target, "-p udp ", containers, script);
+        if (silent.contains(target)) {
+          end(target, "-p tcp --state SYN_SENT ", containers, script);
+        }
       }
     }
     return script.toString();

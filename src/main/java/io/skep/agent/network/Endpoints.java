@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
+import io.skep.protocol.ServingTasks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,11 +18,10 @@ final class Endpoints {
   Endpoints(NetworkState state) {
     this.state = state;
     for (TaskEndpoint task : state.tasks().values()) {
-      if (state.isReady(task)) {
-        ready.computeIfAbsent(task.service(), key -> new ArrayList<>()).add(task);
-      }
+      ready.computeIfAbsent(task.service(), key -> new ArrayList<>()).add(task);
     }
     ready.values().forEach(tasks -> tasks.sort(Comparator.comparing(TaskEndpoint::id)));
+    ready.replaceAll((service, tasks) -> ServingTasks.among(tasks, state::node));
   }
 
   NetworkState state() {

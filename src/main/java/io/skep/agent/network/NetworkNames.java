@@ -27,6 +27,8 @@ final class NetworkNames {
   enum Rank {
     /** It takes connections. */
     READY,
+    /** It did so until its node fell silent. */
+    SILENT,
     /** A task that starts or stops, or a service without a ready task. */
     UNREADY
   }
@@ -52,7 +54,10 @@ final class NetworkNames {
       return;
     }
     List<String> tasks = endpoints.of(service.id(), network.id());
-    Rank rank = tasks.isEmpty() ? Rank.UNREADY : Rank.READY;
+    Rank rank =
+        tasks.isEmpty()
+            ? Rank.UNREADY
+            : rank(endpoints.of(service.id()).getFirst(), endpoints.state());
     String vip = service.virtualIps().get(network.id());
     for (String name : Stream.concat(Stream.of(service.name()), aliases.stream()).toList()) {
       put(name, rank, vip == null ? tasks : List.of(vip));
@@ -69,10 +74,17 @@ final class NetworkNames {
     if (address == null || node == null || node.down()) {
       return;
     }
-    Rank rank = task.ready() ? Rank.READY : Rank.UNREADY;
+    Rank rank = rank(task, state);
     put(task.name(), rank, List.of(address));
     task.aliases().forEach(alias -> put(alias, rank, List.of(address)));
     byAddress.put(address, task.name());
+  }
+
+  private static Rank rank(TaskEndpoint task, NetworkState state) {
+    if (!task.ready()) {
+      return Rank.UNREADY;
+    }
+    return state.isReady(task) ? Rank.READY : Rank.SILENT;
   }
 
   private void put(String name, Rank rank, List<String> addresses) {

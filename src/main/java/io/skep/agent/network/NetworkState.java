@@ -6,6 +6,7 @@ import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -82,9 +83,13 @@ record NetworkState(
             .anyMatch(this::isReady);
   }
 
-  /** Whether connections to this task may begin: it is ready, and its node is not down. */
+  Optional<Peer> node(String id) {
+    return Optional.ofNullable(nodes.get(id));
+  }
+
+  /** Whether a task is ready, and its node is neither silent nor down. */
   boolean isReady(TaskEndpoint task) {
-    Peer node = nodes.get(task.node());
-    return task.ready() && node != null && !node.down();
+    return task.ready()
+        && node(task.node()).filter(node -> !node.down() && !node.silent()).isPresent();
   }
 }

@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.model.spec.NetworkSpec.IpamPool;
+import io.skep.model.spec.PortConfig;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
@@ -29,7 +30,15 @@ final class ToldSwarm {
   }
 
   ToldSwarm heard(int node) {
-    nodes.add(new Peer("n" + node, "n" + node, "192.0.2." + node, node, false, ""));
+    return node(node, false);
+  }
+
+  ToldSwarm silent(int node) {
+    return node(node, true);
+  }
+
+  private ToldSwarm node(int node, boolean silent) {
+    nodes.add(new Peer("n" + node, "n" + node, "192.0.2." + node, node, false, "", silent));
     return this;
   }
 
@@ -38,6 +47,13 @@ final class ToldSwarm {
     services.add(
         new ServiceEndpoint(
             name, name, Map.of(network, vip), Map.of(network, List.of(aliases)), List.of(), false));
+    return this;
+  }
+
+  /** Adds a service that has nothing but a port in the routing mesh. */
+  ToldSwarm published(String name, int port) {
+    List<PortConfig> ports = List.of(new PortConfig(null, "tcp", port, port, "ingress"));
+    services.add(new ServiceEndpoint(name, name, Map.of(), Map.of(), ports, false));
     return this;
   }
 

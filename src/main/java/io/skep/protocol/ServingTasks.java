@@ -1,0 +1,33 @@
+package io.skep.protocol;
+
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Chooses the tasks of a service that get new connections. */
+public final class ServingTasks {
+  private ServingTasks() {}
+
+  /**
+   * Returns the ready tasks on nodes that answer. If there are none, those on silent nodes stay:
+   * such a node may be cut off from the managers only, or be back before a client gives up.
+   *
+   * @param tasks those of one service
+   * @param nodes finds a node by its id
+   */
+  public static List<TaskEndpoint> among(
+      List<TaskEndpoint> tasks, Function<String, Optional<Peer>> nodes) {
+    List<TaskEndpoint> heard = new ArrayList<>();
+    List<TaskEndpoint> silent = new ArrayList<>();
+    for (TaskEndpoint task : tasks) {
+      nodes
+          .apply(task.node())
+          .filter(node -> task.ready() && !node.down())
+          .ifPresent(node -> (node.silent() ? silent : heard).add(task));
+    }
+    return heard.isEmpty() ? silent : heard;
+  }
+}
