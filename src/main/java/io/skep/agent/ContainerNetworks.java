@@ -54,6 +54,7 @@ public interface ContainerNetworks extends AutoCloseable {
    *
    * <p>While other tasks of its service take connections, it also waits until clients have asked
    * for names again: some open connections to an address a little longer than it is answered.
+   * Without such tasks it waits for a moment at most, as the service is down in the meantime.
    *
    * @param task the id of its task
    * @param pid its first process

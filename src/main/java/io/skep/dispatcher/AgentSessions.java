@@ -149,7 +149,7 @@ final class AgentSessions {
             .min()
             .orElse(Long.MAX_VALUE);
     Map<NodeId, Delta> deltas = new LinkedHashMap<>();
-    draining.release(applied, now).forEach(task -> follow(view, view, task, deltas));
+    draining.release(view, applied, now).forEach(task -> follow(view, view, task, deltas));
     tell(deltas);
   }
 

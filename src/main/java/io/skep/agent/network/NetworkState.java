@@ -68,21 +68,6 @@ record NetworkState(
         : new NetworkState(version, port, nodes.minusAll(others), networks, services, tasks);
   }
 
-  /**
-   * Whether the name of a task's service leads to other tasks. If not, clients have nowhere else to
-   * go, and waiting for them would only make the service's outage longer.
-   */
-  boolean hasOtherNames(String id) {
-    TaskEndpoint task = tasks.get(id);
-    return task != null
-        && task.addresses().keySet().stream()
-            .map(networks::get)
-            .anyMatch(network -> network != null && !network.ingress())
-        && tasks.values().stream()
-            .filter(other -> other.service().equals(task.service()) && !other.id().equals(id))
-            .anyMatch(this::isReady);
-  }
-
   Optional<Peer> node(String id) {
     return Optional.ofNullable(nodes.get(id));
   }

@@ -48,9 +48,6 @@ public final class NodeNetworks implements ContainerNetworks {
   /** How long a container may wait for its connections. */
   private static final Duration LIMIT = Duration.ofSeconds(15);
 
-  /** The interval at which a container's open requests are counted. */
-  private static final Duration LOOK = Duration.ofMillis(50);
-
   /** How many repairs of one round the managers are told. */
   private static final int MOST_NAMED = 20;
 
@@ -163,6 +160,10 @@ public final class NodeNetworks implements ContainerNetworks {
     }
   }
 
+  private synchronized NetworkState state() {
+    return state;
+  }
+
   private synchronized void ask() {
     asked++;
     notifyAll();
@@ -192,20 +193,8 @@ public final class NodeNetworks implements ContainerNetworks {
 
   @Override
   public void drain(String task, long pid, Duration limit) {
-    boolean named;
-    synchronized (this) {
-      named = state.hasOtherNames(task);
-    }
-    long end = System.nanoTime() + limit.toNanos();
     try {
-      if (named) {
-        Thread.sleep(limit.compareTo(NameAnswers.REMEMBERED) < 0 ? limit : NameAnswers.REMEMBERED);
-      }
-      // Connections that were passed on just before count as well, so one look is not enough.
-      for (int quiet = 0; quiet < 2 && System.nanoTime() < end; ) {
-        quiet = OpenRequests.count(shell.run(OpenRequests.script(pid)).text()) == 0 ? quiet + 1 : 0;
-        Thread.sleep(LOOK);
-      }
+      Drain.run(this::state, task, pid, limit);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable("given up while a container's requests end", e);

@@ -1,11 +1,13 @@
 package io.skep.agent.network;
 
 import io.skep.agent.network.KernelReading.TablePlace;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Counts the requests that a container has received over TCP and not answered yet. The kernel knows
@@ -35,14 +37,25 @@ final class OpenRequests {
 
   /** Counts the open requests in the output of that command. */
   static long count(String output) {
+    return open(output).count();
+  }
+
+  /** Counts those that have carried data within this time. */
+  static long countRecent(String output, Duration age) {
+    return open(output)
+        .map(LAST::matcher)
+        .filter(last -> !last.find() || Long.parseLong(last.group(2)) < age.toMillis())
+        .count();
+  }
+
+  private static Stream<String> open(String output) {
     List<String> lines = output.lines().toList();
     int middle = lines.indexOf(BETWEEN);
     Set<String> listening = new HashSet<>();
     lines.subList(0, Math.max(0, middle)).forEach(line -> listening.add(port(line)));
     return lines.subList(middle + 1, lines.size()).stream()
         .filter(line -> listening.contains(port(line)))
-        .filter(OpenRequests::isOpen)
-        .count();
+        .filter(OpenRequests::isOpen);
   }
 
   /** The local port; ss prints the state before it, as more than one is asked for. */

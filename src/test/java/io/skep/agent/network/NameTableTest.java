@@ -81,17 +81,6 @@ final class NameTableTest {
     assertThat(find("db.5", "back")).isEmpty();
   }
 
-  /** A task waits for clients that still know its address only if they have another to go to. */
-  @Test
-  void aTaskHasOtherNamesIfItsServiceHasAnotherReadyTask() {
-    assertThat(STATE.hasOtherNames("4")).isTrue();
-    assertThat(STATE.hasOtherNames("3"))
-        .as("the others are not ready, or their node is down")
-        .isFalse();
-    assertThat(STATE.hasOtherNames("6")).as("alone").isFalse();
-    assertThat(STATE.hasOtherNames("unknown")).isFalse();
-  }
-
   /** While the daemon does not run, another process answers from this file. */
   @Test
   void namesAreTheSameAfterTheyWereStored(@TempDir Path folder) throws IOException {

@@ -35,4 +35,14 @@ final class OpenRequestsTest {
   void onlyRequestsWithoutAnAnswerCount(String port, String info, long open) {
     assertThat(OpenRequests.count(LISTENING + connection(port, info))).isEqualTo(open);
   }
+
+  /**
+   * A websocket whose client has answered a ping looks like a request, but soon like an old one.
+   */
+  @ParameterizedTest
+  @CsvSource({"lastsnd:150 lastrcv:100, 1", "lastsnd:7050 lastrcv:7000, 0"})
+  void oldRequestsAreNotRecent(String times, long recent) {
+    String output = LISTENING + connection("80", "bytes_sent:70 bytes_received:80 " + times);
+    assertThat(OpenRequests.countRecent(output, Drain.LAST_REQUESTS)).isEqualTo(recent);
+  }
 }

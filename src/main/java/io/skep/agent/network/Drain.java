@@ -1,0 +1,84 @@
+package io.skep.agent.network;
+
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/**
+ * Delays the stop signal of a task that gets no new connections any more, so that it loses no
+ * request. That is free while another task serves. Otherwise clients are refused in the meantime,
+ * so the delay is short.
+ */
+final class Drain {
+  /** How long the last task of a service may take for a request. */
+  static final Duration LAST_REQUESTS = Duration.ofSeconds(2);
+
+  /** The interval at which a container's open requests are counted. */
+  private static final Duration LOOK = Duration.ofMillis(50);
+
+  /** What a task waits for. */
+  enum Awaited {
+    /** Clients that still know its address from a name. */
+    CLIENTS,
+    /** All its open requests. */
+    REQUESTS,
+    /** Those younger than {@link #LAST_REQUESTS}; an idle websocket looks like an old one. */
+    RECENT_REQUESTS,
+    NOTHING
+  }
+
+  private Drain() {}
+
+  /** Decides what a task still waits for, so long after it was told to stop. */
+  static Awaited awaited(NetworkState state, String id, Duration elapsed, Duration limit) {
+    if (elapsed.compareTo(limit) >= 0) {
+      return Awaited.NOTHING;
+    }
+    TaskEndpoint task = state.tasks().get(id);
+    if (task == null || !anotherServes(state, task)) {
+      return elapsed.compareTo(LAST_REQUESTS) < 0 ? Awaited.RECENT_REQUESTS : Awaited.NOTHING;
+    }
+    return hasNames(state, task) && elapsed.compareTo(NameAnswers.REMEMBERED) < 0
+        ? Awaited.CLIENTS
+        : Awaited.REQUESTS;
+  }
+
+  private static boolean anotherServes(NetworkState state, TaskEndpoint task) {
+    return state.tasks().values().stream()
+        .filter(other -> other.service().equals(task.service()) && !other.id().equals(task.id()))
+        .anyMatch(state::isReady);
+  }
+
+  private static boolean hasNames(NetworkState state, TaskEndpoint task) {
+    return task.addresses().keySet().stream()
+        .map(state.networks()::get)
+        .anyMatch(network -> network != null && !network.ingress());
+  }
+
+  /**
+   * Waits until the task may be stopped.
+   *
+   * @param state is asked again and again, as the other tasks may stop or fail too
+   * @param pid the first process of its container
+   */
+  static void run(Supplier<NetworkState> state, String task, long pid, Duration limit)
+      throws InterruptedException {
+    long begin = System.nanoTime();
+    // Connections that were passed on just before count as well, so one look is not enough.
+    for (int quiet = 0; quiet < 2; ) {
+      boolean busy =
+          switch (awaited(state.get(), task, Duration.ofNanos(System.nanoTime() - begin), limit)) {
+            case CLIENTS -> true;
+            case REQUESTS -> OpenRequests.count(connections(pid)) > 0;
+            case RECENT_REQUESTS -> OpenRequests.countRecent(connections(pid), LAST_REQUESTS) > 0;
+            case NOTHING -> false;
+          };
+      quiet = busy ? 0 : quiet + 1;
+      Thread.sleep(LOOK);
+    }
+  }
+
+  private static String connections(long pid) throws InterruptedException {
+    return new Shell().run(OpenRequests.script(pid)).text();
+  }
+}
