@@ -259,7 +259,12 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> look() {
     agentSessions.releaseDrained(seen, clock.instant());
     hosts.ask(nodes.silent(seen));
-    nodes.look(seen, unreachable.get(), node -> !agentSessions.isOpen(node) && hosts.answers(node));
+    nodes.look(
+        seen,
+        new LifeSigns(
+            unreachable.get(),
+            hosts::answers,
+            node -> !agentSessions.isOpen(node) && hosts.answers(node)));
     return this;
   }
 

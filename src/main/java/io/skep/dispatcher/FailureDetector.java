@@ -1,27 +1,26 @@
 package io.skep.dispatcher;
 
+import io.skep.entity.node.NodeStatus;
 import io.skep.model.NodeId;
 import io.skep.protocol.Frame;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which nodes are down, from gossip and from missing heartbeats. If gossip still reaches a
- * node, only a long silence counts. If only the daemon of a node is gone, after a clean stop or a
- * crash, its host answers and its containers keep running: such a node is away for a while before
- * it counts as down. All times are nanoseconds of a monotonic clock. Not thread-safe; belongs to
- * one actor.
+ * Decides which nodes have failed, in two steps: a node that sends nothing and cannot be reached is
+ * silent, and after three heartbeat periods it is down. If only the daemon of a node is gone, after
+ * a clean stop or a crash, its host answers and its containers keep running: such a node is away
+ * for a while before it counts as down. All times are nanoseconds of a monotonic clock. Not
+ * thread-safe; belongs to one actor.
  */
 final class FailureDetector {
   /**
@@ -44,16 +43,29 @@ final class FailureDetector {
    */
   private static final int MANY_SILENT = 100;
 
-  private static final int MOST_FALLS = 16;
+  /** The heartbeat period of a swarm that sets none. */
+  static final Duration DEFAULT_PERIOD = Duration.ofSeconds(5);
+
+  /** The time that a probe gets for its answer. */
+  private static final long PROBE = Duration.ofMillis(500).toNanos();
+
+  /** The longest pause of an agent between its calls, and the time to register. */
+  private static final long RECONNECT = Duration.ofSeconds(6).toNanos();
+
   private static final double SECOND = 1e9;
 
-  /**
-   * A node that stopped responding, and why.
-   *
-   * @param away whether only its daemon is gone and may come back to its tasks; if false, the node
-   *     is down
-   */
-  record Fall(NodeId node, boolean away, String why) {}
+  /** What has become of a node. */
+  enum Step {
+    /** Its host may have failed. Its tasks get no connections, but are not replaced yet. */
+    SILENT,
+    /** Only its daemon is gone, and may come back to its tasks. */
+    AWAY,
+    /** Its tasks are replaced. */
+    DOWN
+  }
+
+  /** A node that stopped responding, and why. */
+  record Fall(NodeId node, Step step, String why) {}
 
   /** The state of a node whose daemon is gone while its host may still be up. */
   private static final class Absence {
@@ -81,6 +93,12 @@ final class FailureDetector {
     /** When the node came back, during the hold time before it is ready again; else null. */
     @Nullable Long heldSince;
 
+    /** Whether it was reported as silent. */
+    boolean silent;
+
+    /** When its host last failed to answer while it was silent; else null. */
+    @Nullable Long cutOff;
+
     /** Set only while the daemon is gone. */
     @Nullable Absence absence;
 
@@ -92,7 +110,8 @@ final class FailureDetector {
 
   private final FailureDetectorSettings settings;
   private final Map<NodeId, Watched> watched = new HashMap<>();
-  private final Map<NodeId, Deque<Long>> falls = new HashMap<>();
+  private final RecentFalls falls;
+  private final MassSilence massSilence;
 
   /** The nodes that were away at the last check, or were about to fail. */
   private final Set<NodeId> failing = new HashSet<>();
@@ -105,6 +124,9 @@ final class FailureDetector {
 
   FailureDetector(FailureDetectorSettings settings, long now) {
     this.settings = settings;
+    this.falls = new RecentFalls(settings);
+    this.massSilence =
+        new MassSilence(settings.quiet() == null ? settings.slowInterval() : Duration.ZERO, now);
     this.looked = now;
     this.arrived = now;
   }
@@ -139,6 +161,9 @@ final class FailureDetector {
       arrived = now;
     }
     one.absence = null;
+    one.silent = false;
+    one.cutOff = null;
+    massSilence.forget(node);
   }
 
   /** Records that the node's daemon is about to stop, and will come back to its tasks. */
@@ -169,6 +194,7 @@ final class FailureDetector {
 
   /** Stops watching a node that left the swarm or was removed. */
   void forget(NodeId node) {
+    massSilence.forget(node);
     watched.remove(node);
   }
 
@@ -186,7 +212,7 @@ final class FailureDetector {
     if (one.heldSince == null) {
       one.heldSince = now;
     }
-    long left = wait(times).toNanos() - (now - one.heldSince);
+    long left = falls.hold(times).toNanos() - (now - one.heldSince);
     return left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
   }
 
@@ -200,99 +226,137 @@ final class FailureDetector {
 
   /** Returns how often the node was down within the flap window. */
   int timesFallen(NodeId node, long now) {
-    Deque<Long> times = falls.get(node);
-    if (times == null) {
-      return 0;
-    }
-    long oldest = now - settings.flapWindow().toNanos();
-    times.removeIf(time -> time < oldest);
-    if (times.isEmpty()) {
-      falls.remove(node);
-    }
-    return times.size();
-  }
-
-  private Duration wait(int times) {
-    Duration wait = settings.holdFirst().multipliedBy(1L << Math.min(times - 2, MOST_FALLS));
-    return wait.compareTo(settings.holdMost()) < 0 ? wait : settings.holdMost();
+    return falls.count(node, now);
   }
 
   /**
    * Checks all nodes.
    *
-   * @param unreachable the nodes that gossip cannot reach
-   * @param answering whether only the daemon of a node is gone: it has no session, but its host
-   *     answers
    * @param period the interval of heartbeats in this swarm
-   * @return the nodes that went down or away since the last check; a node that is down is watched
-   *     again once it sends something
+   * @return the nodes that took a step since the last check; a node that is down is watched again
+   *     once it sends something
    */
-  List<Fall> look(long now, Set<NodeId> unreachable, Predicate<NodeId> answering, Duration period) {
+  List<Fall> look(long now, LifeSigns signs, Duration period) {
     pardonStall(now);
     failing.clear();
-    List<Fall> fallen = new ArrayList<>();
-    watched.forEach(
-        (node, one) -> {
-          if (one.absence != null
-              || verdict(one, now + SILENT, unreachable.contains(node), period) != null) {
-            failing.add(node);
-          }
-          Fall fall =
-              one.absence != null
-                  ? whileAway(node, one.absence, answering, now)
-                  : whileHere(node, one, unreachable.contains(node), answering, now, period);
-          if (fall != null) {
-            fallen.add(fall);
-          }
-        });
-    fallen.stream().filter(fall -> !fall.away()).forEach(fall -> fell(fall.node(), now));
-    return fallen;
+    List<Fall> steps = new ArrayList<>();
+    Map<NodeId, Fall> due = new HashMap<>();
+    int silent = 0;
+    for (Map.Entry<NodeId, Watched> each : watched.entrySet()) {
+      NodeId node = each.getKey();
+      Watched one = each.getValue();
+      boolean unreachable = signs.unreachable().contains(node);
+      if (one.absence != null
+          || seemsGone(node, one, signs, now + SILENT)
+          || verdict(one, now + SILENT, unreachable, period) != null) {
+        failing.add(node);
+      }
+      Fall fall =
+          one.absence != null
+              ? whileAway(node, one, one.absence, signs, now, period)
+              : whileHere(node, one, signs, now, period);
+      if (fall != null && fall.step() == Step.DOWN) {
+        due.put(node, fall);
+      } else if (fall != null) {
+        steps.add(fall);
+      }
+      silent += one.silent || one.absence != null || due.containsKey(node) ? 1 : 0;
+    }
+    for (NodeId node : massSilence.admit(List.copyOf(due.keySet()), silent, watched.size(), now)) {
+      watched.remove(node);
+      falls.add(node, now);
+      steps.add(Objects.requireNonNull(due.remove(node)));
+    }
+    for (NodeId spared : due.keySet()) {
+      Watched one = Objects.requireNonNull(watched.get(spared));
+      if (!one.silent && one.absence == null) {
+        steps.add(silence(spared, one));
+      }
+    }
+    return steps;
   }
 
-  private void fell(NodeId node, long now) {
-    watched.remove(node);
-    Deque<Long> times = falls.computeIfAbsent(node, key -> new ArrayDeque<>());
-    times.addLast(now);
-    if (times.size() > MOST_FALLS) {
-      times.removeFirst();
-    }
+  private static Fall silence(NodeId node, Watched one) {
+    one.silent = true;
+    return new Fall(node, Step.SILENT, NodeStatus.SILENT);
   }
 
   private @Nullable Fall whileHere(
-      NodeId node,
-      Watched one,
-      boolean unreachable,
-      Predicate<NodeId> answering,
-      long now,
-      Duration period) {
-    String why = verdict(one, now, unreachable, period);
-    if (why == null || !answering.test(node)) {
-      return why == null ? null : new Fall(node, false, why);
+      NodeId node, Watched one, LifeSigns signs, long now, Duration period) {
+    String why = verdict(one, now, signs.unreachable().contains(node), period);
+    if (one.silent) {
+      if (!signs.hostAnswers().test(node)) {
+        one.cutOff = now;
+      } else if (one.cutOff != null && now - one.cutOff < RECONNECT) {
+        return null; // The outage is over, and its agent is about to call.
+      }
+      return why == null ? null : new Fall(node, Step.DOWN, why);
     }
-    one.absence = new Absence(now, "its daemon does not answer, its host does", now);
-    return new Fall(node, true, one.absence.why);
+    if (why == null && !seemsGone(node, one, signs, now)) {
+      return null;
+    }
+    if (signs.onlyDaemonGone().test(node)) {
+      one.absence = new Absence(now, "its daemon does not answer, its host does", now);
+      return new Fall(node, Step.AWAY, one.absence.why);
+    }
+    return why == null ? silence(node, one) : new Fall(node, Step.DOWN, why);
   }
 
   /**
-   * Checks a node whose daemon is gone. If its host stops answering as well, it has crashed or was
-   * shut down.
+   * Whether a node has missed heartbeats and a second sign agrees. A probe is quicker than gossip,
+   * but not all nodes of a large swarm are probed, and some hosts drop probes.
+   */
+  private boolean seemsGone(NodeId node, Watched one, LifeSigns signs, long now) {
+    if (settings.quiet() != null) {
+      return false;
+    }
+    boolean unreachable = signs.unreachable().contains(node);
+    if (one.isNew) { // The election took the first part of its time.
+      return unreachable
+          && now - one.heard >= Math.max(SILENT + PROBE, patience() - PROBE) + added();
+    }
+    return now - one.heard >= patience()
+        && (unreachable || (added() == 0 && !signs.hostAnswers().test(node)));
+  }
+
+  /** The silence after which the first step is due. */
+  private long patience() {
+    return Math.max(settings.silent().toNanos(), SILENT + PROBE) + added();
+  }
+
+  /** The silence after which a node is down. Agents do not speed up for a very short period. */
+  private long limit(Duration period) {
+    return Math.max(
+        period.toNanos() * GRACE, Math.max(SILENT + 2 * PROBE, SLOWED * (pace.factor() - 1)));
+  }
+
+  /**
+   * Checks a node whose daemon is gone. If its host stops answering as well, it has crashed, was
+   * shut down or is cut off.
    */
   private @Nullable Fall whileAway(
-      NodeId node, Absence absence, Predicate<NodeId> answering, long now) {
-    if (now - absence.since >= settings.restartGrace().toNanos()) {
-      return new Fall(
-          node,
-          false,
-          absence.why + " and not back within " + settings.restartGrace().toSeconds() + " s");
+      NodeId node, Watched one, Absence absence, LifeSigns signs, long now, Duration period) {
+    Duration quiet = settings.quiet();
+    long grace = settings.restartGrace().toNanos();
+    if (quiet == null && period.compareTo(DEFAULT_PERIOD) > 0) {
+      grace = Math.max(grace, limit(period));
     }
-    if (answering.test(node)) {
+    if (now - absence.since >= grace) {
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(grace);
+      return new Fall(node, Step.DOWN, absence.why + " and not back within " + seconds + " s");
+    }
+    if (signs.onlyDaemonGone().test(node)) {
       absence.answered = now;
       return null;
     }
     Long answered = absence.answered;
-    return answered != null && now - answered >= settings.quiet().toNanos()
-        ? new Fall(node, false, absence.why + ", and now its host does not answer")
-        : null;
+    if (answered == null) {
+      return null;
+    }
+    if (now - answered >= (quiet == null ? limit(period) : quiet.toNanos())) {
+      return new Fall(node, Step.DOWN, absence.why + ", and now its host does not answer");
+    }
+    return quiet == null && !one.silent && now - answered >= patience() ? silence(node, one) : null;
   }
 
   /**
@@ -314,13 +378,15 @@ final class FailureDetector {
 
   private @Nullable String verdict(Watched one, long now, boolean unreachable, Duration period) {
     long silent = now - one.heard;
-    Duration quiet =
-        one.isNew ? pace.times(settings.takeover()) : settings.quiet().plusNanos(added());
-    if (unreachable && silent >= quiet.toNanos()) {
-      return "unreachable by gossip and silent for " + seconds(silent);
+    Duration quiet = settings.quiet();
+    if (quiet != null && unreachable) {
+      Duration allowed = one.isNew ? pace.times(settings.takeover()) : quiet.plusNanos(added());
+      if (silent >= allowed.toNanos()) {
+        return "unreachable by gossip and silent for " + seconds(silent);
+      }
     }
-    long counted = one.inherited ? Math.min(silent, now - arrived) : silent;
-    return counted >= Math.max(period.toNanos() * GRACE, SLOWED * (pace.factor() - 1))
+    long counted = one.inherited && !unreachable ? Math.min(silent, now - arrived) : silent;
+    return counted >= Math.max(limit(period), one.isNew ? RECONNECT : 0)
         ? "heartbeat failure: silent for " + seconds(silent)
         : null;
   }

@@ -1,11 +1,15 @@
 package io.skep.dispatcher;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When a node counts as down, and when it is ready again.
  *
- * @param quiet how long an agent may be silent while gossip cannot reach its node
+ * @param silent how long an agent whose host cannot be reached may send nothing before its tasks
+ *     leave balancers and names
+ * @param slowInterval the time between nodes going down while most are silent
+ * @param quiet if set, a node that gossip cannot reach is down after this silence, in one step
  * @param takeover the same for a node that has not registered with a new leader yet
  * @param flapWindow how long failures of a node are remembered
  * @param holdFirst how long a node must stay up before it is ready again after its second failure
@@ -14,20 +18,30 @@ import java.time.Duration;
  * @param restartGrace how long a node keeps its tasks while only its daemon is gone
  */
 public record FailureDetectorSettings(
-    Duration quiet,
+    Duration silent,
+    Duration slowInterval,
+    @Nullable Duration quiet,
     Duration takeover,
     Duration flapWindow,
     Duration holdFirst,
     Duration holdMost,
     Duration restartGrace) {
-  /** Returns the defaults, which detect a dead host within five seconds but tolerate a slow one. */
+  /** Returns the defaults, with which a short outage replaces no task. */
   public static FailureDetectorSettings defaults() {
     return new FailureDetectorSettings(
         Duration.ofMillis(2_500),
+        Duration.ofSeconds(30),
+        null,
         Duration.ofSeconds(3),
         Duration.ofMinutes(10),
         Duration.ofSeconds(10),
         Duration.ofMinutes(5),
         Duration.ofSeconds(60));
+  }
+
+  /** Returns these settings with a value for {@link #quiet}. */
+  FailureDetectorSettings withQuiet(Duration time) {
+    return new FailureDetectorSettings(
+        silent, slowInterval, time, takeover, flapWindow, holdFirst, holdMost, restartGrace);
   }
 }

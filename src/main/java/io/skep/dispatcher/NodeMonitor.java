@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * actor.
  */
 final class NodeMonitor {
-  private static final Duration DEFAULT_PERIOD = Duration.ofSeconds(5);
+
   private static final String HELD = "went down ";
   private static final String KEPT = "its tasks run on until it is back";
 
@@ -135,7 +135,8 @@ final class NodeMonitor {
     if (known == null || known.isReady() || leaving.contains(node)) {
       return;
     }
-    Duration hold = failureDetector.hold(node, now);
+    // A node that was only silent or away still has its tasks, and holding it would end them.
+    Duration hold = known.isDown() ? failureDetector.hold(node, now) : Duration.ZERO;
     if (hold.isZero()) {
       failureDetector.release(node);
       status(view, node, Principal.node(node), why, NodeState.READY, null);
@@ -197,26 +198,23 @@ final class NodeMonitor {
     status(view, node, Principal.node(node), "leave", NodeState.DOWN, "node left the swarm");
   }
 
-  /**
-   * Checks which nodes are down or away.
-   *
-   * @param answering whether only the daemon of a node is gone: it has no session, but its host
-   *     answers
-   */
-  void look(SwarmView view, Set<NodeId> unreachable, Predicate<NodeId> answering) {
+  /** Checks which nodes are silent, away or down. */
+  void look(SwarmView view, LifeSigns signs) {
     failureDetector.pace(Frame.Pace.of(view.nodes().size()));
-    Predicate<NodeId> mayReturn = node -> !leaving.contains(node) && answering.test(node);
-    long now = nanos.getAsLong();
+    Predicate<NodeId> mayReturn = signs.onlyDaemonGone().and(node -> !leaving.contains(node));
+    LifeSigns counted = new LifeSigns(signs.unreachable(), signs.hostAnswers(), mayReturn);
     for (FailureDetector.Fall fall :
-        failureDetector.look(now, unreachable, mayReturn, period(view))) {
-      if (view.node(fall.node()).isPresent()) {
+        failureDetector.look(nanos.getAsLong(), counted, period(view))) {
+      Node node = view.node(fall.node()).map(Versioned::value).orElse(null);
+      boolean down = fall.step() == FailureDetector.Step.DOWN;
+      if (node != null && (down || !(node.isDown() || node.isLeaving()))) {
         status(
             view,
             fall.node(),
             Principal.system("dispatcher"),
             "silence",
-            fall.away() ? NodeState.UNKNOWN : NodeState.DOWN,
-            fall.away() ? fall.why() + "; " + KEPT : fall.why());
+            down ? NodeState.DOWN : NodeState.UNKNOWN,
+            fall.step() == FailureDetector.Step.AWAY ? fall.why() + "; " + KEPT : fall.why());
       }
     }
   }
@@ -232,7 +230,7 @@ final class NodeMonitor {
     Versioned<Cluster> cluster = view.cluster();
     DispatcherConfig config = cluster == null ? null : cluster.value().spec().dispatcher();
     return config == null || config.heartbeatPeriod() <= 0
-        ? DEFAULT_PERIOD
+        ? FailureDetector.DEFAULT_PERIOD
         : Duration.ofNanos(config.heartbeatPeriod());
   }
 

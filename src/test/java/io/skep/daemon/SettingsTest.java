@@ -174,6 +174,8 @@ final class SettingsTest {
                 "gossip.pause",
                 "gossip.patience",
                 "gossip.forget",
+                "nodes.silent",
+                "nodes.slow-interval",
                 "nodes.quiet",
                 "nodes.takeover",
                 "nodes.flap-window",

@@ -60,6 +60,8 @@ final class DispatcherTest {
   private TestProbe<AgentMessage> agent = kit.createTestProbe();
   private volatile Set<NodeId> unreachable = Set.of();
   private ActorRef<DispatcherMessage> dispatcher;
+  private FailureDetectorSettings settings =
+      FailureDetectorSettings.defaults().withQuiet(Duration.ofMillis(2_500));
   private volatile Set<NodeId> answering = Set.of();
   private final HostProbe hosts =
       new HostProbe() {
@@ -130,8 +132,7 @@ final class DispatcherTest {
             ids,
             term,
             Sealed::base64,
-            new NodeMonitoring(
-                () -> unreachable, hosts, FailureDetectorSettings.defaults(), nanos::get, clocks)));
+            new NodeMonitoring(() -> unreachable, hosts, settings, nanos::get, clocks)));
   }
 
   private void pass(Duration all) {
@@ -347,5 +348,41 @@ final class DispatcherTest {
     pass(Duration.ofSeconds(15));
     awaitState(NodeState.DOWN);
     assertThat(status().message()).startsWith("heartbeat failure: silent for 15");
+  }
+
+  private void useDefaults() {
+    kit.stop(dispatcher);
+    settings = FailureDetectorSettings.defaults();
+    dispatcher = dispatcher(2);
+    register();
+  }
+
+  @Test
+  void aShortOutageDoesNotTakeDownANodeThatWasDownBefore() {
+    useDefaults();
+    for (int fall = 0; fall < 2; fall++) {
+      pass(Duration.ofSeconds(16));
+      awaitState(NodeState.DOWN);
+      register();
+    }
+    for (int second = 0; second < 11; second++) {
+      pass(Duration.ofSeconds(1));
+      heartbeat();
+    }
+    awaitState(NodeState.READY);
+
+    pass(Duration.ofSeconds(10));
+    assertThat(live.current().node(NODE).orElseThrow().value().isSilent()).isTrue();
+    heartbeat();
+    awaitState(NodeState.READY);
+  }
+
+  @Test
+  void aSilentNodeThatLeavesIsStillLeaving() {
+    useDefaults();
+    dispatcher.tell(new DispatcherMessage.Leaving(NODE));
+    awaitState(NodeState.DISCONNECTED);
+    pass(Duration.ofSeconds(10));
+    assertThat(status().state()).isEqualTo("disconnected");
   }
 }

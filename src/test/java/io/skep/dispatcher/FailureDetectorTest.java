@@ -14,7 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Nodes are down depending on gossip, heartbeats, and the time in which this process was running.
+ * With {@code skep.nodes.quiet}, nodes are down depending on gossip, heartbeats, and the time in
+ * which this process was running.
  */
 final class FailureDetectorTest {
   private static final NodeId NODE = new NodeId("n1");
@@ -24,20 +25,25 @@ final class FailureDetectorTest {
   private final Set<NodeId> answering = new HashSet<>();
   private long now;
   private final FailureDetector failureDetector =
-      new FailureDetector(FailureDetectorSettings.defaults(), 0);
+      new FailureDetector(
+          FailureDetectorSettings.defaults().withQuiet(Duration.ofMillis(2_500)), 0);
 
   /** Checks every 250 ms, like the dispatcher. */
   private List<FailureDetector.Fall> pass(Duration time, Set<NodeId> unreachable) {
     long end = now + time.toNanos();
     while (now < end) {
       now = Math.min(end, now + Duration.ofMillis(250).toNanos());
-      List<FailureDetector.Fall> falls =
-          failureDetector.look(now, unreachable, answering::contains, PERIOD);
+      List<FailureDetector.Fall> falls = look(unreachable);
       if (!falls.isEmpty()) {
         return falls;
       }
     }
     return List.of();
+  }
+
+  private List<FailureDetector.Fall> look(Set<NodeId> unreachable) {
+    return failureDetector.look(
+        now, new LifeSigns(unreachable, answering::contains, answering::contains), PERIOD);
   }
 
   private Duration since(long start) {
@@ -72,11 +78,13 @@ final class FailureDetectorTest {
     failureDetector.heard(NODE, now);
     assertThat(pass(Duration.ofSeconds(5), Set.of(NODE)))
         .containsExactly(
-            new FailureDetector.Fall(NODE, false, "unreachable by gossip and silent for 2.5 s"));
+            new FailureDetector.Fall(
+                NODE, FailureDetector.Step.DOWN, "unreachable by gossip and silent for 2.5 s"));
     failureDetector.heard(NODE, now);
     assertThat(pass(Duration.ofSeconds(20), NOBODY))
         .containsExactly(
-            new FailureDetector.Fall(NODE, false, "heartbeat failure: silent for 15.0 s"));
+            new FailureDetector.Fall(
+                NODE, FailureDetector.Step.DOWN, "heartbeat failure: silent for 15.0 s"));
   }
 
   @Test
@@ -113,7 +121,7 @@ final class FailureDetectorTest {
     failureDetector.heard(NODE, now);
     pass(Duration.ofSeconds(1), NOBODY);
     now += Duration.ofMinutes(1).toNanos();
-    assertThat(failureDetector.look(now, Set.of(NODE), answering::contains, PERIOD)).isEmpty();
+    assertThat(look(Set.of(NODE))).isEmpty();
     assertThat(pass(Duration.ofMillis(1_250), Set.of(NODE))).isEmpty();
     assertThat(pass(Duration.ofMillis(500), Set.of(NODE))).hasSize(1);
   }
@@ -128,7 +136,7 @@ final class FailureDetectorTest {
       failureDetector.heard(NODE, now);
       while (!failureDetector.hold(NODE, now).isZero()) {
         now += Duration.ofMillis(250).toNanos();
-        failureDetector.look(now, NOBODY, answering::contains, PERIOD);
+        look(NOBODY);
         failureDetector.heard(NODE, now);
       }
       failureDetector.release(NODE);
@@ -169,11 +177,12 @@ final class FailureDetectorTest {
     failureDetector.heard(NODE, now);
     assertThat(pass(Duration.ofSeconds(3), Set.of(NODE)))
         .containsExactly(
-            new FailureDetector.Fall(NODE, true, "its daemon does not answer, its host does"));
+            new FailureDetector.Fall(
+                NODE, FailureDetector.Step.AWAY, "its daemon does not answer, its host does"));
     long gone = now;
     assertThat(pass(Duration.ofMinutes(2), Set.of(NODE)))
-        .extracting(FailureDetector.Fall::away)
-        .containsExactly(false);
+        .extracting(FailureDetector.Fall::step)
+        .containsExactly(FailureDetector.Step.DOWN);
     assertThat(since(gone)).isEqualTo(Duration.ofSeconds(60));
   }
 

@@ -66,7 +66,8 @@ public final class SteppedDispatcher {
   /** Checks which nodes are down. */
   public void look(Set<NodeId> unreachable) {
     agentSessions.releaseDrained(seen, clock.instant());
-    nodes.look(seen, unreachable, node -> false);
+    nodes.look(
+        seen, new LifeSigns(unreachable, node -> !unreachable.contains(node), node -> false));
   }
 
   /**

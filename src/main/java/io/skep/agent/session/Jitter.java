@@ -14,10 +14,21 @@ final class Jitter {
   /** For each step of the pace: the time over which agents spread their calls to a new leader. */
   private static final Duration SPREAD = Duration.ofSeconds(2);
 
+  /**
+   * For so many attempts, agents of a small swarm pause at most {@link #EAGER}, to be back soon
+   * after a short outage.
+   */
+  private static final int EAGER_ATTEMPTS = 25;
+
+  private static final Duration EAGER = Duration.ofSeconds(1);
+
   private final Duration first;
   private final Duration most;
   private final RandomGenerator random;
   private int failures;
+
+  /** Whether the last session was with a swarm at the normal pace. */
+  private boolean isSmall;
 
   Jitter(Duration first, Duration most, RandomGenerator random) {
     this.first = first;
@@ -27,6 +38,7 @@ final class Jitter {
 
   /** The pause after the loss of the leader, which all agents notice at once. */
   Duration afterSession(Frame.Pace pace) {
+    isSmall = pace.equals(Frame.Pace.NORMAL);
     long spread = pace.times(SPREAD).minus(SPREAD).toMillis();
     return next(Frame.Pace.NORMAL).plusMillis(random.nextLong(spread + 1));
   }
@@ -38,6 +50,9 @@ final class Jitter {
   Duration next(Frame.Pace pace) {
     long pause = pace.times(first).multipliedBy(1L << Math.min(failures, ENOUGH)).toMillis();
     long limit = most.toMillis() + pace.times(SPREAD).minus(SPREAD).dividedBy(4).toMillis();
+    if (isSmall && failures < EAGER_ATTEMPTS) {
+      limit = Math.min(limit, Math.max(first.toMillis(), EAGER.toMillis()));
+    }
     long bound = Math.max(1, Math.min(pause, limit));
     long least = failures == 0 ? 0 : bound / 2;
     return Duration.ofMillis(least + random.nextLong(bound - least + 1));

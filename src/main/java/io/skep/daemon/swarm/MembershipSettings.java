@@ -31,7 +31,9 @@ public record MembershipSettings(
             gossip.getDuration("patience"),
             gossip.getDuration("forget")),
         new FailureDetectorSettings(
-            nodes.getDuration("quiet"),
+            nodes.getDuration("silent"),
+            nodes.getDuration("slow-interval"),
+            nodes.getString("quiet").equals("off") ? null : nodes.getDuration("quiet"),
             nodes.getDuration("takeover"),
             nodes.getDuration("flap-window"),
             nodes.getDuration("hold-first"),

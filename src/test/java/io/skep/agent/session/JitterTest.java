@@ -31,4 +31,14 @@ final class JitterTest {
     assertThat(Stream.generate(() -> pauses.afterSession(SLOWEST).toSeconds() / 10).limit(1000))
         .containsOnly(0L, 1L, 2L, 3L, 4L, 5L, 6L);
   }
+
+  @Test
+  void agentsOfASmallSwarmCallEverySecondDuringAShortOutage() {
+    pauses.afterSession(Frame.Pace.NORMAL);
+    for (Duration out = Duration.ZERO; out.toSeconds() < 10; pauses.failed()) {
+      Duration pause = pauses.next(Frame.Pace.NORMAL);
+      assertThat(pause).isLessThanOrEqualTo(Duration.ofSeconds(1));
+      out = out.plus(pause);
+    }
+  }
 }

@@ -31,7 +31,7 @@ final class MembershipSettingsTest {
                     gossip { heartbeat = 1s, pause = 2s, patience = 3s, forget = 4s }
                     nodes {
                       quiet = 5s, takeover = 6s, flap-window = 7s, hold-first = 8s, hold-most = 9s
-                      restart-grace = 16s
+                      restart-grace = 16s, silent = 17s, slow-interval = 18s
                     }
                     session {
                       beat = 10s, silence = 11s, admitted = 12
@@ -46,6 +46,8 @@ final class MembershipSettingsTest {
                     Duration.ofSeconds(3),
                     Duration.ofSeconds(4)),
                 new FailureDetectorSettings(
+                    Duration.ofSeconds(17),
+                    Duration.ofSeconds(18),
                     Duration.ofSeconds(5),
                     Duration.ofSeconds(6),
                     Duration.ofSeconds(7),

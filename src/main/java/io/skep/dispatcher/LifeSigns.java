@@ -1,0 +1,15 @@
+package io.skep.dispatcher;
+
+import io.skep.model.NodeId;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What the leader knows of nodes besides their heartbeats.
+ *
+ * @param unreachable the nodes that gossip cannot reach
+ * @param hostAnswers whether the host of a node has answered a recent probe
+ * @param onlyDaemonGone whether the host answers and the node has no session
+ */
+record LifeSigns(
+    Set<NodeId> unreachable, Predicate<NodeId> hostAnswers, Predicate<NodeId> onlyDaemonGone) {}

@@ -1,0 +1,61 @@
+package io.skep.dispatcher;
+
+import io.skep.model.NodeId;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Slows down the loss of nodes while most of them are silent. The fault is then more likely near
+ * the leader than in the nodes, and the remaining ones could not take all tasks.
+ */
+final class MassSilence {
+  /** One in so many nodes may go down in each interval. */
+  private static final int SHARE = 10;
+
+  private final long interval;
+
+  /** The nodes that went down since no node was silent, and are not back. */
+  private final Set<NodeId> fallen = new HashSet<>();
+
+  private long intervalEnd;
+  private int allowed;
+
+  MassSilence(Duration interval, long now) {
+    this.interval = interval.toNanos();
+    this.intervalEnd = now;
+  }
+
+  /** Records that a node is back, or was removed. */
+  void forget(NodeId node) {
+    fallen.remove(node);
+  }
+
+  /**
+   * Returns the nodes that may go down now.
+   *
+   * @param due the nodes whose time is over
+   * @param silent how many nodes are silent, including these
+   * @param watched how many nodes are not down
+   */
+  List<NodeId> admit(List<NodeId> due, int silent, int watched, long now) {
+    if (silent == 0) {
+      fallen.clear();
+      intervalEnd = now;
+    }
+    int all = watched + fallen.size();
+    int count = due.size();
+    if (count > 0 && interval > 0 && 2 * (silent + fallen.size()) > all) {
+      if (now - intervalEnd >= 0) {
+        intervalEnd = now + interval;
+        allowed = Math.max(1, all / SHARE);
+      }
+      count = Math.min(count, allowed);
+      allowed -= count;
+    }
+    List<NodeId> admitted = due.stream().sorted().limit(count).toList();
+    fallen.addAll(admitted);
+    return admitted;
+  }
+}
