@@ -31,6 +31,11 @@ final class PlanText {
           move.path("slot").asText(),
           move.path("name").asText("-"));
     }
+    for (JsonNode move : plan.path("moves")) {
+      if (move.has("warning")) {
+        out.printf("slot %s %s%n", move.path("slot"), move.path("warning").asText());
+      }
+    }
     int kept = 0;
     for (JsonNode task : plan.path("tasks")) {
       if (task.path("action").asText().equals("wait")) {

@@ -6,6 +6,7 @@ import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.Cause;
 import io.skep.model.EntityKind;
+import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
@@ -23,8 +24,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +64,15 @@ public final class Forecast {
    * An action on a task.
    *
    * @param after the time since the change
+   * @param leftBehind the volumes that a new task starts without
    */
-  public record Move(Kind kind, TaskId task, long slot, @Nullable NodeId node, Duration after) {
+  public record Move(
+      Kind kind,
+      TaskId task,
+      long slot,
+      @Nullable NodeId node,
+      Duration after,
+      List<LeftData> leftBehind) {
     /** The kind of action. */
     public enum Kind {
       /** A task is created and assigned. */
@@ -114,10 +124,14 @@ public final class Forecast {
       plan.orders().stream()
           .filter(plannedCommand -> !plannedCommand.creates())
           .forEach(this::carryOut);
-      swarm.carryOut(Scheduler.of(swarm.view()).place(now), now);
+      Scheduler scheduler = Scheduler.of(swarm.view());
+      swarm.carryOut(scheduler.place(now), now);
       runTasks();
       if (swarm.view().index() == before) {
-        Instant wake = plan.wakeAt();
+        Instant wake =
+            Stream.concat(Stream.ofNullable(plan.wakeAt()), scheduler.wakeAt(id).stream())
+                .min(Instant::compareTo)
+                .orElse(null);
         if (wake == null) {
           return true;
         }
@@ -145,11 +159,16 @@ public final class Forecast {
       return;
     }
     if (logged.recorded().event() instanceof TaskEvent.TaskAssigned assigned && isOurs(state)) {
-      move(Move.Kind.START, task, state, assigned.nodeId());
+      move(
+          Move.Kind.START,
+          task,
+          state,
+          assigned.nodeId(),
+          Objects.requireNonNullElse(assigned.leftBehind(), List.of()));
     } else if (logged.recorded().event() instanceof TaskEvent.TaskDesired desired
         && desired.desired().isAfter(TaskState.COMPLETE)
         && state.isRunnable()) {
-      move(Move.Kind.STOP, task, state, state.nodeId());
+      move(Move.Kind.STOP, task, state, state.nodeId(), List.of());
     }
   }
 
@@ -157,8 +176,9 @@ public final class Forecast {
     return task.serviceId().equals(id);
   }
 
-  private void move(Move.Kind kind, TaskId task, Task state, @Nullable NodeId node) {
-    moves.add(new Move(kind, task, state.slot(), node, Duration.between(start, now)));
+  private void move(
+      Move.Kind kind, TaskId task, Task state, @Nullable NodeId node, List<LeftData> left) {
+    moves.add(new Move(kind, task, state.slot(), node, Duration.between(start, now), left));
   }
 
   /** Moves each task to its next state. Tasks on nodes that are not ready stay as they are. */

@@ -7,6 +7,7 @@ import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
@@ -21,9 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,10 +33,6 @@ import java.util.stream.Stream;
  * @param end the swarm afterwards, by the {@link Forecast}
  */
 public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
-  /** Has the revision and the slots, as {@code 7:,1,4,}: their tasks of earlier revisions move. */
-  private static final String LABEL = "io.skep.rebalance";
-
-  private static final Pattern REVISION = Pattern.compile("(\\d{1,18}):");
   private static final int MOST_MOVES = 200;
 
   /** A task that is expected to move. */
@@ -55,15 +49,7 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
   }
 
   static boolean moves(ServiceSpec spec, Task task) {
-    return spec.label(LABEL)
-        .filter(
-            value -> {
-              Matcher revision = REVISION.matcher(value);
-              return revision.lookingAt()
-                  && task.revision() < Long.parseLong(revision.group(1))
-                  && value.contains("," + task.slot() + ",");
-            })
-        .isPresent();
+    return task.revision() < RebalanceLabel.revision(spec, task.slot());
   }
 
   /** Plans up to 200 moves; empty if the scheduler would not spread the service more evenly. */
@@ -73,14 +59,7 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
     Map<Long, NodeId> before = places(view, id);
     // Resources, ports and preferences may send a task back to its node. It need not restart then.
     for (List<Long> slots = surplus(view, id, service); !slots.isEmpty(); ) {
-      ServiceSpec spec =
-          service
-              .spec()
-              .withLabel(
-                  LABEL,
-                  slots.stream()
-                      .map(String::valueOf)
-                      .collect(Collectors.joining(",", (service.revision() + 1) + ":,", ",")));
+      ServiceSpec spec = RebalanceLabel.set(service.spec(), service.revision() + 1, slots);
       SwarmView end =
           Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids).end();
       Map<Long, NodeId> after = places(end, id);

@@ -6,8 +6,8 @@ import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.model.Rejection;
 import io.skep.model.spec.FailureAction;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
-import io.skep.model.spec.UpdateOrder;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import java.time.Instant;
@@ -40,10 +40,7 @@ final class RollingUpdate {
     this.restartSupervisor = restartSupervisor;
     this.specDrift = new SpecDrift(service);
     this.status = service.service().updateStatus();
-    UpdateConfig chosen =
-        isState(UpdateState.ROLLBACK_STARTED) || isState(UpdateState.ROLLBACK_PAUSED)
-            ? service.service().spec().rollbackConfig()
-            : service.service().spec().updateConfig();
+    UpdateConfig chosen = service.service().rolloutConfig();
     this.config = chosen == null ? DEFAULT : chosen;
     this.limit = new UpdateTimeout(service);
     this.failures = new UpdateFailures(limit, config);
@@ -54,7 +51,7 @@ final class RollingUpdate {
   }
 
   private boolean isPaused() {
-    return isState(UpdateState.PAUSED) || isState(UpdateState.ROLLBACK_PAUSED);
+    return service.service().hasPaused();
   }
 
   private boolean isUnderWay() {
@@ -62,7 +59,7 @@ final class RollingUpdate {
   }
 
   boolean isStartFirst() {
-    return UpdateOrder.START_FIRST.is(config.order());
+    return service.service().startsFirst();
   }
 
   /**
@@ -191,7 +188,8 @@ final class RollingUpdate {
     SlotTask running = running(slot);
     SlotTask keep = fresh(slot).orElse(running == null ? judged(slot).getLast() : running);
     boolean runs = keep.task().state() == TaskState.RUNNING && !isOver(keep);
-    boolean keepsOld = isStartFirst() && !runs;
+    boolean needsRoom = TaskStatus.NEEDS_ROOM.equals(keep.task().status().err());
+    boolean keepsOld = isStartFirst() && !runs && !needsRoom;
     long cause = isStartFirst() && runs ? keep.entry().index() : service.desiredIndex();
     slot.wanted().stream()
         .filter(task -> !task.equals(keep) && !(keepsOld && task.equals(running)))

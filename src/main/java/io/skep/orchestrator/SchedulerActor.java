@@ -4,7 +4,6 @@ import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.task.SchedulingRound;
 import io.skep.entity.task.TaskCommand;
-import io.skep.entity.task.TaskCommand.AssignTask;
 import io.skep.entity.task.TaskCommand.SettleTaskStatus;
 import io.skep.entity.task.TaskRejection.NoAddressLeft;
 import io.skep.model.Cause;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +56,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
   private static final Principal PRINCIPAL = Principal.system("scheduler");
   private static final PortStatus NO_PORTS = new PortStatus(null);
   private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
 
   /** The messages that the actor receives. */
   sealed interface Message {}
@@ -65,6 +66,8 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
   private enum Signal implements Message {
     FLUSH
   }
+
+  private record Due() implements Message {}
 
   private record Executed(List<TaskId> unplaced) implements Message {}
 
@@ -83,6 +86,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
 
   private boolean flushing;
   private boolean inFlight;
+  private boolean due;
 
   private SchedulerActor(
       ActorContext<Message> context,
@@ -97,7 +101,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
     this.clock = clock;
     this.listener = (view, events) -> context.getSelf().tell(new Changed(view, events));
     this.seen = live.listen(listener);
-    this.scheduler = Scheduler.of(seen);
+    this.scheduler = Scheduler.of(seen, clock.instant());
     flushSoon();
   }
 
@@ -132,6 +136,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
         flushing = false;
         round();
       }
+      case Due deadline -> due = true;
       case Executed executed -> {
         inFlight = false;
         settled = live.current().index();
@@ -150,7 +155,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
   }
 
   private void flushSoon() {
-    if (!flushing && !inFlight && seen.index() >= settled && scheduler.hasWork()) {
+    if (!flushing && !inFlight && seen.index() >= settled && (due || scheduler.hasWork())) {
       flushing = true;
       getContext().getSelf().tell(Signal.FLUSH);
     }
@@ -162,6 +167,11 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
     }
     Instant now = clock.instant();
     Placements found = scheduler.place(now);
+    due = false;
+    scheduler
+        .wakeAt()
+        .map(at -> Collections.min(List.of(Duration.between(now, at), LONGEST_SLEEP)))
+        .ifPresent(wait -> timers.startSingleTimer(new Due(), wait.plusMillis(1)));
     if (found.isEmpty()) {
       return;
     }
@@ -229,12 +239,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
         placed.preassigned()
             ? "scheduler confirmed task can run on preassigned node"
             : "scheduler assigned task to node";
-    return new AssignTask(
-        placed.node(),
-        status(now, TaskState.ASSIGNED, message, null),
-        placed.resources(),
-        schedulingRound,
-        null);
+    return placed.command(status(now, TaskState.ASSIGNED, message, null), schedulingRound);
   }
 
   private static TaskCommand explain(Waiting waiting, Instant now) {

@@ -31,11 +31,7 @@ record SlotTask(TaskId id, Versioned<Task> entry) {
     return task().state() == TaskState.PENDING && task().status().err() != null;
   }
 
-  /**
-   * Whether an update created the task: it had to wait for its start, but does not replace an ended
-   * task.
-   */
   boolean isMadeByUpdate() {
-    return task().replaces() == null && task().notBefore() != null;
+    return task().isMadeByUpdate();
   }
 }

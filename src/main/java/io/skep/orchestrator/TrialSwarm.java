@@ -78,10 +78,7 @@ public final class TrialSwarm {
     Meta meta = new Meta(now, Principal.system("scheduler"), Cause.event(view.index()));
     for (Placements.Placed placed : found.placed()) {
       TaskStatus status = status(now, TaskState.ASSIGNED, "assigned", null);
-      tell(
-          placed.task(),
-          new TaskCommand.AssignTask(placed.node(), status, placed.resources()),
-          meta);
+      tell(placed.task(), placed.command(status, null), meta);
     }
     for (Placements.Waiting waiting : found.waiting()) {
       TaskStatus status =

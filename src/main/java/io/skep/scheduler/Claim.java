@@ -3,6 +3,7 @@ package io.skep.scheduler;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.GenericResource;
 import java.util.List;
@@ -27,11 +28,22 @@ record Claim(
     NodeId node = task.nodeId();
     if (node == null
         || task.state().compareTo(TaskState.ASSIGNED) < 0
-        || task.state().isTerminal()) {
+        || (task.state().isTerminal() && !isKept(task))) {
       return Optional.empty();
     }
     return Optional.of(
         ResourceDemand.of(task.serviceId(), task.spec(), task.endpoint())
             .claim(node, task.resources(), !task.desired().isAfter(TaskState.COMPLETE)));
+  }
+
+  /**
+   * Whether a task that has ended keeps its claim until it is replaced, so that no waiting task
+   * takes the room beside its data.
+   */
+  static boolean isKept(Task task) {
+    return task.state().isTerminal()
+        && !task.desired().isAfter(TaskState.RUNNING)
+        && task.slot() > 0
+        && !LocalVolumes.of(task.spec()).isEmpty();
   }
 }

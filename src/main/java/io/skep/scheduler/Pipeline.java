@@ -4,6 +4,7 @@ import io.skep.model.spec.Placement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The filters for a group of tasks, in Swarm's order. */
@@ -37,6 +38,23 @@ final class Pipeline {
       }
     }
     return true;
+  }
+
+  /** Returns why the spec rules the node out, whatever its state and load are. */
+  Optional<String> exclusion(NodeInfo node) {
+    return filters.stream()
+        .filter(filter -> filter instanceof ConstraintFilter || filter instanceof PlatformFilter)
+        .filter(filter -> !filter.check(node))
+        .map(filter -> "excluded by " + filter.name())
+        .findFirst();
+  }
+
+  /** Returns the reason of the first filter that refuses the node. */
+  Optional<String> refusal(NodeInfo node) {
+    return filters.stream()
+        .filter(filter -> !filter.check(node))
+        .findFirst()
+        .map(filter -> filter.explain(node).replace(Filter.on("", 1), ""));
   }
 
   /** Returns the result of each filter for the node. */

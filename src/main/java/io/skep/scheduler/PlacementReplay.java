@@ -90,7 +90,12 @@ public final class PlacementReplay {
     Instant now = Optional.ofNullable(event.status().timestamp()).orElse(Instant.EPOCH);
     TaskId id = new TaskId(assigned.id());
     Optional<Task> pending = view.task(id).map(Versioned::value);
-    return pending.map(task -> scheduler.explain(TaskGroup.of(task), now));
+    // Earlier versions placed tasks without regard to their data.
+    return pending
+        .map(task -> scheduler.explain(task, now))
+        .filter(
+            all -> all.stream().anyMatch(each -> each.fits() && each.node().equals(event.nodeId())))
+        .or(() -> pending.map(task -> scheduler.explain(TaskGroup.of(task), now)));
   }
 
   /**

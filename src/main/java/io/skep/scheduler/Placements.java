@@ -1,7 +1,11 @@
 package io.skep.scheduler;
 
+import io.skep.entity.task.SchedulingRound;
+import io.skep.entity.task.TaskCommand;
+import io.skep.model.LeftData;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.GenericResource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +23,19 @@ public record Placements(List<Placed> placed, List<Waiting> waiting) {
    *
    * @param resources the generic resources that it gets, null for none
    * @param preassigned whether the node was given, as for global services
+   * @param leftBehind the volumes of its slot that are on other nodes
    */
   public record Placed(
-      TaskId task, NodeId node, @Nullable List<GenericResource> resources, boolean preassigned) {}
+      TaskId task,
+      NodeId node,
+      @Nullable List<GenericResource> resources,
+      boolean preassigned,
+      List<LeftData> leftBehind) {
+    /** Returns the command that stores this. */
+    public TaskCommand command(TaskStatus status, @Nullable SchedulingRound round) {
+      return new TaskCommand.AssignTask(node, status, resources, round, null, leftBehind);
+    }
+  }
 
   /** A task that no node can run now, with Swarm's message. */
   public record Waiting(TaskId task, String error) {}

@@ -3,20 +3,17 @@ package io.skep.scheduler;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.GenericResource;
-import io.skep.scheduler.Placements.Placed;
-import io.skep.scheduler.Placements.Waiting;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,16 +34,28 @@ import org.jspecify.annotations.Nullable;
 public final class Scheduler {
   private final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
   private final Map<TaskId, Claim> claims = new HashMap<>();
-  private final Map<TaskId, Versioned<Task>> pending = new LinkedHashMap<>();
-  private final Set<TaskId> tried = new HashSet<>();
+  private final PendingTasks pending = new PendingTasks();
   private final RecentFailures failures = new RecentFailures();
-  private boolean roomMayHaveCome;
 
-  private Scheduler() {}
+  /** Tasks that keep their claim after their end, whose failure is counted already. */
+  private final Set<TaskId> ended = new HashSet<>();
+
+  private final Instant leadsSince;
+  private SwarmView seen;
+
+  private Scheduler(SwarmView view, Instant leadsSince) {
+    this.seen = view;
+    this.leadsSince = leadsSince;
+  }
 
   /** Creates a scheduler with the state of the view. */
   public static Scheduler of(SwarmView view) {
-    Scheduler scheduler = new Scheduler();
+    return of(view, Instant.MIN);
+  }
+
+  /** Creates the scheduler of a leader that begins at this time. */
+  public static Scheduler of(SwarmView view, Instant leadsSince) {
+    Scheduler scheduler = new Scheduler(view, leadsSince);
     view.nodes().forEach((id, node) -> scheduler.nodes.put(id, new NodeInfo(id, node.value())));
     view.tasks().entrySet().stream()
         .sorted(Comparator.comparingLong(entry -> entry.getValue().createdIndex()))
@@ -56,6 +65,9 @@ public final class Scheduler {
               scheduler.setClaim(entry.getKey(), Claim.of(task).orElse(null));
               scheduler.setPending(entry.getKey(), entry.getValue());
               scheduler.noteFailure(task);
+              if (Claim.isKept(task)) {
+                scheduler.ended.add(entry.getKey());
+              }
             });
     return scheduler;
   }
@@ -66,10 +78,12 @@ public final class Scheduler {
    * @param view the view after the events
    */
   public void follow(SwarmView view, List<LoggedEvent> events) {
+    seen = view;
     for (LoggedEvent event : events) {
       switch (event.kind()) {
         case TASK -> refresh(view, new TaskId(event.id()));
         case NODE -> refresh(view, new NodeId(event.id()));
+        case SERVICE -> pending.changed(new ServiceId(event.id()));
         default -> {}
       }
     }
@@ -79,9 +93,17 @@ public final class Scheduler {
   public void refresh(SwarmView view, TaskId id) {
     Versioned<Task> entry = view.tasks().get(id);
     Task task = entry == null ? null : entry.value();
+    seen = view;
     Claim had = claims.get(id);
+    boolean hadEnded = ended.remove(id);
+    if (task != null) {
+      pending.changed(task.serviceId());
+      if (Claim.isKept(task)) {
+        ended.add(id);
+      }
+    }
     setClaim(id, task == null ? null : Claim.of(task).orElse(null));
-    if (had != null && task != null && task.state().isTerminal()) {
+    if (had != null && !hadEnded && task != null && task.state().isTerminal()) {
       noteFailure(task);
     }
     setPending(id, entry);
@@ -90,7 +112,7 @@ public final class Scheduler {
   private void refresh(SwarmView view, NodeId id) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     NodeInfo load = nodes.get(id);
-    roomMayHaveCome = true;
+    pending.roomMayHaveCome();
     if (node == null) {
       nodes.remove(id);
       failures.forget(id);
@@ -124,7 +146,7 @@ public final class Scheduler {
     }
     if (had != null) {
       Optional.ofNullable(nodes.get(had.node())).ifPresent(load -> load.remove(had));
-      roomMayHaveCome = true;
+      pending.roomMayHaveCome();
     }
     if (claim != null) {
       Optional.ofNullable(nodes.get(claim.node())).ifPresent(load -> load.add(claim));
@@ -138,13 +160,22 @@ public final class Scheduler {
       pending.put(id, entry);
     } else {
       pending.remove(id);
-      tried.remove(id);
     }
   }
 
   /** Whether {@link #place} has new tasks or nodes to consider. */
   public boolean hasWork() {
-    return roomMayHaveCome ? !pending.isEmpty() : pending.size() > tried.size();
+    return pending.hasWork();
+  }
+
+  /** Returns when {@link #place} has work even without an event, as a wait for a node ends. */
+  public Optional<Instant> wakeAt() {
+    return pending.firstDeadline(task -> true);
+  }
+
+  /** Returns when the first wait of a task of this service ends. */
+  public Optional<Instant> wakeAt(ServiceId service) {
+    return pending.firstDeadline(task -> task.serviceId().equals(service));
   }
 
   /**
@@ -153,66 +184,10 @@ public final class Scheduler {
    * again.
    */
   public Placements place(Instant now) {
-    Map<TaskGroup.Key, List<TaskId>> groups = new LinkedHashMap<>();
-    List<TaskId> preassigned = new ArrayList<>();
-    pending.forEach(
-        (id, entry) -> {
-          if (roomMayHaveCome || !tried.contains(id)) {
-            Task task = entry.value();
-            (task.nodeId() != null
-                    ? preassigned
-                    : groups.computeIfAbsent(TaskGroup.Key.of(task), key -> new ArrayList<>()))
-                .add(id);
-          }
-        });
-    roomMayHaveCome = false;
-    List<Placed> placed = new ArrayList<>();
-    List<Waiting> waiting = new ArrayList<>();
-    Map<TaskGroup.Key, Pipeline> pipelines = new HashMap<>();
-    preassigned.forEach(id -> confirm(id, pipelines, placed, waiting));
-    groups.values().forEach(group -> placeGroup(group, now, placed, waiting));
-    return new Placements(placed, waiting);
-  }
-
-  private void confirm(
-      TaskId id,
-      Map<TaskGroup.Key, Pipeline> pipelines,
-      List<Placed> placed,
-      List<Waiting> waiting) {
-    Task task = task(id);
-    TaskGroup group = TaskGroup.of(task);
-    Pipeline pipeline = pipelines.computeIfAbsent(group.key(), key -> Pipeline.of(group));
-    NodeInfo node = task.nodeId() == null ? null : nodes.get(task.nodeId());
-    if (node == null) {
-      tried.add(id);
-    } else if (pipeline.fits(node)) {
-      placed.add(reserve(id, ResourceDemand.of(group), node, true));
-    } else {
-      wait(id, pipeline.explain(List.of(node)), waiting);
-    }
-  }
-
-  private void placeGroup(
-      List<TaskId> ids, Instant now, List<Placed> placed, List<Waiting> waiting) {
-    TaskGroup group = TaskGroup.of(task(ids.getFirst()));
-    ResourceDemand resourceDemand = ResourceDemand.of(group);
-    Pipeline pipeline = Pipeline.of(group);
-    TaskGroup.Key key = group.key();
-    SpreadTree tree =
-        SpreadTree.of(
-            nodes.values(), group, pipeline, node -> failures.penalty(node.id(), key, now));
-    int next = 0;
-    for (Optional<NodeInfo> best = tree.take(); best.isPresent(); best = tree.take()) {
-      NodeInfo node = best.get();
-      placed.add(reserve(ids.get(next++), resourceDemand, node, false));
-      if (next == ids.size()) {
-        return;
-      }
-      tree.placed(pipeline.fits(node));
-    }
-    String why = pipeline.explain(nodes.values());
-    String error = why.isEmpty() ? "no suitable node" : "no suitable node (" + why + ")";
-    ids.subList(next, ids.size()).forEach(id -> wait(id, error, waiting));
+    PlacementRound round =
+        new PlacementRound(pending, failures, new Homing(seen, nodes, claims, leadsSince, now));
+    pending.takeDue().forEach(round::sort);
+    return round.finish();
   }
 
   /**
@@ -226,38 +201,26 @@ public final class Scheduler {
         .thenComparing(NodeInfo::id);
   }
 
-  private Placed reserve(
-      TaskId id, ResourceDemand resourceDemand, NodeInfo node, boolean preassigned) {
-    Claim claim =
-        resourceDemand.on(node.id(), node.generic().choose(resourceDemand.reservation().generic()));
-    claims.put(id, claim);
-    node.add(claim);
-    pending.remove(id);
-    tried.remove(id);
-    return new Placed(id, node.id(), claim.generic(), preassigned);
-  }
-
-  private void wait(TaskId id, String error, List<Waiting> waiting) {
-    tried.add(id);
-    if (!error.equals(task(id).status().err())) {
-      waiting.add(new Waiting(id, error));
-    }
-  }
-
-  private Task task(TaskId id) {
-    return Objects.requireNonNull(pending.get(id), "a pending task").value();
-  }
-
   /** Returns a verdict on each node, the best first; nodes that cannot run the task come last. */
   public List<Verdict> explain(TaskGroup group, Instant now) {
     return new Verdicts(nodes.values(), group, failures, now).inOrder(rank(group, now));
   }
 
+  /** Returns the verdicts for one task, with a check for its data if they bind it to a node. */
+  public List<Verdict> explain(Task task, Instant now) {
+    List<Verdict> verdicts = explain(TaskGroup.of(task), now);
+    return switch (new Homing(seen, nodes, claims, leadsSince, now).choose(task).orElse(null)) {
+      case Homing.Return home -> Verdicts.boundTo(home.node().id(), verdicts);
+      case Homing.Wait wait -> Verdicts.boundTo(wait.node(), verdicts);
+      case Homing.Leave leave -> verdicts;
+      case null -> verdicts;
+    };
+  }
+
   /** Assigns a pending task to this node, as if {@link #place} had decided so. */
   void assume(TaskId id, NodeId nodeId, @Nullable List<GenericResource> resources) {
-    Versioned<Task> entry = pending.get(id);
-    if (entry != null) {
-      setClaim(id, ResourceDemand.of(TaskGroup.of(entry.value())).on(nodeId, resources));
+    if (pending.contains(id)) {
+      setClaim(id, ResourceDemand.of(TaskGroup.of(pending.task(id))).on(nodeId, resources));
       setPending(id, null);
     }
   }

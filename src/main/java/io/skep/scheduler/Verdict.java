@@ -3,6 +3,7 @@ package io.skep.scheduler;
 import io.skep.model.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,5 +60,10 @@ public record Verdict(
   /** Returns the first filter that refuses the node. */
   public Optional<Check> refusal() {
     return checks.stream().filter(check -> !check.passes()).findFirst();
+  }
+
+  Verdict and(Check check) {
+    List<Check> all = Stream.concat(checks.stream(), Stream.of(check)).toList();
+    return new Verdict(node, hostname, all, branches, recentFailures, tasksOfService, tasks);
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.scheduler;
 
+import io.skep.model.NodeId;
 import io.skep.scheduler.Verdict.Branch;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -91,5 +92,17 @@ final class Verdicts {
               tasks.getOrDefault(path.subList(0, depth + 1), 0)));
     }
     return branches;
+  }
+
+  /** Adds the check that only the node with the task's data passes, and puts that node first. */
+  static List<Verdict> boundTo(NodeId home, List<Verdict> verdicts) {
+    return verdicts.stream()
+        .map(
+            each ->
+                each.and(
+                    new Verdict.Check(
+                        "data", each.node().equals(home) ? null : "its volume is on another node")))
+        .sorted(Comparator.comparing(each -> !each.node().equals(home)))
+        .toList();
   }
 }

@@ -39,6 +39,13 @@ public final class DerivedStates {
     AddressAllocations addresses = view.shared().addresses();
     Map<String, ServiceAddresses> services = new TreeMap<>();
     addresses.services().forEach((id, held) -> services.put(id.value(), held));
+    List<DerivedState.Homes> homes = new ArrayList<>();
+    view.shared()
+        .homes()
+        .services()
+        .forEach(
+            (name, slots) ->
+                slots.forEach((slot, data) -> homes.add(new DerivedState.Homes(name, slot, data))));
     return new DerivedState(
         restarts,
         view.removals(),
@@ -48,7 +55,8 @@ public final class DerivedStates {
         services,
         addresses.lastCut(),
         addresses.lastVxlan(),
-        addresses.lastPorts());
+        addresses.lastPorts(),
+        homes);
   }
 
   private static DerivedState.Network network(NetworkId id, NetworkAddresses network) {
@@ -101,7 +109,26 @@ public final class DerivedStates {
             derived.lastVxlan(),
             HashTreePMap.from(derived.lastPorts()));
     return view.withDerived(
-        restarts, HashTreePMap.from(derived.removals()), view.shared().withAddresses(addresses));
+        restarts,
+        HashTreePMap.from(derived.removals()),
+        view.shared().withAddresses(addresses).withHomes(homes(view, derived)));
+  }
+
+  /** Without recorded homes, those stay that follow from the remaining tasks. */
+  private static DataHomes homes(SwarmView view, DerivedState derived) {
+    List<DerivedState.Homes> recorded = derived.homes();
+    if (recorded == null) {
+      return view.shared().homes();
+    }
+    DataHomes homes = DataHomes.NONE;
+    for (DerivedState.Homes each : recorded) {
+      homes =
+          new DataHomes(
+              homes
+                  .services()
+                  .plus(each.service(), homes.of(each.service()).plus(each.slot(), each.data())));
+    }
+    return homes;
   }
 
   private static Subnet subnet(DerivedState.Subnet stored) {

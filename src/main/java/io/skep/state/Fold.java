@@ -48,7 +48,7 @@ final class Fold {
     SwarmView next =
         logged.recorded().event() instanceof EmptiedEvent
             ? EmptiedFold.apply(view, logged)
-            : changed(view, logged);
+            : DataHomes.follow(view, changed(view, logged), logged);
     return logged.derived() == null ? next : DerivedStates.in(next, logged.derived());
   }
 

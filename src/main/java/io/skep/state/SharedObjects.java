@@ -17,6 +17,7 @@ import org.pcollections.PMap;
  *
  * @param names the ids by kind and name
  * @param addresses the subnets of networks, and the addresses of services and tasks
+ * @param homes the nodes that have the local volumes of slots
  */
 public record SharedObjects(
     PMap<SecretId, Versioned<SealedPayload>> secrets,
@@ -25,7 +26,8 @@ public record SharedObjects(
     PMap<ObjectName, String> names,
     AddressAllocations addresses,
     NodeNumbers nodeNumbers,
-    PMap<SubscriptionId, Versioned<Subscription>> subscriptions) {
+    PMap<SubscriptionId, Versioned<Subscription>> subscriptions,
+    DataHomes homes) {
   /** No objects. */
   static final SharedObjects NONE =
       new SharedObjects(
@@ -35,7 +37,8 @@ public record SharedObjects(
           HashTreePMap.empty(),
           AddressAllocations.NONE,
           NodeNumbers.NONE,
-          HashTreePMap.empty());
+          HashTreePMap.empty(),
+          DataHomes.NONE);
 
   /**
    * Returns the id of the object with this kind (secret, config, network, subscription) and exact
@@ -73,31 +76,39 @@ public record SharedObjects(
   SharedObjects withSecrets(
       PMap<SecretId, Versioned<SealedPayload>> next, PMap<ObjectName, String> nextNames) {
     return new SharedObjects(
-        next, configs, networks, nextNames, addresses, nodeNumbers, subscriptions);
+        next, configs, networks, nextNames, addresses, nodeNumbers, subscriptions, homes);
   }
 
   SharedObjects withConfigs(
       PMap<ConfigId, Versioned<SealedPayload>> next, PMap<ObjectName, String> nextNames) {
     return new SharedObjects(
-        secrets, next, networks, nextNames, addresses, nodeNumbers, subscriptions);
+        secrets, next, networks, nextNames, addresses, nodeNumbers, subscriptions, homes);
   }
 
   SharedObjects withNetworks(
       PMap<NetworkId, Versioned<Network>> next, PMap<ObjectName, String> nextNames) {
     return new SharedObjects(
-        secrets, configs, next, nextNames, addresses, nodeNumbers, subscriptions);
+        secrets, configs, next, nextNames, addresses, nodeNumbers, subscriptions, homes);
   }
 
   SharedObjects withAddresses(AddressAllocations next) {
-    return new SharedObjects(secrets, configs, networks, names, next, nodeNumbers, subscriptions);
+    return new SharedObjects(
+        secrets, configs, networks, names, next, nodeNumbers, subscriptions, homes);
   }
 
   SharedObjects withNodeNumbers(NodeNumbers next) {
-    return new SharedObjects(secrets, configs, networks, names, addresses, next, subscriptions);
+    return new SharedObjects(
+        secrets, configs, networks, names, addresses, next, subscriptions, homes);
   }
 
   SharedObjects withSubscriptions(
       PMap<SubscriptionId, Versioned<Subscription>> next, PMap<ObjectName, String> nextNames) {
-    return new SharedObjects(secrets, configs, networks, nextNames, addresses, nodeNumbers, next);
+    return new SharedObjects(
+        secrets, configs, networks, nextNames, addresses, nodeNumbers, next, homes);
+  }
+
+  SharedObjects withHomes(DataHomes next) {
+    return new SharedObjects(
+        secrets, configs, networks, names, addresses, nodeNumbers, subscriptions, next);
   }
 }

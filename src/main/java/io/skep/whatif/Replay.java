@@ -42,6 +42,7 @@ final class Replay {
   /** New tasks that the scheduler does not know yet. */
   private final Set<TaskId> unseen = new HashSet<>();
 
+  private final Set<Instant> alarms = new HashSet<>();
   private boolean waking;
   private boolean scheduling;
 
@@ -155,5 +156,6 @@ final class Replay {
   private void schedule() {
     scheduling = false;
     swarm.carryOut(scheduler.place(time.instant()), time.instant());
+    scheduler.wakeAt().filter(alarms::add).ifPresent(at -> time.at(at, this::schedule));
   }
 }

@@ -332,7 +332,8 @@ final class OrchestratorTest {
 
     commands.task(
         id,
-        new TaskCommand.AssignTask(node, assigned, null, new SchedulingRound(1, 0), null),
+        new TaskCommand.AssignTask(
+            node, assigned, null, new SchedulingRound(1, 0), null, List.of()),
         user());
 
     await().until(() -> task(id).desired() == TaskState.SHUTDOWN);

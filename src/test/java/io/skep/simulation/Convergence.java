@@ -84,7 +84,7 @@ final class Convergence {
           task.nodeId() != null
               ? view.nodes().containsKey(task.nodeId()) && naive.fits(task.nodeId(), task)
               : view.nodes().keySet().stream().anyMatch(each -> naive.fits(each, task));
-      if (task.status().err() == null || fits) {
+      if (task.status().err() == null || (fits && !DataLaws.mayWaitForever(view, naive, task))) {
         problems.add("task " + id + " waits, though some node can take it: " + task);
       }
     }

@@ -36,6 +36,7 @@ final class Laws {
   private final Map<Object, Integer> vain = new HashMap<>();
   private final RestartLaws restarts = new RestartLaws();
   private final JobLaws jobs = new JobLaws();
+  private final DataLaws data = new DataLaws();
 
   static void hold(String law, boolean holds, Object... what) {
     if (!holds) {
@@ -89,6 +90,7 @@ final class Laws {
       case TaskEvent.TaskStatusChanged changed -> {
         seen(id, changed.status());
         jobs.seen(after, id, changed.status());
+        data.seen(after, after.tasks().get(id));
       }
       case TaskEvent.TaskDesired desired -> {
         TaskState was = wishes.put(id.value(), desired.desired());
@@ -137,7 +139,7 @@ final class Laws {
   }
 
   /** Checks the placements of the scheduler. */
-  void placements(SwarmView view, Placements found) {
+  void placements(SwarmView view, Placements found, Instant now) {
     if (found.isEmpty()) {
       return;
     }
@@ -152,6 +154,7 @@ final class Laws {
             naive.fits(placed.node(), entry.value()),
             placed,
             entry.value());
+        data.placed(view, entry.value(), placed, now);
         tasks.remove(entry.value());
         tasks.add(NodeLaws.assigned(entry.value(), placed));
       }

@@ -43,6 +43,16 @@ record Mutation(String name, List<Patch> patches) {
             "for (TaskId id : view.tasksOf(service)) {",
             "for (TaskId id : view.allTasks().keySet()) {"),
         of(
+            "a slot does not wait for its data",
+            "scheduler/Homing",
+            "return now.isBefore(until)",
+            "return false"),
+        of(
+            "a move keeps quiet about the data",
+            "scheduler/Homing",
+            "!on.equals(host(home))",
+            "false"),
+        of(
             "the reaper skips jobs",
             "orchestrator/TaskReaper",
             "    for (SlotTasks slot : slots) {",
@@ -89,7 +99,7 @@ record Mutation(String name, List<Patch> patches) {
             "return true;"),
         of(
             "the scheduler does not count what it gives away in a round",
-            "scheduler/Scheduler",
+            "scheduler/PlacementRound",
             "    node.add(claim);\n    pending",
             "    pending"),
         of(
@@ -125,7 +135,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "start-first stops the old task first",
             "orchestrator/RollingUpdate",
-            "boolean keepsOld = isStartFirst() && !runs;",
+            "boolean keepsOld = isStartFirst() && !runs && !needsRoom;",
             "boolean keepsOld = isStartFirst() && !runs && service.now().isBefore(Instant.EPOCH);"),
         of(
             "an update goes on after failures",

@@ -167,7 +167,8 @@ final class RolloutLaws {
         "start-first stops the old task once the new one runs",
         ServicePlanLaws.slot(view, task.serviceId(), task.slot(), null).stream()
             .map(Versioned::value)
-            .anyMatch(o -> !o.equals(task) && o.state() == TaskState.RUNNING && o.isRunnable()),
+            .filter(o -> !o.equals(task) && o.isRunnable())
+            .anyMatch(o -> o.state() == TaskState.RUNNING || DataLaws.needsRoom(o)),
         task);
   }
 

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +83,7 @@ final class SimulatedLeader {
     this.unreachable = unreachable;
     this.listener = this::follow;
     this.seen = live.listen(listener);
-    this.scheduler = Scheduler.of(seen);
+    this.scheduler = Scheduler.of(seen, time.instant());
     this.concerns =
         List.of(
             new Concern<>(
@@ -164,8 +165,7 @@ final class SimulatedLeader {
       return;
     }
     Instant next =
-        concerns.stream()
-            .map(Concern::nextWake)
+        Stream.concat(concerns.stream().map(Concern::nextWake), Stream.of(scheduler.wakeAt()))
             .flatMap(Optional::stream)
             .min(Instant::compareTo)
             .orElse(null);
@@ -203,11 +203,11 @@ final class SimulatedLeader {
       order.run();
       return true;
     }
-    if (!scheduler.hasWork()) {
+    if (!scheduler.hasWork() && scheduler.wakeAt().orElse(Instant.MAX).isAfter(time.instant())) {
       return false;
     }
     Placements found = scheduler.place(time.instant());
-    laws.placements(live.current(), found);
+    laws.placements(live.current(), found, time.instant());
     found.placed().forEach(placed -> placing.add(() -> assign(placed)));
     found.waiting().forEach(waiting -> placing.add(() -> explain(waiting)));
     return true;
@@ -216,10 +216,7 @@ final class SimulatedLeader {
   private void assign(Placements.Placed placed) {
     String words = placed.preassigned() ? "confirmed" : "assigned";
     CommandResult commandResult =
-        give(
-            placed.task(),
-            new TaskCommand.AssignTask(
-                placed.node(), status(TaskState.ASSIGNED, words, null), placed.resources()));
+        give(placed.task(), placed.command(status(TaskState.ASSIGNED, words, null), null));
     if (!(commandResult instanceof CommandResult.Done)) {
       time.after(
           Duration.ofSeconds(1),

@@ -39,6 +39,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Simulates the actors of a leader, one command at a time, so that anything can happen in between.
@@ -157,7 +158,7 @@ final class SimulatedManagers {
    */
   void startTerm() {
     seen = live.current();
-    scheduler = Scheduler.of(seen);
+    scheduler = Scheduler.of(seen, clock.instant());
     concerns =
         List.of(
             new Concern<>(new ServicePlanner(() -> new TaskId(ids.next()))),
@@ -195,13 +196,14 @@ final class SimulatedManagers {
   }
 
   Optional<Instant> nextWake() {
-    return concerns.stream()
-        .flatMap(concern -> concern.wakes.values().stream())
+    return Stream.concat(
+            concerns.stream().flatMap(concern -> concern.wakes.values().stream()),
+            scheduler.wakeAt().stream())
         .min(Instant::compareTo);
   }
 
   private boolean schedule() {
-    if (!scheduler.hasWork()) {
+    if (!scheduler.hasWork() && scheduler.wakeAt().orElse(Instant.MAX).isAfter(clock.instant())) {
       return false;
     }
     Placements found = scheduler.place(clock.instant());
@@ -213,13 +215,7 @@ final class SimulatedManagers {
       CommandResult commandResult =
           give(
               placed.task(),
-              task ->
-                  new TaskCommand.AssignTask(
-                      placed.node(),
-                      status(TaskState.ASSIGNED, words, null),
-                      placed.resources(),
-                      schedulingRound,
-                      null));
+              task -> placed.command(status(TaskState.ASSIGNED, words, null), schedulingRound));
       if (!(commandResult instanceof CommandResult.Done)) {
         scheduler.refresh(live.current(), placed.task());
       }

@@ -15,6 +15,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
@@ -128,8 +129,12 @@ public record Specs(
 
   /** Returns the task template. */
   public TaskSpec task() {
+    return task(container(image));
+  }
+
+  private TaskSpec task(ContainerSpec container) {
     return new TaskSpec(
-        container(image),
+        container,
         null,
         null,
         reservations == null ? null : new ResourceRequirements(null, reservations, null, null),
@@ -144,6 +149,17 @@ public record Specs(
   /** Returns the service spec. */
   public ServiceSpec build() {
     return new ServiceSpec(name, Map.of(), task(), mode, update, rollback, null, endpoint);
+  }
+
+  /** Returns the service spec with these mounts. */
+  public ServiceSpec mounting(Mount... mounts) {
+    return build().withTaskTemplate(task(container(image).expanded(null, null, List.of(mounts))));
+  }
+
+  /** Returns the writable mount of a named volume. */
+  public static Mount volume(String name) {
+    return new Mount(
+        "volume", name, "/" + name.hashCode(), false, null, null, null, null, null, null);
   }
 
   private static ContainerSpec container(String image) {

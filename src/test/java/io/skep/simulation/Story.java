@@ -7,6 +7,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
@@ -201,9 +202,17 @@ final class Story {
     }
   }
 
-  /** Returns the spec, in some cases with a deadline for updates. */
+  /** Returns the spec, in some cases with a volume or a deadline for updates. */
   private static ServiceSpec spec(Specs specs) {
-    ServiceSpec plain = specs.build();
+    ServiceSpec withData = specs.mounting(Specs.volume("data"));
+    ServiceSpec plain =
+        switch (specs.name()) {
+          case "s1" -> withData.withLabel(DataPolicy.LABEL, "20s");
+          case "s3" -> withData.withLabel(DataPolicy.LABEL, "never");
+          case "s5" -> withData;
+          case "s6" -> withData.withLabel(DataPolicy.LABEL, "freely");
+          default -> specs.build();
+        };
     return specs.name().endsWith("2")
         ? new ServiceSpec(
             plain.name(),

@@ -7,6 +7,7 @@ import io.skep.entity.service.ServiceCommand;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -80,8 +81,7 @@ final class WhyTest {
     swarm.run(Duration.ofSeconds(20));
     assertThat(why("service", "web"))
         .containsExactly(
-            "service web:  2 of 3 tasks run; web.n1 on n1: running, its node is down: unreachable"
-                + " by gossip and silent for # s",
+            "service web:  2 of 3 tasks run; web.n1 on n1: running, its node is down: heartbeat failure: silent for # s",
             down(nodes.getFirst()),
             CREATED);
 
@@ -149,6 +149,28 @@ final class WhyTest {
             CREATED);
   }
 
+  @Test
+  void aSlotThatLeftItsDataSaysWhereTheyAreAlsoAfterLaterRestarts() {
+    ServiceSpec spec = Specs.replicated("web", 1).image("web:1").mounting(Specs.volume("data"));
+    swarm
+        .log()
+        .service(
+            new ServiceId(swarm.newId()), new ServiceCommand.CreateService(spec), swarm.user());
+    swarm.run(Duration.ofSeconds(10));
+    SimulatedNode lost = nodeOfFirstTask();
+    lost.powerOff();
+    swarm.run(Duration.ofMinutes(5));
+    assertThat(why("service", "web").getFirst()).contains("waiting for " + name(lost) + " (down)");
+
+    String words = "it starts without its data: volume data is on " + name(lost) + " (down)";
+    for (int restart = 0; restart < 2; restart++) {
+      swarm.run(Duration.ofSeconds(30));
+      assertThat(why("task", "web.1")).anyMatch(line -> line.endsWith(words)).endsWith(CREATED);
+      assertThat(why("service", "web")).anyMatch(line -> line.endsWith(words)).endsWith(CREATED);
+      nodeOfFirstTask().crashOne();
+    }
+  }
+
   private SimulatedNode nodeOfFirstTask() {
     SwarmView view = swarm.view();
     TaskId task = new DisplayNames(view).taskIn("web.1").orElseThrow();
@@ -161,7 +183,7 @@ final class WhyTest {
   }
 
   private String down(SimulatedNode node) {
-    return "node " + name(node) + "  ready -> down  (unreachable by gossip and silent for # s)";
+    return "node " + name(node) + "  unknown -> down  (heartbeat failure: silent for # s)";
   }
 
   private ServiceId create(Specs specs) {

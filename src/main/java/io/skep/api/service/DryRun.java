@@ -17,6 +17,7 @@ import io.skep.entity.service.ServiceDecider;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.model.Decision;
+import io.skep.model.LeftData;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -141,6 +142,17 @@ public final class DryRun {
         json.put("task", move.task().value());
       }
       node(json, move.node());
+      if (!move.leftBehind().isEmpty()) {
+        json.put("warning", LeftData.words(move.leftBehind()));
+        ArrayNode left = json.putArray("leftBehind");
+        for (LeftData each : move.leftBehind()) {
+          left.addObject()
+              .put("volume", each.volume())
+              .put("node", each.node().value())
+              .put("hostname", each.hostname())
+              .put("why", each.why());
+        }
+      }
     }
     return array;
   }

@@ -18,7 +18,6 @@ import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.scheduler.PlacementReplay;
 import io.skep.scheduler.Scheduler;
-import io.skep.scheduler.TaskGroup;
 import io.skep.scheduler.Verdict;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -90,7 +89,7 @@ public final class ExplainRoutes {
     Optional<LoggedEvent> assigned = assigned(swarm, found.id());
     if (assigned.isEmpty()) {
       json.put("source", "present");
-      List<Verdict> now = Scheduler.of(view).explain(TaskGroup.of(task), request.receivedAt());
+      List<Verdict> now = Scheduler.of(view).explain(task, request.receivedAt());
       json.set("nodes", nodes(now, null));
       return json;
     }

@@ -19,6 +19,7 @@ import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.DataPolicy;
 import io.skep.orchestrator.Rebalancing;
 import io.skep.state.SwarmView;
 import io.skep.state.history.DisplayNames;
@@ -116,7 +117,14 @@ final class RebalanceRoutes {
             .at("/TaskTemplate/ContainerSpec/Mounts")
             .valueStream()
             .anyMatch(mount -> mount.has("Source") && !mount.path("ReadOnly").asBoolean());
-    return writes && !isNamed && service.spec().replicas().isPresent()
+    DataPolicy policy = DataPolicy.of(service.spec());
+    if (writes && policy instanceof DataPolicy.Never) {
+      return Optional.of("it has the label " + DataPolicy.LABEL + "=never");
+    }
+    return writes
+            && !isNamed
+            && !(policy instanceof DataPolicy.Freely)
+            && service.spec().replicas().isPresent()
         ? Optional.of("its data would stay behind; name it to move it anyway")
         : Optional.empty();
   }

@@ -1,9 +1,12 @@
 package io.skep.entity.retention;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.model.Immutable;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceAddresses;
 import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastSubnet the end of the subnet that was allocated last
  * @param lastVxlan the VXLAN network identifier that was allocated last
  * @param lastPorts the port that was assigned last, by protocol
+ * @param homes where slots have their volumes; null in events of earlier versions
  */
 public record DerivedState(
     List<Restarts> restarts,
@@ -26,7 +30,8 @@ public record DerivedState(
     Map<String, ServiceAddresses> services,
     long lastSubnet,
     long lastVxlan,
-    Map<String, Long> lastPorts) {
+    Map<String, Long> lastPorts,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Homes> homes) {
   /** Copies the lists and maps. */
   public DerivedState {
     restarts = List.copyOf(restarts);
@@ -34,7 +39,11 @@ public record DerivedState(
     networks = List.copyOf(networks);
     services = Map.copyOf(services);
     lastPorts = Map.copyOf(lastPorts);
+    homes = Immutable.list(homes);
   }
+
+  /** The local volumes of one slot of the service with this name. */
+  public record Homes(String service, long slot, SlotData data) {}
 
   /**
    * The restarts in one slot of a service.
@@ -87,6 +96,9 @@ public record DerivedState(
             .flatMap(network -> network.subnets().stream())
             .mapToLong(subnet -> subnet.used().size() + 2L * subnet.released().size() + 10)
             .sum()
+        + (homes == null
+            ? 0
+            : homes.stream().mapToLong(each -> each.data().homes().size() * 15L + 5).sum())
         + services.size() * 10L
         + removals.size() * 4L;
   }

@@ -2,6 +2,8 @@ package io.skep.entity.service;
 
 import io.skep.model.Sealed;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.UpdateOrder;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import java.time.Instant;
@@ -37,5 +39,27 @@ public record Service(
     return updateStatus == null
         || UpdateState.COMPLETED.is(updateStatus.state())
         || UpdateState.ROLLBACK_COMPLETED.is(updateStatus.state());
+  }
+
+  /** Returns the rollback config during a rollback, else the update config; null if not set. */
+  public @Nullable UpdateConfig rolloutConfig() {
+    return isIn(UpdateState.ROLLBACK_STARTED) || isIn(UpdateState.ROLLBACK_PAUSED)
+        ? spec.rollbackConfig()
+        : spec.updateConfig();
+  }
+
+  /** Whether the present update or rollback starts a new task before it stops the old one. */
+  public boolean startsFirst() {
+    UpdateConfig config = rolloutConfig();
+    return config != null && UpdateOrder.START_FIRST.is(config.order());
+  }
+
+  /** Whether an update or rollback is paused. */
+  public boolean hasPaused() {
+    return isIn(UpdateState.PAUSED) || isIn(UpdateState.ROLLBACK_PAUSED);
+  }
+
+  private boolean isIn(UpdateState state) {
+    return updateStatus != null && state.is(updateStatus.state());
   }
 }

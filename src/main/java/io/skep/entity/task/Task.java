@@ -59,6 +59,14 @@ public record Task(
     return state().isTerminal() && !TaskStatus.INTERRUPTED.equals(status.message());
   }
 
+  /**
+   * Whether an update created the task: it had to wait for its start, but does not replace an ended
+   * task.
+   */
+  public boolean isMadeByUpdate() {
+    return replaces == null && notBefore != null;
+  }
+
   /** Returns the addresses that no other may use now: those of the task until it has ended. */
   public List<AllocatedAddress> heldAddresses() {
     return addresses == null || removed || state().isTerminal() ? List.of() : addresses;

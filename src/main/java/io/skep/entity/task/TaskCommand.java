@@ -1,6 +1,7 @@
 package io.skep.entity.task;
 
 import io.skep.model.AllocatedAddress;
+import io.skep.model.LeftData;
 import io.skep.model.NodeId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -19,22 +20,24 @@ public sealed interface TaskCommand {
    * @param status the new status, with state ASSIGNED
    * @param round null if no scheduling round is known
    * @param addresses its addresses in overlay networks; null if it is in none
+   * @param leftBehind the volumes of its slot that are on other nodes
    */
   record AssignTask(
       NodeId nodeId,
       TaskStatus status,
       @Nullable List<GenericResource> resources,
       @Nullable SchedulingRound round,
-      @Nullable List<AllocatedAddress> addresses)
+      @Nullable List<AllocatedAddress> addresses,
+      List<LeftData> leftBehind)
       implements TaskCommand {
     /** An assignment outside of a scheduling round. */
     public AssignTask(NodeId nodeId, TaskStatus status, @Nullable List<GenericResource> resources) {
-      this(nodeId, status, resources, null, null);
+      this(nodeId, status, resources, null, null, List.of());
     }
 
     /** Returns the same assignment with these addresses. */
     public AssignTask with(List<AllocatedAddress> given) {
-      return new AssignTask(nodeId, status, resources, round, given);
+      return new AssignTask(nodeId, status, resources, round, given, leftBehind);
     }
   }
 

@@ -73,7 +73,8 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
             command.status(),
             command.resources(),
             command.round(),
-            command.addresses()));
+            command.addresses(),
+            command.leftBehind().isEmpty() ? null : command.leftBehind()));
   }
 
   private Decision<TaskEvent> report(Task state, ReportTaskStatus command) {

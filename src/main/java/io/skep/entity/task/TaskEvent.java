@@ -3,6 +3,7 @@ package io.skep.entity.task;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.AllocatedAddress;
 import io.skep.model.Immutable;
+import io.skep.model.LeftData;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -53,24 +54,27 @@ public sealed interface TaskEvent {
    *
    * @param round the scheduling round; null in events of early versions
    * @param addresses its addresses in overlay networks; null if it is in none
+   * @param leftBehind the volumes of its slot that are on other nodes; null if there are none
    */
   record TaskAssigned(
       NodeId nodeId,
       TaskStatus status,
       @Nullable List<GenericResource> resources,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SchedulingRound round,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<AllocatedAddress> addresses)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<AllocatedAddress> addresses,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<LeftData> leftBehind)
       implements TaskEvent {
     /** An assignment without a known scheduling round. */
     public TaskAssigned(
         NodeId nodeId, TaskStatus status, @Nullable List<GenericResource> resources) {
-      this(nodeId, status, resources, null, null);
+      this(nodeId, status, resources, null, null, null);
     }
 
     /** Copies the lists. */
     public TaskAssigned {
       resources = Immutable.list(resources);
       addresses = Immutable.list(addresses);
+      leftBehind = Immutable.list(leftBehind);
     }
   }
 

@@ -2,11 +2,29 @@ package io.skep.model.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.skep.model.Immutable;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The container behind a task. */
+/**
+ * The container behind a task.
+ *
+ * @param remoteVolumes those of {@link LocalVolumes#of} that the engine knows to be elsewhere; null
+ *     if there are none
+ */
 @DockerJson
 public record ContainerStatus(
     @JsonProperty("ContainerID") @JsonInclude @Nullable String containerId,
     @JsonProperty("PID") long pid,
-    long exitCode) {}
+    long exitCode,
+    @Nullable List<String> remoteVolumes) {
+  /** Copies the list. */
+  public ContainerStatus {
+    remoteVolumes = Immutable.list(remoteVolumes);
+  }
+
+  /** A container without remote volumes. */
+  public ContainerStatus(@Nullable String containerId, long pid, long exitCode) {
+    this(containerId, pid, exitCode, null);
+  }
+}

@@ -21,4 +21,11 @@ public record TaskStatus(
 
   /** The message of a task that was rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";
+
+  /**
+   * The error of a pending task that fits on the node with its data only without the running task
+   * of its slot. That one then stops first, whatever the order of the update.
+   */
+  public static final String NEEDS_ROOM =
+      "waiting for the previous task to make room beside its data";
 }

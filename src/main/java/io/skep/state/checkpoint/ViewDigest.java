@@ -38,6 +38,7 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
     parts.put("configs", entries(view.shared().configs()));
     parts.put("networks", entries(view.shared().networks()));
     parts.put("addresses", single(view.shared().addresses()));
+    parts.put("homes of volumes", entries(view.shared().homes().services()));
     parts.put("node numbers", single(view.shared().nodeNumbers()));
     return new ViewDigest(FoldVersion.current(), parts);
   }

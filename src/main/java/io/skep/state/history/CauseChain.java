@@ -1,14 +1,18 @@
 package io.skep.state.history;
 
 import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.state.DataHomes;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -61,7 +65,45 @@ public final class CauseChain {
       Node known = view.node(node.get()).orElseThrow().value();
       return merged(causes.ofNode(node.get(), known).stream().map(this::back));
     }
-    return last(view, kind, name).map(this::back).map(this::withRevision).orElse(List.of());
+    return last(view, kind, name)
+        .map(this::back)
+        .map(this::withRevision)
+        .map(chain -> withMoves(view, chain, kind.equals("service")))
+        .orElse(List.of());
+  }
+
+  /**
+   * Adds the assignments by which the task, its slot or any slot of the service left data behind.
+   */
+  private List<LoggedEvent> withMoves(SwarmView view, List<LoggedEvent> chain, boolean ofService) {
+    LoggedEvent last = chain.getFirst();
+    Optional<Task> task = view.task(new TaskId(last.id())).map(Versioned::value);
+    DataHomes homes = view.shared().homes();
+    Stream<SlotData> slots =
+        ofService || last.kind() == EntityKind.SERVICE
+            ? view.service(task.map(Task::serviceId).orElse(new ServiceId(last.id()))).stream()
+                .flatMap(service -> homes.of(service.value().name()).values().stream())
+            : task.filter(Task::isRunnable).map(homes::of).stream();
+    List<LoggedEvent> moves =
+        Stream.concat(
+                slots
+                    .flatMap(slot -> Stream.ofNullable(slot.move()))
+                    .flatMap(move -> eventHistory.get(move.index()).stream()),
+                last.kind() == EntityKind.TASK
+                    ? eventHistory.of(last.persistenceId()).stream()
+                    : Stream.empty())
+            .filter(CauseChain::isMove)
+            .toList();
+    return Stream.concat(
+            Stream.of(last),
+            merged(Stream.of(chain, moves)).stream().filter(each -> each.index() != last.index()))
+        .toList();
+  }
+
+  /** Whether the event places a task away from its data. */
+  static boolean isMove(LoggedEvent event) {
+    return event.recorded().event() instanceof TaskEvent.TaskAssigned assigned
+        && assigned.leftBehind() != null;
   }
 
   /**

@@ -15,6 +15,7 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -146,7 +147,8 @@ public record CauseReport(
     Set<Long> changedService = causesOfChanges(chain);
     List<Line> lines = new ArrayList<>();
     int replaced = 0;
-    for (LoggedEvent event : chain) {
+    for (LoggedEvent event :
+        chain.stream().sorted(Comparator.comparingLong(LoggedEvent::index).reversed()).toList()) {
       Instant time = event.recorded().meta().time();
       switch (event.recorded().event()) {
         case TaskEvent.TaskCreated created when created.replaces() != null -> {
@@ -154,7 +156,8 @@ public record CauseReport(
             lines.add(new Line(time, replaced(before.apply(event.index()), created, reason)));
           }
         }
-        case TaskEvent quiet when !changedService.contains(event.index()) -> {}
+        case TaskEvent quiet
+            when !changedService.contains(event.index()) && !CauseChain.isMove(event) -> {}
         default -> {
           if (replaced > 1) {
             lines.add(more(event, replaced));

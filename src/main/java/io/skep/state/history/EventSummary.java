@@ -15,6 +15,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.journal.TermOpened;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
@@ -259,7 +260,14 @@ public record EventSummary(String by, String subject, String deed, String detail
                   : "in place of " + DisplayNames.brief(created.replaces().value()));
       case TaskEvent.TaskAssigned assigned ->
           new EventSummary(
-              by, subject, "placed", "on " + new DisplayNames(after).node(assigned.nodeId()));
+              by,
+              subject,
+              "placed",
+              "on "
+                  + new DisplayNames(after).node(assigned.nodeId())
+                  + (assigned.leftBehind() == null
+                      ? ""
+                      : "; it " + LeftData.words(assigned.leftBehind())));
       case TaskEvent.TaskStatusChanged changed ->
           change(by, subject, old == null ? "new" : old.state().toString(), now.state().toString())
               .because(reason(changed.status()));

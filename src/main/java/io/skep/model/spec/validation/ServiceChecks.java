@@ -1,6 +1,7 @@
 package io.skep.model.spec.validation;
 
 import io.skep.model.constraint.Constraint;
+import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
@@ -37,6 +38,7 @@ final class ServiceChecks {
         () -> update("update", spec.updateConfig()),
         () -> update("rollback", spec.rollbackConfig()),
         () -> UpdateDeadline.check(spec),
+        () -> DataPolicy.check(spec),
         () -> endpoint(spec.endpointSpec()),
         () -> job(spec));
   }

@@ -1,0 +1,18 @@
+package io.skep.model;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A volume that a task starts without, because it is on another node.
+ *
+ * @param why the reason why the task is not there, such as {@code drained}
+ */
+public record LeftData(String volume, NodeId node, String hostname, String why) {
+  /** Returns the sentence that tells users of these volumes. */
+  public static String words(List<LeftData> all) {
+    return all.stream()
+        .map(each -> "volume %s is on %s (%s)".formatted(each.volume, each.hostname, each.why))
+        .collect(Collectors.joining(", ", "starts without its data: ", ""));
+  }
+}

@@ -1,0 +1,62 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.VolumeOptions;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Tells which volumes keep a task's data on the disk of its node. */
+public final class LocalVolumes {
+  /** File systems whose data are on other hosts, or end with the container. */
+  private static final Pattern ELSEWHERE =
+      Pattern.compile(
+          "nfs.*|cifs|smb.*|ceph|glusterfs|lustre|beegfs|gpfs|gfs2|ocfs2|davfs|efs|tmpfs|ramfs"
+              + "|fuse\\.(glusterfs|ceph.*|sshfs|s3fs|rclone|juicefs|mfs|seaweedfs|gcsfuse)");
+
+  /** A name that differs for each task, so that no other task could use the volume. */
+  private static final Pattern OF_ONE_TASK = Pattern.compile("\\{\\{[^}]*\\.Task\\.(ID|Name)\\b");
+
+  private LocalVolumes() {}
+
+  /**
+   * Returns the names, as written, of the volumes that the task may write to and that seem local.
+   */
+  public static List<String> of(TaskSpec spec) {
+    ContainerSpec container = spec.containerSpec();
+    List<Mount> mounts = container == null ? null : container.mounts();
+    return mounts == null
+        ? List.of()
+        : mounts.stream()
+            .filter(LocalVolumes::keepsData)
+            .map(mount -> Objects.requireNonNull(mount.source()))
+            .distinct()
+            .toList();
+  }
+
+  private static boolean keepsData(Mount mount) {
+    String source = mount.source();
+    VolumeOptions options = mount.volumeOptions();
+    LogDriver driver = options == null ? null : options.driverConfig();
+    return "volume".equalsIgnoreCase(mount.type())
+        && !mount.readOnly()
+        && source != null
+        && !source.isEmpty()
+        && !OF_ONE_TASK.matcher(source).find()
+        && (driver == null || isLocal(driver.name(), driver.options()));
+  }
+
+  /** Whether a volume with this driver and these options is on the disk of its node. */
+  public static boolean isLocal(@Nullable String driver, @Nullable Map<String, String> options) {
+    return (driver == null || driver.isEmpty() || driver.equals("local"))
+        && (options == null || isLocalFileSystem(options.getOrDefault("type", "")));
+  }
+
+  /** Whether a file system of this type keeps its data on the node. */
+  public static boolean isLocalFileSystem(@Nullable String type) {
+    return type == null || !ELSEWHERE.matcher(type).matches();
+  }
+}

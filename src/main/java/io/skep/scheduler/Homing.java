@@ -1,0 +1,177 @@
+package io.skep.scheduler;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.LeftData;
+import io.skep.model.NodeId;
+import io.skep.model.SlotData;
+import io.skep.model.SlotData.Home;
+import io.skep.model.TaskId;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.RebalanceLabel;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a pending task returns to the node that has its slot's local volumes, waits for
+ * that node, or goes elsewhere.
+ *
+ * @param leadsSince when this leader began to schedule
+ */
+record Homing(
+    SwarmView view,
+    Map<NodeId, NodeInfo> nodes,
+    Map<TaskId, Claim> claims,
+    Instant leadsSince,
+    Instant now) {
+  /** What becomes of a task. */
+  sealed interface Choice {}
+
+  /** It goes to this node. */
+  record Return(NodeInfo node) implements Choice {}
+
+  /**
+   * It stays pending.
+   *
+   * @param until null if only an event ends the wait
+   */
+  record Wait(NodeId node, String error, @Nullable Instant until) implements Choice {}
+
+  /** It may go to any node, for this reason. */
+  record Leave(String why) implements Choice {}
+
+  /** Returns the choice for a task; empty if its slot has no data that it mounts. */
+  Optional<Choice> choose(Task task) {
+    return homes(task).stream()
+        .findFirst()
+        .flatMap(
+            home ->
+                view.service(task.serviceId()).map(service -> choose(task, service.value(), home)));
+  }
+
+  private Choice choose(Task task, Service service, Home home) {
+    DataPolicy policy = DataPolicy.of(service.spec());
+    if (policy instanceof DataPolicy.Freely) {
+      return new Leave(DataPolicy.LABEL + "=freely");
+    }
+    NodeInfo node = host(home);
+    if (node == null) {
+      return ruledOut(policy, home, "removed from the swarm");
+    }
+    Pipeline pipeline = Pipeline.of(TaskGroup.of(task));
+    Optional<String> exclusion =
+        node.node().isDrained() ? Optional.of("drained") : pipeline.exclusion(node);
+    if (exclusion.isPresent()) {
+      return ruledOut(policy, home, exclusion.get());
+    }
+    if (!(policy instanceof DataPolicy.Never)
+        && task.isMadeByUpdate()
+        && RebalanceLabel.revision(service.spec(), task.slot()) == task.revision()) {
+      return new Leave("moved by skep rebalance");
+    }
+    List<Claim> earlier = earlier(task, node);
+    Optional<String> refusal = refusalWithout(earlier, pipeline, node);
+    if (refusal.isPresent()) {
+      return policy instanceof DataPolicy.After(Duration patience)
+          ? waitAtMost(patience, task, node, home, refusal.get())
+          : ruledOut(policy, home, refusal.get());
+    }
+    // A node that was down may still run the old container, and two must not open one database.
+    // The task of a stop-first update is held back by its desired state, and can pull its image.
+    boolean isHeldBack =
+        task.isMadeByUpdate() && task.desired() == TaskState.READY && !service.startsFirst();
+    boolean stopping = earlier.stream().anyMatch(claim -> !claim.active());
+    if (pipeline.fits(node) && (isHeldBack || !stopping)) {
+      return new Return(node);
+    }
+    String stop = "waiting for the previous task to stop on " + home.hostname();
+    return new Wait(node.id(), stopping ? stop : TaskStatus.NEEDS_ROOM, null);
+  }
+
+  /** Returns the volumes that the task lacks on this node. */
+  List<LeftData> leftBehind(Task task, NodeInfo on, String why) {
+    return homes(task).stream()
+        .filter(home -> !on.equals(host(home)))
+        .map(home -> new LeftData(home.volume(), home.node(), home.hostname(), why))
+        .toList();
+  }
+
+  private List<Home> homes(Task task) {
+    SlotData data = view.shared().homes().of(task);
+    return data.homes().isEmpty() || task.nodeId() != null
+        ? List.of()
+        : data.of(LocalVolumes.of(task.spec()));
+  }
+
+  /** Finds the node. A host that joined again, or on which the swarm was restored, has a new id. */
+  private @Nullable NodeInfo host(Home home) {
+    NodeInfo known = nodes.get(home.node());
+    if (known != null && !known.node().isDown()) {
+      return known;
+    }
+    return nodes.values().stream()
+        .filter(
+            node ->
+                !node.node().isDown()
+                    && home.hostname().equals(node.facts().hostname())
+                    && home.address().equals(node.node().status().address()))
+        .findFirst()
+        .orElse(known);
+  }
+
+  /** Returns the claims of the slot on the node, also those of a removed service of its name. */
+  private List<Claim> earlier(Task task, NodeInfo node) {
+    List<Claim> earlier = new ArrayList<>();
+    for (TaskId id : view.tasksOn(node.id())) {
+      Task other = view.task(id).orElseThrow().value();
+      Claim claim = claims.get(id);
+      if (claim != null
+          && other.slot() == task.slot()
+          && other.serviceName().equals(task.serviceName())) {
+        earlier.add(claim);
+      }
+    }
+    return earlier;
+  }
+
+  private static Optional<String> refusalWithout(
+      List<Claim> claims, Pipeline pipeline, NodeInfo node) {
+    claims.forEach(node::remove);
+    Optional<String> refusal = pipeline.refusal(node);
+    claims.forEach(node::add);
+    return refusal;
+  }
+
+  private static Choice ruledOut(DataPolicy policy, Home home, String why) {
+    return policy instanceof DataPolicy.Never
+        ? new Wait(home.node(), waiting(home, why) + DataPolicy.LABEL + "=never", null)
+        : new Leave(why);
+  }
+
+  private Choice waitAtMost(Duration patience, Task task, NodeInfo node, Home home, String why) {
+    Instant changed = node.node().updatedAt();
+    Instant since =
+        node.node().isDown() && changed.isBefore(task.createdAt()) ? changed : task.createdAt();
+    // If the time ran out while nobody led, as in a power cut, the node may be about to start.
+    Instant until = (since.plus(patience).isBefore(leadsSince) ? leadsSince : since).plus(patience);
+    String end = "starts elsewhere without it at " + until.truncatedTo(ChronoUnit.SECONDS);
+    return now.isBefore(until)
+        ? new Wait(node.id(), waiting(home, why) + end, until)
+        : new Leave(why);
+  }
+
+  private static String waiting(Home home, String why) {
+    return "waiting for %s (%s), which has volume %s; "
+        .formatted(home.hostname(), why, home.volume());
+  }
+}

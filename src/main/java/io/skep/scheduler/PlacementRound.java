@@ -1,0 +1,161 @@
+package io.skep.scheduler;
+
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.Placement;
+import io.skep.scheduler.Placements.Placed;
+import io.skep.scheduler.Placements.Waiting;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** One call of {@link Scheduler#place}. Tasks that return to their data have the first choice. */
+final class PlacementRound {
+  private final PendingTasks pending;
+  private final RecentFailures failures;
+  private final Map<NodeId, NodeInfo> nodes;
+  private final Homing homing;
+  private final Turnover turnover;
+  private final List<Placed> placed = new ArrayList<>();
+  private final List<Waiting> waiting = new ArrayList<>();
+  private final List<TaskId> preassigned = new ArrayList<>();
+  private final Map<TaskGroup.Key, List<TaskId>> groups = new LinkedHashMap<>();
+  private final Map<TaskId, String> leaving = new HashMap<>();
+
+  /** Places under a limit of replicas per node, kept for the slots that wait for that node. */
+  private final List<Claim> seats = new ArrayList<>();
+
+  PlacementRound(PendingTasks pending, RecentFailures failures, Homing homing) {
+    this.pending = pending;
+    this.failures = failures;
+    this.homing = homing;
+    this.nodes = homing.nodes();
+    this.turnover = new Turnover(homing.view());
+  }
+
+  void sort(TaskId id) {
+    Task task = pending.task(id);
+    if (task.nodeId() != null) {
+      preassigned.add(id);
+    } else if (turnover.isEarly(pending.entry(id))) {
+      pending.hold(id);
+    } else {
+      switch (homing.choose(task).orElse(null)) {
+        case null -> group(id);
+        case Homing.Return(NodeInfo node) ->
+            reserve(id, ResourceDemand.of(TaskGroup.of(task)), node);
+        case Homing.Wait wait -> waitForData(id, wait);
+        case Homing.Leave(String why) -> {
+          leaving.put(id, why);
+          group(id);
+        }
+      }
+    }
+  }
+
+  Placements finish() {
+    seats.forEach(seat -> Objects.requireNonNull(nodes.get(seat.node())).add(seat));
+    Map<TaskGroup.Key, Pipeline> pipelines = new HashMap<>();
+    preassigned.forEach(id -> confirm(id, pipelines));
+    groups.values().forEach(this::placeGroup);
+    seats.forEach(seat -> Objects.requireNonNull(nodes.get(seat.node())).remove(seat));
+    return new Placements(placed, waiting);
+  }
+
+  private void group(TaskId id) {
+    groups.computeIfAbsent(TaskGroup.Key.of(pending.task(id)), key -> new ArrayList<>()).add(id);
+  }
+
+  private void waitForData(TaskId id, Homing.Wait wait) {
+    pending.hold(id);
+    wait(id, wait.error());
+    Optional.ofNullable(wait.until()).ifPresent(until -> pending.retryAt(id, until));
+    Task task = pending.task(id);
+    Placement placement = task.spec().placement();
+    if (placement != null && placement.maxReplicas() > 0 && nodes.containsKey(wait.node())) {
+      seats.add(
+          new Claim(
+              wait.node(),
+              task.serviceId(),
+              new Reservation(0, 0, Map.of()),
+              null,
+              List.of(),
+              true));
+    }
+  }
+
+  private void confirm(TaskId id, Map<TaskGroup.Key, Pipeline> pipelines) {
+    Task task = pending.task(id);
+    TaskGroup group = TaskGroup.of(task);
+    Pipeline pipeline = pipelines.computeIfAbsent(group.key(), key -> Pipeline.of(group));
+    NodeInfo node = task.nodeId() == null ? null : nodes.get(task.nodeId());
+    if (node == null) {
+      pending.tried(id);
+    } else if (pipeline.fits(node)) {
+      reserve(id, ResourceDemand.of(group), node);
+    } else {
+      wait(id, pipeline.explain(List.of(node)));
+    }
+  }
+
+  private void placeGroup(List<TaskId> ids) {
+    Instant now = homing.now();
+    TaskGroup group = TaskGroup.of(pending.task(ids.getFirst()));
+    ResourceDemand resourceDemand = ResourceDemand.of(group);
+    Pipeline pipeline = Pipeline.of(group);
+    TaskGroup.Key key = group.key();
+    SpreadTree tree =
+        SpreadTree.of(
+            nodes.values(), group, pipeline, node -> failures.penalty(node.id(), key, now));
+    int next = 0;
+    for (Optional<NodeInfo> best = tree.take(); best.isPresent(); best = tree.take()) {
+      NodeInfo node = best.get();
+      reserve(ids.get(next++), resourceDemand, node);
+      if (next == ids.size()) {
+        return;
+      }
+      tree.placed(pipeline.fits(node));
+    }
+    String why = pipeline.explain(nodes.values());
+    String error = why.isEmpty() ? "no suitable node" : "no suitable node (" + why + ")";
+    boolean hasData =
+        !homing.view().shared().homes().of(pending.task(ids.getLast()).serviceName()).isEmpty();
+    for (TaskId id : ids.subList(next, ids.size())) {
+      wait(id, error);
+      if (hasData) {
+        pending.hold(id); // A seat may be given up, or the label changed.
+      }
+    }
+  }
+
+  private void reserve(TaskId id, ResourceDemand resourceDemand, NodeInfo node) {
+    Task task = pending.task(id);
+    String why = leaving.getOrDefault(id, "its other volumes are elsewhere");
+    Claim claim =
+        resourceDemand.on(node.id(), node.generic().choose(resourceDemand.reservation().generic()));
+    homing.claims().put(id, claim);
+    node.add(claim);
+    pending.remove(id);
+
+    placed.add(
+        new Placed(
+            id,
+            node.id(),
+            claim.generic(),
+            task.nodeId() != null,
+            homing.leftBehind(task, node, why)));
+  }
+
+  private void wait(TaskId id, String error) {
+    pending.tried(id);
+    if (!error.equals(pending.task(id).status().err())) {
+      waiting.add(new Waiting(id, error));
+    }
+  }
+}

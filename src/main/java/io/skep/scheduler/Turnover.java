@@ -1,0 +1,61 @@
+package io.skep.scheduler;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Relates pending tasks to the earlier tasks of their slots, for one round. The commands of a plan
+ * are stored one by one, so a task may appear before the others that were planned with it.
+ */
+final class Turnover {
+  private final SwarmView view;
+  private final Map<ServiceId, Map<Long, List<Versioned<Task>>>> slots = new HashMap<>();
+
+  Turnover(SwarmView view) {
+    this.view = view;
+  }
+
+  /**
+   * Whether the rest of the task's plan is still to come, and would change its placement: the order
+   * to stop for the task before it, or the tasks of other slots, which return to their data.
+   */
+  boolean isEarly(Versioned<Task> entry) {
+    Task task = entry.value();
+    Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
+    if (service == null || service.revision() != task.revision()) {
+      return false;
+    }
+    TaskId replaced = task.replaces();
+    if (replaced != null) {
+      return view.task(replaced).filter(old -> Claim.isKept(old.value())).isPresent();
+    }
+    if (task.isMadeByUpdate()) {
+      return !service.startsFirst()
+          && !service.hasPaused()
+          && slotsOf(task).getOrDefault(task.slot(), List.of()).stream()
+              .filter(other -> other.createdIndex() < entry.createdIndex())
+              .anyMatch(other -> Claim.of(other.value()).filter(Claim::active).isPresent());
+    }
+    return !view.shared().homes().of(service.name()).isEmpty()
+        && slotsOf(task).size() < service.spec().replicas().orElse(0L);
+  }
+
+  private Map<Long, List<Versioned<Task>>> slotsOf(Task task) {
+    return slots.computeIfAbsent(
+        task.serviceId(),
+        service ->
+            view.tasksOf(service).stream()
+                .flatMap(id -> view.task(id).stream())
+                .filter(each -> each.value().desired() != TaskState.REMOVE)
+                .collect(Collectors.groupingBy(each -> each.value().slot())));
+  }
+}

@@ -1,0 +1,186 @@
+package io.skep.state;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.NodeId;
+import io.skep.model.SlotData;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.spec.node.Platform;
+import io.skep.model.template.TaskContext;
+import io.skep.model.template.Template;
+import io.skep.model.template.TemplateException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/**
+ * Where the slots of services have their local volumes. Services are known by name, and outlive
+ * their removal here as their volumes do: a stack that is deployed again finds its data.
+ */
+public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
+  static final DataHomes NONE = new DataHomes(HashTreePMap.empty());
+
+  /** How many removed services are remembered. */
+  private static final int MOST_REMOVED = 500;
+
+  /** How many volumes that a slot no longer mounts are remembered, for rollbacks. */
+  private static final int MOST_UNUSED = 8;
+
+  /** Returns what is known of the task's slot. */
+  public SlotData of(Task task) {
+    return of(task.serviceName()).getOrDefault(task.slot(), SlotData.NONE);
+  }
+
+  /** Returns the slots of a service that have written to local volumes, by number. */
+  public PMap<Long, SlotData> of(String service) {
+    return services.getOrDefault(service, HashTreePMap.<Long, SlotData>empty());
+  }
+
+  /** Brings the homes in the view after an event of a task or service up to date. */
+  static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
+    DataHomes homes = after.shared().homes();
+    Optional<DataHomes> next =
+        switch (logged.recorded().event()) {
+          case TaskEvent.TaskAssigned assigned ->
+              after
+                  .task(new TaskId(logged.id()))
+                  .flatMap(task -> homes.assigned(task.value(), assigned, logged.index()));
+          case TaskEvent.TaskStatusChanged changed ->
+              before
+                  .task(new TaskId(logged.id()))
+                  .flatMap(task -> homes.reported(before, task, changed.status()));
+          case ServiceEvent.ServiceRemoved removed -> Optional.of(homes.bounded(after));
+          default -> Optional.empty();
+        };
+    return next.map(each -> after.withShared(after.index(), after.shared().withHomes(each)))
+        .orElse(after);
+  }
+
+  private DataHomes with(Task task, SlotData data) {
+    String name = task.serviceName();
+    PMap<Long, SlotData> slots =
+        data.homes().isEmpty() ? of(name).minus(task.slot()) : of(name).plus(task.slot(), data);
+    return new DataHomes(slots.isEmpty() ? services.minus(name) : services.plus(name, slots));
+  }
+
+  /** Records a move, or forgets one after which the slot came back before it ran elsewhere. */
+  private Optional<DataHomes> assigned(Task task, TaskEvent.TaskAssigned event, long index) {
+    SlotData data = of(task);
+    if (event.leftBehind() != null) {
+      return Optional.of(
+          with(task, new SlotData(data.homes(), new SlotData.Move(index, event.nodeId()))));
+    }
+    return Optional.ofNullable(data.move())
+        .filter(move -> !move.to().equals(event.nodeId()))
+        .map(move -> with(task, new SlotData(data.homes(), null)));
+  }
+
+  /**
+   * A volume's first home is where a container starts with it. It changes only when a task runs
+   * elsewhere, so a slot that cannot start without its data still goes back to them.
+   */
+  private Optional<DataHomes> reported(SwarmView view, Versioned<Task> entry, TaskStatus status) {
+    Task task = entry.value();
+    ContainerStatus container = status.containerStatus();
+    boolean runs = status.state() == TaskState.RUNNING;
+    if (!runs
+        && (status.state() != TaskState.STARTING || container == null || container.pid() == 0)) {
+      return Optional.empty();
+    }
+    List<String> sources = LocalVolumes.of(task.spec());
+    NodeId id = task.nodeId();
+    if (sources.isEmpty() || id == null || !view.nodes().containsKey(id) || !mayMove(view, task)) {
+      return Optional.empty();
+    }
+    List<String> remote = container == null ? null : container.remoteVolumes();
+    Map<String, SlotData.Home> homes = new TreeMap<>();
+    of(task).homes().forEach(home -> homes.put(home.source(), home));
+    for (String source : sources) {
+      SlotData.Home old = homes.get(source);
+      if (remote != null && remote.contains(source)) {
+        homes.remove(source);
+      } else if (old == null || (runs && old.writer() < entry.createdIndex())) {
+        homes.put(source, home(source, entry, id, view.node(id).orElseThrow().value()));
+      }
+    }
+    List<SlotData.Home> kept =
+        homes.values().stream()
+            .sorted(Comparator.comparingLong(SlotData.Home::writer).reversed())
+            .limit((long) sources.size() + MOST_UNUSED)
+            .toList();
+    return Optional.of(with(task, new SlotData(kept, of(task).move())));
+  }
+
+  /** Whether the task is a replica or of a replicated job; a global one never changes its node. */
+  private static boolean mayMove(SwarmView view, Task task) {
+    return task.slot() > 0
+        || view.service(task.serviceId())
+            .map(service -> service.value().spec().mode())
+            .map(ServiceMode::replicatedJob)
+            .isPresent();
+  }
+
+  private static SlotData.Home home(String source, Versioned<Task> entry, NodeId id, Node node) {
+    Task task = entry.value();
+    Optional<NodeDescription> description = Optional.ofNullable(node.description());
+    Optional<Platform> platform = description.map(NodeDescription::platform);
+    String hostname = description.map(NodeDescription::hostname).orElse(id.value());
+    TaskContext context =
+        new TaskContext(
+            task.serviceId().value(),
+            task.serviceName(),
+            task.serviceLabels(),
+            id.value(),
+            hostname,
+            platform.map(Platform::os).orElse(""),
+            platform.map(Platform::architecture).orElse(""),
+            "",
+            "",
+            task.slot() == 0 ? id.value() : Long.toString(task.slot()));
+    String address = Objects.requireNonNullElse(node.status().address(), "");
+    return new SlotData.Home(
+        source, expanded(source, context), id, hostname, address, entry.createdIndex());
+  }
+
+  private static String expanded(String source, TaskContext context) {
+    try {
+      return Template.expand(source, context.dot(), Map.of());
+    } catch (TemplateException e) {
+      return source; // It is only shown, and a fold must not fail.
+    }
+  }
+
+  /** Drops the removed services that wrote longest ago. */
+  private DataHomes bounded(SwarmView view) {
+    if (services.size() <= MOST_REMOVED) {
+      return this;
+    }
+    return new DataHomes(
+        services.minusAll(
+            services.keySet().stream()
+                .filter(name -> view.serviceNamed(name).isEmpty())
+                .sorted(Comparator.comparingLong(this::lastWriter).reversed())
+                .skip(MOST_REMOVED)
+                .toList()));
+  }
+
+  private long lastWriter(String service) {
+    return of(service).values().stream()
+        .mapToLong(slot -> slot.homes().getFirst().writer())
+        .max()
+        .orElse(0);
+  }
+}

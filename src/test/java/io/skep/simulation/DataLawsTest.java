@@ -1,0 +1,323 @@
+package io.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskCommand;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.IdSource;
+import io.skep.model.LeftData;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.LogDriver;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.VolumeOptions;
+import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.Rebalancing;
+import io.skep.testdata.Seeds;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A slot stays with its local volumes, and says so if it cannot. */
+final class DataLawsTest extends LawBench {
+  private static final Specs DB = Specs.replicated("db", 1);
+  private static final Mount DATA = Specs.volume("data");
+  private static final EndpointSpec HOST_PORT =
+      new EndpointSpec("vip", List.of(new PortConfig(null, "tcp", 80, 80, "host")));
+  private static final Placement ONE_A_NODE = new Placement(null, null, 1, null);
+
+  private final NodeId home = swarm.join("n1", 8, Map.of());
+  private NodeId other;
+  private ServiceId db;
+
+  /** Starts the service on a full node, beside an empty one that the ranking prefers. */
+  private void start(ServiceSpec spec) {
+    swarm.create(Specs.replicated("ballast", 3).constraints("node.hostname==n1").build());
+    db = swarm.create(spec);
+    swarm.settle(LONG);
+    other = swarm.join("n2", 8, Map.of());
+  }
+
+  private void update(ServiceSpec spec) {
+    swarm.update(db, spec);
+    swarm.settle(LONG);
+  }
+
+  private void runsOn(NodeId node) {
+    swarm.settle(Duration.ofSeconds(20));
+    assertThat(running(db)).extracting(Task::nodeId).containsExactly(node);
+  }
+
+  private String error() {
+    return swarm.tasks(db).getLast().status().err();
+  }
+
+  private List<String> warnings() {
+    return swarm.commands().log().stream()
+        .map(
+            event ->
+                event.recorded().event() instanceof TaskEvent.TaskAssigned it
+                    ? it.leftBehind()
+                    : null)
+        .filter(Objects::nonNull)
+        .map(LeftData::words)
+        .toList();
+  }
+
+  /** The old task counted against its node, so each update moved the service. */
+  @Test
+  void aTaskThatIsBeingReplacedDoesNotCountAgainstItsNode() {
+    start(Specs.replicated("idle", 0).build());
+    db = swarm.create(DB.build());
+    for (int version = 2; version < 30; version++) {
+      runsOn(other);
+      update(DB.image("alpine:" + version).build());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "stop-first, none",
+    "stop-first, port",
+    "stop-first, cpus",
+    "stop-first, limit",
+    "start-first, none",
+    "start-first, port",
+    "start-first, cpus",
+    "start-first, limit"
+  })
+  void itReturnsAfterEveryKindOfRestart(String order, String scarce) {
+    Specs specs =
+        (switch (scarce) {
+              case "port" -> DB.endpoint(HOST_PORT);
+              case "cpus" -> DB.reserving(6_000_000_000L, 0);
+              case "limit" -> DB.placement(ONE_A_NODE);
+              default -> DB;
+            })
+            .update(new UpdateConfig(1, 0, "pause", 0, 0, order));
+    start(specs.mounting(DATA));
+    update(specs.forced().mounting(DATA));
+    runsOn(home);
+    assertThat(status(db).state()).isEqualTo("completed");
+    swarm.rollBack(db);
+    runsOn(home);
+    for (int crash = 0; crash < 8; crash++) {
+      killOne(db, 1);
+      runsOn(home);
+    }
+    update(specs.replicas(0).mounting(DATA));
+    assertThat(swarm.tasks(db)).isEmpty();
+    swarm.managers().startTerm();
+    update(specs.mounting(DATA));
+    runsOn(home);
+    swarm.remove(db);
+    swarm.settle(LONG);
+    db = swarm.create(specs.mounting(DATA));
+    runsOn(home);
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void itWaitsForItsNodeAndStartsAfterTheOldContainerHasStopped() {
+    start(DB.mounting(DATA));
+    swarm.up(home, false);
+    swarm.settle(Duration.ofMinutes(4));
+    assertThat(error())
+        .startsWith(
+            "waiting for n1 (down), which has volume data; starts elsewhere without it at 20");
+    swarm.up(home, true);
+    while (swarm.managers().step()) {
+      assertThat(swarm.tasks(db).getLast().nodeId()).isNull();
+    }
+    assertThat(error()).isEqualTo("waiting for the previous task to stop on n1");
+    runsOn(home);
+  }
+
+  @Test
+  void itMovesAfterFiveMinutesAcrossAFailoverAndThenStaysWithItsNewData() {
+    start(DB.mounting(Specs.volume("data-{{.Task.Slot}}")));
+    swarm.up(home, false);
+    swarm.run();
+    swarm.clock().advance(Duration.ofSeconds(299));
+    swarm.managers().startTerm();
+    swarm.run();
+    assertThat(running(db)).isEmpty();
+    runsOn(other);
+    swarm.up(home, true);
+    killOne(db, 1);
+    runsOn(other);
+    assertThat(warnings())
+        .containsExactly("starts without its data: volume data-1 is on n1 (down)");
+  }
+
+  @Test
+  void afterANightWithoutPowerItWaitsAgain() {
+    start(DB.mounting(DATA));
+    swarm.up(home, false);
+    swarm.run();
+    swarm.clock().advance(Duration.ofHours(8));
+    swarm.managers().startTerm();
+    swarm.settle(Duration.ofMinutes(4));
+    swarm.up(home, true);
+    runsOn(home);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drained", "removed from the swarm", "excluded by constraints", "down"})
+  void withNeverItWaitsUntilTheLabelIsRemoved(String why) {
+    start(DB.mounting(DATA).withLabel(DataPolicy.LABEL, "never"));
+    Specs specs = why.startsWith("excluded") ? DB.constraints("node.hostname==n2") : DB;
+    switch (why) {
+      case "drained" -> swarm.availability(home, "drain");
+      case "removed from the swarm" -> swarm.expel(home);
+      case "down" -> swarm.up(home, false);
+      default -> update(specs.mounting(DATA).withLabel(DataPolicy.LABEL, "never"));
+    }
+    swarm.run();
+    swarm.clock().advance(Duration.ofDays(2));
+    swarm.settle(LONG);
+    assertThat(error())
+        .isEqualTo("waiting for n1 (%s), which has volume data; io.skep.data.move=never", why);
+    swarm.update(db, specs.mounting(DATA));
+    runsOn(other);
+    assertThat(warnings())
+        .containsExactly("starts without its data: volume data is on n1 (" + why + ")");
+  }
+
+  @Test
+  void withFreelyItGoesByTheRankingAndSaysSo() {
+    start(DB.mounting(DATA).withLabel(DataPolicy.LABEL, "freely"));
+    killOne(db, 1);
+    runsOn(other);
+    assertThat(warnings()).hasSize(1);
+  }
+
+  static Stream<Mount> withoutLocalData() {
+    return Stream.concat(
+        Stream.of(
+            Specs.volume(""),
+            Specs.volume("v-{{.Task.ID}}"),
+            Specs.volume("{{ .Task.Name }}"),
+            new Mount("volume", "data", "/d", true, null, null, null, null, null, null),
+            new Mount("bind", "/data", "/d", false, null, null, null, null, null, null)),
+        Stream.of("nfs", "nfs4", "cifs", "tmpfs")
+            .map(
+                type ->
+                    new VolumeOptions(false, null, null, new LogDriver(null, Map.of("type", type))))
+            .map(
+                options ->
+                    new Mount(
+                        "volume", "data", "/d", false, null, null, options, null, null, null)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("withoutLocalData")
+  void otherMountsBindNoSlot(Mount mount) {
+    start(DB.mounting(mount));
+    swarm.up(home, false);
+    runsOn(other);
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void aVolumeThatTheEngineKnowsToBeRemoteBindsNoSlot() {
+    start(DB.mounting(DATA));
+    TaskStatus status =
+        new TaskStatus(
+            null,
+            TaskState.RUNNING,
+            "started",
+            null,
+            new ContainerStatus("c", 1, 0, List.of("data")),
+            null);
+    swarm
+        .commands()
+        .task(
+            swarm.view().tasksOf(db).iterator().next(),
+            new TaskCommand.ReportTaskStatus(home, status),
+            swarm.user());
+    swarm.up(home, false);
+    runsOn(other);
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void aRollbackFindsAVolumeThatTheUpdateHadDropped() {
+    start(DB.mounting(DATA));
+    update(DB.mounting(Specs.volume("typo")));
+    runsOn(other);
+    swarm.rollBack(db);
+    runsOn(home);
+  }
+
+  @Test
+  void aHostThatJoinsAgainGetsItsSlotBack() {
+    start(DB.mounting(DATA));
+    swarm.up(home, false);
+    swarm.run();
+    runsOn(swarm.join("n1", 8, Map.of()));
+  }
+
+  @Test
+  void aReplicaWithoutANodeDoesNotTakeThePlaceOfOneThatRestarts() {
+    Specs specs = DB.replicas(2).placement(ONE_A_NODE);
+    start(specs.mounting(DATA));
+    swarm.availability(other, "drain");
+    long slot = running(db).getFirst().slot();
+    for (int round = 0; round < 10; round++) {
+      killOne(db, slot);
+      swarm.settle(LONG);
+      update(specs.image("alpine:" + round).mounting(DATA));
+      update(specs.replicas(0).mounting(DATA));
+      update(specs.mounting(DATA));
+    }
+    assertThat(swarm.view().shared().homes().of("db")).containsOnlyKeys(slot);
+    assertThat(runningSlots(db)).containsExactly(slot);
+  }
+
+  @Test
+  void aPlanAndARebalancingSayWhatStaysBehind() {
+    start(DB.mounting(DATA));
+    IdSource ids = new IdSource(Seeds.generator(1));
+    ServiceSpec moved =
+        Rebalancing.of(swarm.view(), db, swarm.user(), () -> new TaskId(ids.next()))
+            .orElseThrow()
+            .spec();
+    assertThat(
+            Forecast.of(
+                    swarm.view(),
+                    db,
+                    List.of(new ServiceEvent.ServiceUpdated(moved)),
+                    swarm.user(),
+                    () -> new TaskId(ids.next()))
+                .moves())
+        .flatMap(Forecast.Move::leftBehind)
+        .containsExactly(new LeftData("data", home, "n1", "moved by skep rebalance"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "sometimes", "5", "-1m"})
+  void aWrongLabelIsNamed(String value) {
+    assertThat(DataPolicy.check(DB.build().withLabel(DataPolicy.LABEL, value)).toString())
+        .contains("io.skep.data.move: " + value + " (expected: never, freely, or a duration");
+  }
+}
