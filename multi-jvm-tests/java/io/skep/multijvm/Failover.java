@@ -108,7 +108,10 @@ final class Failover {
       Awaitility.await("down")
           .atMost(LIMIT)
           .pollInterval(POLL)
-          .until(() -> swarm.node(manager, worker.name()).stream().noneMatch(Node::isReady));
+          .until(
+              () ->
+                  swarm.node(manager, worker.name()).stream()
+                      .anyMatch(each -> each.state().equals("down")));
       down[i] = (System.nanoTime() - begin) / 1e9;
       awaitRunning(manager, service, replicas, node);
       replaced[i] = (System.nanoTime() - begin) / 1e9;

@@ -32,7 +32,7 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
 
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** How long clients may still be led to a node after it is shown as down. */
+  /** How long clients may still be led to a node after it is shown as not ready. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** A web server that says which task it is. */
@@ -70,7 +70,7 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
 
   /**
    * Takes a host away for some time. Clients elsewhere may notice it until the managers show that
-   * it is down, and no longer.
+   * it is not ready, and no longer.
    */
   void without(Member host, Consumer<Member> fault, long millis, Consumer<Member> healing) {
     Set<String> there = tasksOn(host);
@@ -83,7 +83,7 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
               Set.of(),
               () -> {
                 fault.accept(host);
-                await(host.name() + " to be down", () -> isDown(host));
+                await(host.name() + " to be missed", () -> isMissed(host));
               });
           long known = System.nanoTime() + GRACE_NANOS;
           lasts(millis);
@@ -98,9 +98,9 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
     traffic.add(new Gone(System.nanoTime(), Long.MAX_VALUE, tasks, Set.of()));
   }
 
-  private boolean isDown(Member host) throws IOException {
+  private boolean isMissed(Member host) throws IOException {
     return swarm.nodes(other(host)).stream()
-        .anyMatch(node -> node.host().equals(host.name()) && "down".equals(node.state()));
+        .anyMatch(node -> node.host().equals(host.name()) && !node.isReady());
   }
 
   private Member other(Member host) {

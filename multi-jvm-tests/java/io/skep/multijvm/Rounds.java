@@ -41,6 +41,10 @@ final class Rounds {
 
   /** Prepares a new swarm for rounds: creates what the clients will change. */
   static Rounds on(Swarm swarm, long seed) throws IOException {
+    if (swarm.kind().isSkep()) {
+      // Faults last six seconds, and are to cost their nodes the tasks.
+      swarm.docker(swarm.leader()).ok("swarm", "update", "--dispatcher-heartbeat", "1s");
+    }
     Objects objects = Objects.create(swarm, swarm.leader());
     Rounds rounds = new Rounds(swarm, new SplittableRandom(seed), objects);
     Optional<Violation> lack = new Convergence(swarm, objects).await(CONVERGE_LIMIT);
