@@ -65,7 +65,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
 
   private record Changed(SwarmView view, List<LoggedEvent> events) implements DispatcherMessage {}
 
-  private enum Tick implements DispatcherMessage {
+  enum Tick implements DispatcherMessage {
     LOOK
   }
 

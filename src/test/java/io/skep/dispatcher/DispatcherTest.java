@@ -50,8 +50,6 @@ final class DispatcherTest {
   /** Shared by all tests, as starting it takes longer than they do. */
   private static ActorTestKit kit;
 
-  private static ManualTime time;
-
   private final AtomicLong nanos = new AtomicLong();
   private final LiveView live = new LiveView();
   private final InMemoryCommands commands = new InMemoryCommands(live);
@@ -80,7 +78,6 @@ final class DispatcherTest {
   static void startActors() {
     Config local = ConfigFactory.parseString("pekko.actor.provider = local");
     kit = ActorTestKit.create(local.withFallback(ManualTime.config()));
-    time = ManualTime.get(kit.system());
   }
 
   @AfterAll
@@ -139,7 +136,7 @@ final class DispatcherTest {
     Duration step = Duration.ofMillis(250);
     for (Duration left = all; left.isPositive(); left = left.minus(step)) {
       nanos.addAndGet(step.toNanos());
-      time.timePasses(step);
+      dispatcher.tell(Dispatcher.Tick.LOOK); // ManualTime sleeps 100 ms for each step.
       settle();
     }
   }
