@@ -36,8 +36,10 @@
     <!-- Checks of taste, not of fault: bytes travel as arrays in records at the store's edge; nested
          messages share short names on purpose; our Javadoc has its own rules. -->
     <error.prone.off>-Xep:ArrayRecordComponent:OFF -Xep:SameNameButDifferent:OFF -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:CanonicalDuration:OFF</error.prone.off>
-    <!-- Tags left out of a run, for example -DexcludedGroups=engine,slow. -->
+    <!-- Tags left out of a run, for example -DexcludedGroups=engine,exhaustive. -->
     <excludedGroups/>
+    <!-- Set by the profile "coverage". -->
+    <coverage.agent/>
     <!-- What the product's and the tests' JVMs are started with; the launcher uses the same. -->
     <bouncycastle.version>1.84</bouncycastle.version>
     <skep.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</skep.jvm.flags>
@@ -437,13 +439,13 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${skep.jvm.flags} -Xmx1g -XX:+UseCompactObjectHeaders -Djava.io.tmpdir=${java.io.tmpdir} -Dpekko.test.timefactor=5</argLine>
+          <argLine>@{coverage.agent} ${skep.jvm.flags} -XX:TieredStopAtLevel=1 -Xmx1g -XX:+UseCompactObjectHeaders -Djava.io.tmpdir=${java.io.tmpdir} -Dpekko.test.timefactor=5</argLine>
           <excludedGroups>${excludedGroups}</excludedGroups>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- A test JVM that hangs is ended, not waited for. -->
-          <forkedProcessTimeoutInSeconds>4000</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
           <forkedProcessExitTimeoutInSeconds>30</forkedProcessExitTimeoutInSeconds>
         </configuration>
         <executions>
@@ -705,6 +707,39 @@
                 <phase>verify</phase>
                 <goals>
                   <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Reports which code the tests ran, in target/site/jacoco. Several runs add up. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <id>record</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <includes>
+                    <include>io.skep.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <goals>
+                  <goal>report</goal>
                 </goals>
               </execution>
             </executions>

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 @Tag("multihost")
 @Tag("cassandra")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("exhaustive")
 final class CassandraFailoverTest {
 
   private static final long SEED = Long.getLong("skep.seed", 20_261_101L);

@@ -31,6 +31,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("multihost")
 final class ChaosTest {
 
+  /** The faults of the integration tier. */
+  private static final String CHOICE =
+      "LEADER_HOST_DIES|LEADER_PAUSES_LONG|MAJORITY_SPLIT|WORKER_CUT_OFF";
+
   private static final Path PROGRESS = Path.of("target/chaos.log");
   private static final long SEED = Long.getLong("skep.seed", 20_260_301L);
 
@@ -44,15 +48,23 @@ final class ChaosTest {
     discard();
   }
 
-  /**
-   * Each fault but those of a database, which {@link CassandraFailoverTest} plays, and the long
-   * rolling restart, which {@link FollowersTest} has too.
-   */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ANY, names = CHOICE)
+  void theLawsHoldUnder(Fault fault) throws IOException {
+    check(fault);
+  }
+
+  /** The faults of a database are played by {@link CassandraFailoverTest}. */
+  @Tag("exhaustive")
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.MATCH_NONE,
-      names = {"CASSANDRA_.*", "ROLLING_RESTART"})
-  void theLawsHoldUnder(Fault fault) throws IOException {
+      names = {"CASSANDRA_.*", CHOICE})
+  void theLawsAlsoHoldUnder(Fault fault) throws IOException {
+    check(fault);
+  }
+
+  private static void check(Fault fault) throws IOException {
     if (swarm == null) {
       progress("starting a swarm");
       swarm = Swarm.start(Member.Kind.SKEP, 3, 2);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @EngineTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("multihost")
+@Tag("exhaustive")
 final class MaintenanceTest {
   private static final Duration SOON = Duration.ofSeconds(90);
   private static final long SEED = Long.getLong("skep.seed", 11L);

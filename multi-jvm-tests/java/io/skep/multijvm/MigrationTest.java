@@ -14,11 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code docs/migrating.md}: a stack moves from a real Docker Swarm to Skep, and back. */
 @EngineTest
+@Tag("exhaustive")
 final class MigrationTest {
   private static final Duration SOON = Duration.ofMinutes(2);
 

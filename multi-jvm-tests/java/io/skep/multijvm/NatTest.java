@@ -8,10 +8,12 @@ import io.skep.testbed.EngineTest;
 import io.skep.testbed.SkepDaemon;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A worker behind a router that forwards no port to it takes part in encrypted networks. */
 @EngineTest
+@Tag("exhaustive")
 final class NatTest {
   private static final Duration SOON = Duration.ofSeconds(90);
 

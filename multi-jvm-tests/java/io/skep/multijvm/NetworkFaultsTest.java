@@ -10,12 +10,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What is broken between hosts is named, in a swarm without any service or network. */
 @EngineTest
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("exhaustive")
 final class NetworkFaultsTest {
   private static final Duration SOON = Duration.ofSeconds(90);
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @EngineTest
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("exhaustive")
 final class ProceduresTest {
   private static final Duration SOON = Duration.ofSeconds(180);
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No command is lost when entities are passivated. */
+@Tag("integration")
 final class PassivationTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 

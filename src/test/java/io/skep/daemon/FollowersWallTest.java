@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower that missed earlier removals grants the same access as the leader. */
+@Tag("integration")
 final class FollowersWallTest {
   /**
    * A node with a certificate of the swarm that never joined. A follower cannot distinguish it from

@@ -17,9 +17,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logs of tasks on other nodes, read through the leader. */
+@Tag("integration")
 final class SessionLogsTest extends SessionBench {
   private static class Lines implements TaskLogs.Sink {
     final List<String> lines = new CopyOnWriteArrayList<>();

@@ -18,9 +18,11 @@ import io.skep.state.Versioned;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How agents find the leader, and which agents the managers accept. */
+@Tag("integration")
 final class SessionTest extends SessionBench {
   @Test
   void anAgentRegistersRunsItsTasksAndHearsItsRole() {

@@ -51,6 +51,7 @@ final class CrashTest {
 
   @Test
   @Tag("cassandra")
+  @Tag("exhaustive")
   void theSameHoldsWithEventsInCassandra(EngineHost host) throws IOException {
     holds(host, TestJournal.CASSANDRA, CASSANDRA_CRASHES);
   }

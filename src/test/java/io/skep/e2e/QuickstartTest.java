@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first command of a new user. */
 @EngineTest
+@Tag("exhaustive")
 final class QuickstartTest {
 
   /** Absolute, as entering the namespaces of a host changes the working directory. */

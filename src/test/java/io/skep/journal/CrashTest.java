@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * If a process is killed while it writes, no acknowledged event is lost, and none is stored twice.
  */
+@Tag("integration")
 final class CrashTest {
   private static final int KILLS = Integer.getInteger("skep.crash.kills", 4);
   private static final int MOST_ACKNOWLEDGED = 4_000;

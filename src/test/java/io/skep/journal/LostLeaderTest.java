@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * If the leader's process has ended, the others elect a new one without waiting for the timeout. In
  * all other cases they wait.
  */
+@Tag("integration")
 final class LostLeaderTest {
   private static final int ROUNDS = 3;
 

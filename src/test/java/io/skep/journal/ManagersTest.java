@@ -20,12 +20,14 @@ import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Managers join, lead, leave and return; each acknowledged event is on all of them exactly once.
  */
+@Tag("integration")
 final class ManagersTest {
   @TempDir Path dir;
   private TestManagers managers;

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The largest group of managers that is usual with Swarm. */
+@Tag("integration")
 final class ManyManagersTest {
   private static final String[] SEVEN = {"m1", "m2", "m3", "m4", "m5", "m6", "m7"};
 

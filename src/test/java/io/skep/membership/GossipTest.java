@@ -20,10 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gossip between the nodes of a swarm, on loopback with real certificates. */
+@Tag("integration")
 final class GossipTest {
   private static final Duration SOON = Duration.ofSeconds(60);
   private static final GossipSettings SETTINGS =

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
  * Checks that the simulation detects defects: each of these must violate at least one condition.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // some defects need hundreds of seeds
+@Tag("exhaustive")
 final class MutationTest {
   private static final int SEEDS = Integer.getInteger("skep.simulation.mutation.seeds", 400);
 

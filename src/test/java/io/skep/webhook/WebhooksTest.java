@@ -37,9 +37,11 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each event gets to the receiver, whatever state that is in, or is listed as undelivered. */
+@Tag("integration")
 final class WebhooksTest {
   private static final String SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
   private static final SubscriptionId CI = new SubscriptionId("ci");

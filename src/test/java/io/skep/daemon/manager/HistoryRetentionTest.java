@@ -30,10 +30,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The retention removes what is old and gone, and the swarm's state stays the same. */
+@Tag("integration")
 final class HistoryRetentionTest {
   private static final int EVENTS = 25_000;
   private static final Duration WHOLE = Duration.ofSeconds(3L * EVENTS);

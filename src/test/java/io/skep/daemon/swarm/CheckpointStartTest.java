@@ -14,10 +14,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A manager that starts from a checkpoint answers as before, about the present and the past. */
+@Tag("integration")
 final class CheckpointStartTest {
   private static final int SERVICES = 20;
 

@@ -10,10 +10,12 @@ import io.skep.proof.MerkleProof;
 import io.skep.proof.SignedNote;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each manager builds its own tree, and all of them must have the same. */
+@Tag("integration")
 final class ManagersTreeTest {
   @TempDir private Path folder;
 

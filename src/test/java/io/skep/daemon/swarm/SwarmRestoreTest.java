@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A swarm that was restored from a moment has what the old one had then, and is apart from it. */
+@Tag("integration")
 final class SwarmRestoreTest {
   private final Settings settings = Settings.load(null);
 

@@ -18,6 +18,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * have no access, even after a restart of the manager. So all kinds of clients are tested with all
  * routes.
  */
+@Tag("integration")
 public final class WallTest {
   /**
    * The expected access: {@code in}, the status of a refusal, or {@code shut} if the handshake

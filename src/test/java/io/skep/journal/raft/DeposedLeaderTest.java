@@ -21,10 +21,12 @@ import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that was isolated or replaced acknowledges nothing that the others do not have. */
+@Tag("integration")
 final class DeposedLeaderTest {
   @TempDir Path dir;
   private TestManagers managers;

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Raft journal that was built from the events of another one. */
+@Tag("integration")
 final class RaftCopyTest {
   private static final PayloadKey KEY = PayloadKey.of(new byte[PayloadKey.BYTES]);
   private static final PayloadKey OTHER = PayloadKey.of(filled((byte) 1));
