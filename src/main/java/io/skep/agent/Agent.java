@@ -97,12 +97,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.managers = new DispatcherSession(node, context.getSelf(), settings.batch(), anywhere);
   }
 
-  /**
-   * Creates an agent.
-   *
-   * @param networks is not closed by the agent
-   * @param folder where the agent stores its tasks, used by nothing else; created if missing
-   */
+  /** Creates an agent whose tasks get no sockets of the API. */
   public static Behavior<AgentMessage> create(
       NodeId node,
       AgentSettings settings,
@@ -110,12 +105,32 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       ContainerNetworks networks,
       Path folder,
       InstantSource clock) {
+    return create(node, settings, engine, networks, null, folder, clock);
+  }
+
+  /**
+   * Creates an agent.
+   *
+   * @param networks is not closed by the agent
+   * @param api null if the engine cannot mount files of this host
+   * @param folder where the agent stores its tasks, used by nothing else; created if missing
+   */
+  public static Behavior<AgentMessage> create(
+      NodeId node,
+      AgentSettings settings,
+      Engine engine,
+      ContainerNetworks networks,
+      @Nullable ApiSockets api,
+      Path folder,
+      InstantSource clock) {
     TaskStore store = new TaskStore(folder);
     return Behaviors.setup(
         context -> {
           EngineCalls calls = new EngineCalls(settings);
           MemoryFolder memory = MemoryFolder.find(node.value());
-          TaskSteps steps = new TaskSteps(engine, networks, clock, calls, store, memory, settings);
+          TaskSockets sockets = new TaskSockets(MemoryFolder.find(node.value() + ".sockets"), api);
+          TaskSteps steps =
+              new TaskSteps(engine, networks, clock, calls, store, memory, sockets, settings);
           context.pipeToSelf(
               steps.load(),
               (read, why) ->

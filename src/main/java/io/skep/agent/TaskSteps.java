@@ -40,6 +40,7 @@ final class TaskSteps {
   private final Engine engine;
   private final ContainerNetworks networks;
   private final MemoryFolder memory;
+  private final TaskSockets sockets;
   private final TaskWork work;
   private final ImagePuller images;
   private final EngineCalls calls;
@@ -53,11 +54,13 @@ final class TaskSteps {
       EngineCalls calls,
       TaskStore store,
       MemoryFolder memory,
+      TaskSockets sockets,
       AgentSettings settings) {
     this.engine = engine;
     this.networks = networks;
     this.memory = memory;
-    this.work = new TaskWork(engine, networks, clock, new PayloadFiles(memory));
+    this.sockets = sockets;
+    this.work = new TaskWork(engine, networks, clock, new PayloadFiles(memory), sockets);
     this.images = new ImagePuller(engine, calls, settings);
     this.calls = calls;
     this.store = store;
@@ -87,6 +90,7 @@ final class TaskSteps {
         () -> {
           TaskStore.Contents contents = store.readAll();
           try {
+            sockets.resume(contents.tasks().stream().map(StoredTask::task).toList());
             memory.keepOnly(
                 contents.tasks().stream()
                     .map(stored -> stored.task().id().value())

@@ -45,12 +45,19 @@ final class TaskWork {
   private final ContainerNetworks networks;
   private final TaskStatuses taskStatuses;
   private final PayloadFiles files;
+  private final TaskSockets sockets;
   private final Set<TaskId> withoutRegistry = ConcurrentHashMap.newKeySet();
 
-  TaskWork(Engine engine, ContainerNetworks networks, InstantSource clock, PayloadFiles files) {
+  TaskWork(
+      Engine engine,
+      ContainerNetworks networks,
+      InstantSource clock,
+      PayloadFiles files,
+      TaskSockets sockets) {
     this.engine = engine;
     this.networks = networks;
     this.files = files;
+    this.sockets = sockets;
     this.taskStatuses = new TaskStatuses(clock);
   }
 
@@ -116,13 +123,8 @@ final class TaskWork {
   /** The spec for the container: templates expanded, and mounts for secrets and configs added. */
   private ContainerSpec ready(AssignedTask task) {
     ContainerSpec expanded = TaskTemplates.spec(task, spec(task));
-    List<Mount> bound = files.write(task, expanded);
-    if (bound.isEmpty()) {
-      return expanded;
-    }
-    List<Mount> own = expanded.mounts();
-    List<Mount> all = new ArrayList<>(own == null ? List.of() : own);
-    all.addAll(bound);
+    List<Mount> all = new ArrayList<>(sockets.mounts(task, expanded));
+    all.addAll(files.write(task, expanded));
     return expanded.expanded(expanded.hostname(), expanded.env(), all);
   }
 
@@ -150,6 +152,8 @@ final class TaskWork {
         networks.settle();
       }
       try {
+        // The host may have restarted since the container was created.
+        sockets.mounts(task, TaskTemplates.spec(task, spec(task)));
         engine.start(task.name());
       } catch (EngineException e) {
         throwIfTemporary(e);
@@ -310,6 +314,7 @@ final class TaskWork {
       engine.remove(container.id());
     }
     withoutRegistry.remove(task.id());
+    sockets.delete(task);
     files.delete(task);
   }
 

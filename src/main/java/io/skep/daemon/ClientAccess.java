@@ -81,6 +81,10 @@ final class ClientAccess {
     return new AccessControl(host, identities, tasks, system);
   }
 
+  Identities identities() {
+    return identities;
+  }
+
   NodeEngines engines() {
     return tasks.engines();
   }

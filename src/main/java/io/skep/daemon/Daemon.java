@@ -28,6 +28,7 @@ import io.skep.api.swarm.SwarmInfoSection;
 import io.skep.api.system.SystemRoutes;
 import io.skep.daemon.manager.ComponentHealth;
 import io.skep.daemon.manager.SwarmManager;
+import io.skep.daemon.socket.MountedSockets;
 import io.skep.daemon.swarm.BackupRoute;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
@@ -178,8 +179,13 @@ public final class Daemon implements AutoCloseable {
         new ForwardedApi(
             passedOn(host, engineProxy, options.settings().keyMemory()), engineProxy, system));
     options.metrics().ifPresent(at -> started.push(publish(system, at, metrics)));
+    MountedSockets sockets = new MountedSockets(options.hosts(), engineProxy, clients.identities());
+    started.push(sockets);
+    if (options.engineIsLocal()) {
+      host.serveTasksBy(sockets);
+    }
     host.restore(); // before the API opens, or clients would see no swarm
-    listen(system, engineProxy, clients);
+    sockets.serveBy(listen(system, engineProxy, clients));
     started.push(
         WarmupRunner.begin(
             () -> manager(host),
@@ -291,7 +297,8 @@ public final class Daemon implements AutoCloseable {
     return new Audit(in.history(), in.system().view(), in.system().journal().log()::lastIndex);
   }
 
-  private void listen(ActorSystem<Void> system, EngineProxy engineProxy, ClientAccess clients) {
+  private ApiServer listen(
+      ActorSystem<Void> system, EngineProxy engineProxy, ClientAccess clients) {
     try {
       for (ListenAddress host : options.hosts()) {
         Path folder = host instanceof ListenAddress.Unix unix ? unix.path().getParent() : null;
@@ -303,6 +310,7 @@ public final class Daemon implements AutoCloseable {
           ApiServer.start(system, options.hosts(), routes, engineProxy, clients.filter(system));
       started.push(server);
       clients.open(server);
+      return server;
     } catch (IOException e) {
       throw new StartupException("cannot listen on " + options.hosts() + ": " + e, e);
     }

@@ -40,6 +40,11 @@ public record DaemonOptions(
     }
   }
 
+  /** Whether the engine runs on this host, so that it can mount this host's files. */
+  boolean engineIsLocal() {
+    return !(engine instanceof ListenAddress.Tcp tcp) || tcp.host().isLoopbackAddress();
+  }
+
   /** Parses the node's generic resources. Errors name the option. */
   static List<GenericResource> resources(List<String> texts) {
     try {

@@ -7,13 +7,14 @@ import java.util.Set;
 /**
  * The originator of a command: a user of the API, a node, or a component of the managers.
  *
- * <p>Its text form is {@code user:root(0)}, {@code tcp:127.0.0.1}, {@code node:ID} or {@code
- * system:scheduler}. For a client of a manager that is not the leader, the manager's id is
- * appended: {@code user:root(0)@ID}.
+ * <p>Its text form is {@code user:root(0)}, {@code tcp:127.0.0.1}, {@code task:web.1.ID}, {@code
+ * node:ID} or {@code system:scheduler}. For a client of a manager that is not the leader, the
+ * manager's id is appended: {@code user:root(0)@ID}.
  */
 public record Principal(String kind, String name) {
   private static final String USER = "user";
   private static final String TCP = "tcp";
+  private static final String TASK = "task";
 
   /** The kinds of clients that have proved a name, by how they did it. */
   private static final Set<String> NAMED = Set.of("certificate", "token", "oidc");
@@ -29,6 +30,16 @@ public record Principal(String kind, String name) {
    */
   public static Principal tcp(String address) {
     return new Principal(TCP, address);
+  }
+
+  /** Returns the principal for the task with this name, as a client of its mounted socket. */
+  public static Principal task(String name) {
+    return new Principal(TASK, name);
+  }
+
+  /** Whether this is a task, not a person. */
+  public boolean isTask() {
+    return TASK.equals(kind);
   }
 
   /** Returns the principal for the agent of a node. */
@@ -49,7 +60,7 @@ public record Principal(String kind, String name) {
    * to.
    */
   public boolean isClient() {
-    return USER.equals(kind) || TCP.equals(kind) || NAMED.contains(kind);
+    return USER.equals(kind) || TCP.equals(kind) || isTask() || NAMED.contains(kind);
   }
 
   /**

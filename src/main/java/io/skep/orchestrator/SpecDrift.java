@@ -8,6 +8,7 @@ import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ResolutionMode;
+import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -36,6 +37,8 @@ public final class SpecDrift {
       return false;
     }
     if (Rebalancing.moves(service.spec(), task)
+        || !SocketLabels.of(service.spec())
+            .equals(SocketLabels.of(task.serviceLabels(), task.spec()))
         || !sameEndpoint(task.endpoint(), service.spec().endpointSpec())) {
       return true;
     }

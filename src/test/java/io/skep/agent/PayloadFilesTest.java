@@ -142,7 +142,9 @@ final class PayloadFilesTest {
   void theyStayUntilTheContainerIsRemoved() {
     ManualClock clock = new ManualClock();
     InMemoryEngine engine = new InMemoryEngine(clock).withImage("app", Program.forever());
-    TaskWork work = new TaskWork(engine, ContainerNetworks.none(""), clock, files);
+    TaskWork work =
+        new TaskWork(
+            engine, ContainerNetworks.none(""), clock, files, new TaskSockets(memory, null));
     AssignedTask task =
         task(
             "{\"Image\":\"app\",\"Secrets\":[{\"File\":"

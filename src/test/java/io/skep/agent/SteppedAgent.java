@@ -65,7 +65,11 @@ public final class SteppedAgent {
     this.engine = engine;
     this.work =
         new TaskWork(
-            engine, ContainerNetworks.none(""), clock, new PayloadFiles(MemoryFolder.at(NOWHERE)));
+            engine,
+            ContainerNetworks.none(""),
+            clock,
+            new PayloadFiles(MemoryFolder.at(NOWHERE)),
+            new TaskSockets(MemoryFolder.at(NOWHERE), null));
     this.self = self;
     this.link = freshLink();
     link.describe(description);

@@ -78,7 +78,15 @@ public final class AccessControl implements RequestFilter {
           403,
           "authorization denied: links are for users of the socket; open /ui at the TLS port");
     }
+    if (request.principal().isTask()
+        && (rule.scope() == Scope.LOCAL || rule.scope() == Scope.APPROVAL)) {
+      throw refuse(request, 403, "authorization denied: this is for persons, not for tasks");
+    }
     boolean trusted = identities.isTrusted(request.principal());
+    if (!trusted && request.principal().isTask() && gate.isWorker() && rule.worksOnWorkers()) {
+      authorizeOnWorker(request, rule);
+      return;
+    }
     ActiveSwarm swarm = trusted ? lifecycle.manager().orElse(null) : gate.manager();
     if (swarm == null) {
       return;
@@ -167,6 +175,14 @@ public final class AccessControl implements RequestFilter {
     redaction.apply(request, rule, rights, swarm.view());
     request.continueWhile(() -> exactly.actions().stream().allMatch(now.get()::allow));
     return exactly;
+  }
+
+  /** A worker knows no objects of the swarm, so a right must hold for all of their kind. */
+  private void authorizeOnWorker(IncomingRequest request, RouteRule rule) throws IOException {
+    List<Action> actions =
+        rule.verbs().stream().map(verb -> new Action(verb, rule.kind())).toList();
+    require(request, actions, identities.rights(request.principal())::allow);
+    requireUnambiguous(request);
   }
 
   /** Leaves an engine no way to read the request otherwise than it was judged. */

@@ -17,9 +17,12 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class Identities {
   private static final Logger LOG = LoggerFactory.getLogger(Identities.class);
   private static final String BEARER = "Bearer ";
+  private static final String ADMIN = "admin";
 
   /** They can read the swarm's keys from the disk, so no policy could limit them. */
   private static final List<String> OWNERS =
@@ -35,6 +39,7 @@ public final class Identities {
   private final SwarmLifecycle lifecycle;
   private final Sessions sessions;
   private final Path marker;
+  private final Map<Principal, String> taskRoles = new ConcurrentHashMap<>();
 
   /**
    * Creates it for a daemon.
@@ -66,6 +71,20 @@ public final class Identities {
     }
   }
 
+  /**
+   * Gives a task of this node its rights, whether the policy is enforced or not.
+   *
+   * @param role null for all rights, as the engine's socket would give
+   */
+  public void admit(Principal task, @Nullable String role) {
+    taskRoles.put(task, role == null ? ADMIN : role);
+  }
+
+  /** Takes all rights from a task. */
+  public void dismiss(Principal task) {
+    taskRoles.remove(task);
+  }
+
   Policy policy() {
     return lifecycle.manager().map(swarm -> swarm.view().current().policy()).orElse(Policy.NONE);
   }
@@ -79,6 +98,7 @@ public final class Identities {
    */
   boolean isTrusted(Principal client) {
     return isOwner(client)
+        || ADMIN.equals(taskRoles.get(client))
         || (Set.of("user", "tcp").contains(client.kind())
             && policy().ca() == null
             && Files.notExists(marker));
@@ -86,6 +106,9 @@ public final class Identities {
 
   /** Returns the rights that an authenticated client has now. */
   public Rights rights(Principal client) {
+    if (client.isTask()) {
+      return policy().rightsOfRole(taskRoles.getOrDefault(client, ""));
+    }
     return isTrusted(client)
         ? Rights.ALL
         : policy()
@@ -118,7 +141,10 @@ public final class Identities {
       return foreign ? Optional.empty() : holder("certificate", Tokens.fingerprint(certificate));
     }
     return Optional.of(peer.principal())
-        .filter(client -> peer.local() && (client.kind().equals("user") || isTrusted(client)));
+        .filter(
+            client ->
+                peer.local()
+                    && (client.kind().equals("user") || client.isTask() || isTrusted(client)));
   }
 
   private Optional<Principal> holder(String type, String fingerprint) {

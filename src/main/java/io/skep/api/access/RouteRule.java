@@ -62,6 +62,14 @@ record RouteRule(String method, RoutePattern path, Scope scope, List<Verb> verbs
         && target.segments().stream().noneMatch(each -> each.contains("/") || each.equals(".."));
   }
 
+  /** Whether the route is about this host, or reads what its engine has without a manager. */
+  boolean worksOnWorkers() {
+    return !kind.isShared()
+        || (method.equals("GET")
+            && Set.of("version", "info", "events", "networks")
+                .contains(path.segments().getFirst()));
+  }
+
   /** The position of the object in the path; -1 if the path names none. */
   int position() {
     return Math.max(path.segments().indexOf("{id}"), path.segments().indexOf("{task}"));

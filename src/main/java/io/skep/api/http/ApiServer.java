@@ -144,7 +144,7 @@ public final class ApiServer implements AutoCloseable {
     run(accepted, connection);
   }
 
-  private void serve(Listener.Accepted accepted) {
+  void serve(Listener.Accepted accepted) {
     run(
         accepted,
         new ClientConnection(

@@ -28,6 +28,7 @@ import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.validation.ServiceSpecs;
@@ -220,6 +221,10 @@ public final class ServiceChanges {
     ErrorResponses.require(ServiceSpecs.invalid(spec));
     ErrorResponses.require(TemplateChecks.fault(spec));
     Automation.check(spec);
+    SocketLabels socket = SocketLabels.of(spec);
+    if (before == null || !socket.equals(SocketLabels.of(before.value().spec()))) {
+      ErrorResponses.require(socket.checkRole(view.policy().roleNames()));
+    }
     return spec;
   }
 

@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import io.skep.agent.ApiSockets;
 import io.skep.agent.engine.EngineException;
 import io.skep.api.ActiveSwarm;
 import io.skep.api.LocalNodeStatus;
@@ -53,6 +54,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private volatile @Nullable LockedSwarm locked;
   private volatile @Nullable SwarmState changing;
   private volatile @Nullable ForwardedApi api;
+  private volatile @Nullable ApiSockets sockets;
   private volatile Consumer<SwarmManager> managing = manager -> {};
 
   /** Creates the host without starting anything. Join requests use the given actor system. */
@@ -79,6 +81,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     api = forwarded;
   }
 
+  /** Sets what serves the API to tasks. Must be called before {@link #restore}. */
+  public void serveTasksBy(ApiSockets served) {
+    sockets = served;
+  }
+
   /** Sets what is done each time that this node starts as a manager. */
   public void onManaging(Consumer<SwarmManager> started) {
     managing = started;
@@ -90,6 +97,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         data.swarm(),
         clock,
         Objects.requireNonNull(api, "answerBy was not called"),
+        sockets,
         role -> later(() -> takeRole()));
   }
 

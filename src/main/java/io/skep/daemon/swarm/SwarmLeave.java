@@ -109,6 +109,7 @@ final class SwarmLeave {
                   settings.agent(),
                   around.options().containers(),
                   networks,
+                  around.sockets(),
                   around.folder().resolve("agent"),
                   around.clock()));
       removeContainers(agent, node.actors());

@@ -1,6 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
+import io.skep.agent.ApiSockets;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
@@ -80,6 +81,7 @@ public final class SwarmNode implements AutoCloseable {
       Path folder,
       InstantSource clock,
       ForwardedApi api,
+      @Nullable ApiSockets sockets,
       Consumer<NodeRole> renewed) {}
 
   /** Starts a node. */
@@ -110,6 +112,7 @@ public final class SwarmNode implements AutoCloseable {
                   settings.agent(),
                   new CertifiedEngine(engine, credentials, state.dataPathAddress(), networks),
                   networks,
+                  around.sockets(),
                   around.folder().resolve("agent"),
                   around.clock()));
       this.context =

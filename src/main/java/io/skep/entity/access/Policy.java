@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,10 +66,23 @@ public record Policy(
     return new Rights(
         subjects.stream()
             .flatMap(subject -> grants.getOrDefault(subject, List.of()).stream())
-            .flatMap(
-                role -> BUILT_IN.getOrDefault(role, roles.getOrDefault(role, List.of())).stream())
+            .flatMap(role -> rightsOfRole(role).rules().stream())
+            .toList());
+  }
+
+  /** Returns the rights of a role; none if there is no such role. */
+  public Rights rightsOfRole(String role) {
+    return new Rights(
+        BUILT_IN.getOrDefault(role, roles.getOrDefault(role, List.of())).stream()
             .map(Rule::parse)
             .toList());
+  }
+
+  /** Returns the names of all roles, sorted. */
+  public Set<String> roleNames() {
+    Set<String> names = new TreeSet<>(BUILT_IN.keySet());
+    names.addAll(roles.keySet());
+    return names;
   }
 
   /**

@@ -18,7 +18,6 @@ import io.skep.model.Rejection.Code;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The decider of the policy. */
@@ -64,8 +63,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
   }
 
   private static Decision<AccessEvent> grant(Policy state, RolesGranted grant) {
-    Set<String> known = new TreeSet<>(Policy.BUILT_IN.keySet());
-    known.addAll(state.roles().keySet());
+    Set<String> known = state.roleNames();
     if (!known.containsAll(grant.roles())) {
       return refuse(
           Code.INVALID_ARGUMENT, "roles: " + grant.roles() + " (expected: some of " + known + ")");

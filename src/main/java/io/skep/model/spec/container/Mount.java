@@ -18,6 +18,26 @@ public record Mount(
     @Nullable ImageOptions imageOptions,
     @Nullable TmpfsOptions tmpfsOptions,
     @Nullable ClusterOptions clusterOptions) {
+  /** Returns a bind mount without options. */
+  public static Mount bind(String source, String target, boolean readOnly) {
+    return new Mount("bind", source, target, readOnly, null, null, null, null, null, null);
+  }
+
+  /** Returns the same mount with another source. */
+  public Mount withSource(String other) {
+    return new Mount(
+        type,
+        other,
+        target,
+        readOnly,
+        consistency,
+        bindOptions,
+        volumeOptions,
+        imageOptions,
+        tmpfsOptions,
+        clusterOptions);
+  }
+
   /** Returns the form that Swarm stores; a mount without a type is a bind mount. */
   Mount stored() {
     return new Mount(

@@ -10,6 +10,7 @@ import io.skep.model.spec.ResolutionMode;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateDeadline;
@@ -39,6 +40,7 @@ final class ServiceChecks {
         () -> update("rollback", spec.rollbackConfig()),
         () -> UpdateDeadline.check(spec),
         () -> DataPolicy.check(spec),
+        () -> SocketLabels.check(spec),
         () -> endpoint(spec.endpointSpec()),
         () -> job(spec));
   }

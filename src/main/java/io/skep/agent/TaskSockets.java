@@ -1,0 +1,115 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.EngineException;
+import io.skep.model.Principal;
+import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Mount;
+import io.skep.protocol.AssignedTask;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives each task that mounts Docker's socket a socket of the swarm's API in its place. As no other
+ * task has the same one, it tells the API who the client is.
+ */
+final class TaskSockets {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskSockets.class);
+  private static final String FILE = "task.sock";
+
+  private final MemoryFolder memory;
+  private final @Nullable ApiSockets api;
+
+  /** With null for the API, tasks get their mounts as written. */
+  TaskSockets(MemoryFolder memory, @Nullable ApiSockets api) {
+    this.memory = memory;
+    this.api = api;
+  }
+
+  /**
+   * Opens the task's socket if it needs one, and returns the mounts for its container.
+   *
+   * @param spec the task's spec with its templates expanded
+   * @throws EngineException if the task cannot have the socket that it asks for
+   */
+  List<Mount> mounts(AssignedTask task, ContainerSpec spec) {
+    List<Mount> written = Objects.requireNonNullElse(spec.mounts(), List.of());
+    if (written.isEmpty()) {
+      return written;
+    }
+    SocketLabels labels = labels(task);
+    ApiSockets served = api;
+    if (served == null) {
+      if (labels.role() != null) {
+        throw EngineException.refused(
+            SocketLabels.ROLE + " needs the engine on the same host as Skep");
+      }
+      return written;
+    }
+    HostSockets host = served.host();
+    if (written.stream().anyMatch(host::isApi)) {
+      try {
+        served.awaitServing();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw EngineException.unavailable("given up while the API starts", e);
+      }
+    }
+    return host.mounts(written, labels, () -> open(task, served));
+  }
+
+  private Path open(AssignedTask task, ApiSockets served) {
+    try {
+      Path socket =
+          memory
+              .make(task.id().value())
+              .orElseThrow(() -> new IOException("this node has no file system in memory (tmpfs)"))
+              .resolve(FILE);
+      served.open(socket, Principal.task(task.name()), labels(task).role());
+      return socket;
+    } catch (IOException | UncheckedIOException e) {
+      throw EngineException.refused("cannot open the task's socket of the API: " + e.getMessage());
+    }
+  }
+
+  /** Serves the sockets that an earlier daemon gave to these tasks, and deletes all others. */
+  void resume(List<AssignedTask> tasks) {
+    if (api == null) {
+      return;
+    }
+    Set<Path> opened = new HashSet<>();
+    for (AssignedTask task : tasks) {
+      try {
+        if (memory.has(task.id().value())) {
+          opened.add(open(task, api));
+        }
+      } catch (EngineException e) {
+        LOG.error("task {}: {}", task.name(), e.words());
+      }
+    }
+    api.remount(opened);
+    memory.keepOnly(tasks.stream().map(task -> task.id().value()).collect(Collectors.toSet()));
+  }
+
+  /** Closes and deletes the task's socket, if it has one. */
+  void delete(AssignedTask task) {
+    String id = task.id().value();
+    if (api != null && memory.has(id)) {
+      api.close(memory.make(id).orElseThrow().resolve(FILE));
+      memory.delete(id);
+    }
+  }
+
+  private static SocketLabels labels(AssignedTask task) {
+    return SocketLabels.of(task.serviceLabels(), task.spec());
+  }
+}

@@ -1,0 +1,32 @@
+package io.skep.api.http;
+
+import io.skep.model.Principal;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** A unix socket that only one client can reach, so that all its connections are that client's. */
+public final class ClientSocket implements AutoCloseable {
+  private final Listener listener;
+  private final Principal client;
+
+  /** Creates the socket's file. Connections wait until {@link #serveBy} is called. */
+  public ClientSocket(Path path, Principal client) throws IOException {
+    this.listener = Listener.open(new ListenAddress.Unix(path));
+    this.client = client;
+  }
+
+  /** Who is at its other end. */
+  public Principal client() {
+    return client;
+  }
+
+  /** Passes all connections to this server. */
+  public void serveBy(ApiServer server) {
+    listener.start(accepted -> server.serve(new Listener.Accepted(accepted.duplex(), client)));
+  }
+
+  @Override
+  public void close() {
+    listener.close();
+  }
+}

@@ -1,0 +1,90 @@
+package io.skep.daemon.socket;
+
+import io.skep.daemon.socket.SystemCalls.Call;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+
+/** Reads and changes the mounts of a running container. Needs Linux 5.2. */
+final class ContainerMounts {
+  // Constants of the kernel's interface.
+  private static final long AT_FDCWD = -100;
+  private static final long O_CLOEXEC = 0x80000;
+  private static final long OPEN_TREE_CLONE = 1;
+  private static final long MOVE_MOUNT_F_EMPTY_PATH = 4;
+  private static final long CLONE_FS = 0x200;
+  private static final long CLONE_NEWNS = 0x20000;
+  private static final long MNT_DETACH = 2;
+  private static final long UMOUNT_NOFOLLOW = 8;
+  private static final long MS_RDONLY = 1;
+  private static final long MS_REMOUNT = 0x20;
+  private static final long MS_BIND = 0x1000;
+  private static final long MS_PRIVATE = 0x40000;
+
+  private final long pid;
+  private final String table;
+
+  /**
+   * Reads the mounts of a container by its first process.
+   *
+   * @throws IOException if this host has no such process in that container
+   */
+  ContainerMounts(String container, long pid) throws IOException {
+    this.pid = pid;
+    this.table =
+        Files.readString(Path.of("/proc/" + pid + "/mountinfo"), StandardCharsets.ISO_8859_1);
+    // Files such as /etc/hostname come from a directory with the container's id.
+    if (!table.contains(container)) {
+      throw new IOException("process " + pid + " does not have the container's mounts");
+    }
+  }
+
+  /** Counts the mounts of files with this name. The kernel adds a suffix to deleted ones. */
+  long liveMountsOf(Path file) {
+    return table
+        .lines()
+        .filter(line -> line.split(" ", -1)[3].endsWith("/" + file.getFileName()))
+        .count();
+  }
+
+  /** Mounts a file of the host in place of what is mounted at the target. */
+  void replace(Path source, String target, boolean readOnly)
+      throws IOException, InterruptedException {
+    FutureTask<Boolean> work =
+        new FutureTask<>(
+            () -> {
+              try (SystemCalls kernel = new SystemCalls()) {
+                replace(kernel, kernel.text(source.toString()), kernel.text(target), readOnly);
+                return true;
+              }
+            });
+    // A thread of its own, as it never comes back from the container's namespace.
+    Thread.ofPlatform().daemon().name("remount").start(work);
+    try {
+      work.get();
+    } catch (ExecutionException e) {
+      throw new IOException(String.valueOf(e.getCause()), e);
+    }
+  }
+
+  private void replace(SystemCalls kernel, long source, long target, boolean readOnly)
+      throws IOException {
+    long copy = kernel.open(Call.OPEN_TREE, AT_FDCWD, source, OPEN_TREE_CLONE | O_CLOEXEC);
+    long namespace =
+        kernel.open(Call.OPENAT, AT_FDCWD, kernel.text("/proc/" + pid + "/ns/mnt"), O_CLOEXEC);
+    kernel.require(Call.UNSHARE, CLONE_FS);
+    kernel.require(Call.SETNS, namespace, CLONE_NEWNS);
+    // From here on all paths are the container's, so its links cannot lead to the host. Nothing
+    // can be mounted on a deleted file; an interrupted attempt may have unmounted that already.
+    kernel.attempt(Call.UMOUNT2, target, MNT_DETACH | UMOUNT_NOFOLLOW);
+    kernel.require(
+        Call.MOVE_MOUNT, copy, kernel.text(""), AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);
+    kernel.require(Call.MOUNT, 0, target, 0, MS_PRIVATE);
+    if (readOnly) {
+      kernel.require(Call.MOUNT, 0, target, 0, MS_REMOUNT | MS_BIND | MS_RDONLY);
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.skep.daemon.socket;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Calls the kernel from one thread, and owns the memory and descriptors of the calls. They go by
+ * number, as the C library has had functions for all of them only since glibc 2.36.
+ */
+final class SystemCalls implements AutoCloseable {
+  private static final int ARGUMENTS = 5;
+  private static final MethodHandle SYSCALL = link();
+  private static final long ERRNO =
+      Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+
+  /** The calls, with their numbers on x86-64 and on arm64. */
+  enum Call {
+    CLOSE(3, 57),
+    MOUNT(165, 40),
+    UMOUNT2(166, 39),
+    OPENAT(257, 56),
+    UNSHARE(272, 97),
+    SETNS(308, 268),
+    OPEN_TREE(428, 428),
+    MOVE_MOUNT(429, 429);
+
+    private final long amd64;
+    private final long arm64;
+
+    Call(long amd64, long arm64) {
+      this.amd64 = amd64;
+      this.arm64 = arm64;
+    }
+
+    private long number() throws IOException {
+      String architecture = System.getProperty("os.arch", "");
+      return switch (architecture) {
+        case "amd64" -> amd64;
+        case "aarch64" -> arm64;
+        default ->
+            throw new IOException(
+                "architecture: " + architecture + " (expected: amd64 or aarch64)");
+      };
+    }
+  }
+
+  private final Arena arena = Arena.ofConfined();
+  private final MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
+  private final List<Long> descriptors = new ArrayList<>();
+
+  /** Returns the address of a C string. */
+  long text(String text) {
+    return arena.allocateFrom(text).address();
+  }
+
+  /** Makes a call that returns a descriptor, which is closed with this object. */
+  long open(Call call, long... arguments) throws IOException {
+    long descriptor = require(call, arguments);
+    descriptors.add(descriptor);
+    return descriptor;
+  }
+
+  /** Makes a call that must succeed. */
+  long require(Call call, long... arguments) throws IOException {
+    long result = attempt(call, arguments);
+    if (result < 0) {
+      throw new IOException(
+          call.name().toLowerCase(Locale.ROOT)
+              + " failed with errno "
+              + state.get(ValueLayout.JAVA_INT, ERRNO));
+    }
+    return result;
+  }
+
+  /** Makes a call, with 0 for missing arguments; returns -1 if it fails. */
+  long attempt(Call call, long... arguments) throws IOException {
+    long number = call.number();
+    long[] all = Arrays.copyOf(arguments, ARGUMENTS);
+    try {
+      return (long) SYSCALL.invokeExact(state, number, all[0], all[1], all[2], all[3], all[4]);
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+  }
+
+  @SuppressWarnings("restricted")
+  private static MethodHandle link() {
+    MemoryLayout[] words = new MemoryLayout[1 + ARGUMENTS];
+    Arrays.fill(words, ValueLayout.JAVA_LONG);
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow("syscall"),
+        FunctionDescriptor.of(ValueLayout.JAVA_LONG, words),
+        Linker.Option.firstVariadicArg(1),
+        Linker.Option.captureCallState("errno"));
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (arena) {
+      for (long descriptor : descriptors) {
+        attempt(Call.CLOSE, descriptor);
+      }
+    }
+  }
+}

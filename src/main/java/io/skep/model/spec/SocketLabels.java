@@ -1,0 +1,91 @@
+package io.skep.model.spec;
+
+import io.skep.model.Immutable;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.validation.SpecFault;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a task gets for a mount of Docker's socket. The labels count on the service and on its
+ * containers alike, so that a limit is never ignored for being in the wrong place.
+ *
+ * @param engine whether it gets the plain engine instead of the swarm's API
+ * @param role the role that it has at the API; null for all rights
+ */
+public record SocketLabels(boolean engine, @Nullable String role) {
+  /** The label that chooses between {@code swarm} and {@code engine}. */
+  public static final String SOCKET = "io.skep.socket";
+
+  /** The label with the name of a role. */
+  public static final String ROLE = SOCKET + ".role";
+
+  /** Returns what the tasks of this spec get. */
+  public static SocketLabels of(ServiceSpec spec) {
+    return of(spec.labels(), spec.taskTemplate());
+  }
+
+  /** Returns what a task gets, by the labels that its service had when it was created. */
+  public static SocketLabels of(@Nullable Map<String, String> service, @Nullable TaskSpec task) {
+    Map<String, String> labels = merged(service, task);
+    String role = labels.get(ROLE);
+    return new SocketLabels(role == null && "engine".equals(labels.get(SOCKET)), role);
+  }
+
+  /** Returns the first fault of the labels, except that of an unknown role. */
+  public static Optional<SpecFault> check(ServiceSpec spec) {
+    Map<String, String> labels = merged(spec.labels(), spec.taskTemplate());
+    for (Map.Entry<String, String> label : labels.entrySet()) {
+      String key = label.getKey();
+      if (!key.equals(SOCKET) && !key.equals(ROLE)) {
+        return fault("label", key, SOCKET + " or " + ROLE);
+      }
+      String ofService = Immutable.sortedOrEmpty(spec.labels()).get(key);
+      if (ofService != null && !ofService.equals(label.getValue())) {
+        return fault(
+            key, label.getValue() + " on the container", ofService + ", as on the service");
+      }
+    }
+    String socket = labels.getOrDefault(SOCKET, "swarm");
+    if (!socket.equals("swarm") && !socket.equals("engine")) {
+      return fault(SOCKET, socket, "swarm or engine; for a role, use " + ROLE);
+    }
+    return socket.equals("engine") && labels.containsKey(ROLE)
+        ? fault(ROLE, labels.get(ROLE), "none with " + SOCKET + "=engine, which knows no roles")
+        : Optional.empty();
+  }
+
+  /** Returns a fault if the role is not one of these. */
+  public Optional<SpecFault> checkRole(Set<String> known) {
+    return role == null || known.contains(role)
+        ? Optional.empty()
+        : fault(ROLE, role, "one of " + known);
+  }
+
+  private static Optional<SpecFault> fault(String what, String value, String expected) {
+    return Optional.of(SpecFault.invalid(what + ": " + value + " (expected: " + expected + ")"));
+  }
+
+  private static Map<String, String> merged(
+      @Nullable Map<String, String> service, @Nullable TaskSpec task) {
+    ContainerSpec container = task == null ? null : task.containerSpec();
+    Map<String, String> labels = new TreeMap<>();
+    addOwn(service, labels);
+    addOwn(container == null ? null : container.labels(), labels);
+    return labels;
+  }
+
+  private static void addOwn(@Nullable Map<String, String> from, Map<String, String> to) {
+    if (from != null) {
+      from.forEach(
+          (key, value) -> {
+            if (key.startsWith(SOCKET)) {
+              to.put(key, value);
+            }
+          });
+    }
+  }
+}
