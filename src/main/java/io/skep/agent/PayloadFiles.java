@@ -1,5 +1,6 @@
 package io.skep.agent;
 
+import io.skep.agent.engine.Confinement;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.FileTarget;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,11 +51,12 @@ final class PayloadFiles {
    * Writes the files of a task.
    *
    * @param spec the task's spec with its templates expanded
+   * @param engine asked only if there are files
    * @return one bind mount for each file
    * @throws TemplateException if a payload is missing, a template cannot be expanded, or the owner
    *     of a file is not a number
    */
-  List<Mount> write(AssignedTask task, ContainerSpec spec) {
+  List<Mount> write(AssignedTask task, ContainerSpec spec, Supplier<Confinement> engine) {
     List<Wanted> files = files(task, spec);
     if (files.isEmpty()) {
       return List.of();
@@ -76,11 +79,11 @@ final class PayloadFiles {
       byte[] bytes = TaskTemplates.payload(task, spec, each.payload(), named);
       Path file = folder.resolve(Integer.toString(mounts.size()));
       try {
-        write(file, bytes, each.file());
+        write(file, bytes, each.file(), engine.get());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      mounts.add(bound(file, each.target()));
+      mounts.add(Mount.bind(file.toString(), each.target().toString(), true));
     }
     return mounts;
   }
@@ -95,14 +98,15 @@ final class PayloadFiles {
         .orElseThrow(() -> new TemplateException(kind + " target " + name + " not found"));
   }
 
-  private static void write(Path file, byte[] bytes, FileTarget target) throws IOException {
+  private static void write(Path file, byte[] bytes, FileTarget target, Confinement engine)
+      throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
     Files.createFile(
         fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.write(fresh, bytes, StandardOpenOption.WRITE);
-    int uid = number(target.uid());
-    int gid = number(target.gid());
+    int uid = engine.users().onHost(number(target.uid()));
+    int gid = engine.groups().onHost(number(target.gid()));
     if (!Objects.equals(Files.getAttribute(fresh, "unix:uid"), uid)
         || !Objects.equals(Files.getAttribute(fresh, "unix:gid"), gid)) {
       Files.setAttribute(fresh, "unix:gid", gid);
@@ -119,11 +123,6 @@ final class PayloadFiles {
     } catch (NumberFormatException e) {
       throw new TemplateException("strconv.Atoi: parsing \"" + given + "\": invalid syntax");
     }
-  }
-
-  private static Mount bound(Path file, Path target) {
-    return new Mount(
-        "bind", file.toString(), target.toString(), true, null, null, null, null, null, null);
   }
 
   /** Whether the task uses secrets or configs and their files are missing. */

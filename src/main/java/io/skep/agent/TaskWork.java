@@ -17,7 +17,6 @@ import io.skep.model.template.TemplateException;
 import io.skep.protocol.AssignedTask;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +97,7 @@ final class TaskWork {
     }
     String made;
     try {
-      ContainerRequest request = ContainerRequest.of(task, ready(task));
+      ContainerRequest request = request(task);
       made = engine.create(networks.trouble().isPresent() ? request.alone() : request);
     } catch (TemplateException e) {
       files.delete(task);
@@ -120,12 +119,14 @@ final class TaskWork {
             .findFirst();
   }
 
-  /** The spec for the container: templates expanded, and mounts for secrets and configs added. */
-  private ContainerSpec ready(AssignedTask task) {
+  /** Expands the templates, and provides the socket and the files that the container mounts. */
+  private ContainerRequest request(AssignedTask task) {
     ContainerSpec expanded = TaskTemplates.spec(task, spec(task));
-    List<Mount> all = new ArrayList<>(sockets.mounts(task, expanded));
-    all.addAll(files.write(task, expanded));
-    return expanded.expanded(expanded.hostname(), expanded.env(), all);
+    List<Mount> mounts = sockets.mounts(task, expanded);
+    return ContainerRequest.of(
+        task,
+        expanded.expanded(expanded.hostname(), expanded.env(), mounts),
+        files.write(task, expanded, engine::confinement));
   }
 
   /** Tasks with a container whose secrets and configs were lost when the host restarted. */
@@ -140,7 +141,7 @@ final class TaskWork {
 
   /** Writes the files of secrets and configs again for an existing container. */
   List<Mount> restore(AssignedTask task) {
-    return files.write(task, TaskTemplates.spec(task, spec(task)));
+    return files.write(task, TaskTemplates.spec(task, spec(task)), engine::confinement);
   }
 
   /** Starts the container unless it was started before, and returns its state. */
@@ -154,6 +155,11 @@ final class TaskWork {
       try {
         // The host may have restarted since the container was created.
         sockets.mounts(task, TaskTemplates.spec(task, spec(task)));
+        if (files.lacks(task) && engine.confinement().selinux()) {
+          // The engine would mount empty directories in place of files that it is to label.
+          throw EngineException.refused(
+              "its secrets and configs were lost when the host restarted");
+        }
         engine.start(task.name());
       } catch (EngineException e) {
         throwIfTemporary(e);

@@ -3,6 +3,7 @@ package io.skep.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.agent.engine.Confinement;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.model.spec.container.ContainerSpec;
@@ -64,7 +65,7 @@ final class PayloadFilesTest {
 
   private List<Mount> write(AssignedTask task) {
     ContainerSpec spec = Tasks.container(task);
-    return files.write(task, TaskTemplates.spec(task, spec));
+    return files.write(task, TaskTemplates.spec(task, spec), () -> Confinement.NONE);
   }
 
   @Test

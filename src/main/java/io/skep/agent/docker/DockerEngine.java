@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
@@ -58,6 +59,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final ContainerNetworking networks;
   private final Interruptions interruptions;
 
+  /** Kept until the events end, as only a restart of the engine changes it. */
+  private volatile @Nullable Confinement confinement;
+
   /**
    * Creates a client for the engine at {@code unix:///path} or {@code tcp://host:port}; connects on
    * first use.
@@ -94,6 +98,16 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       }
       return EngineApi.JSON.createArrayNode(); // A proxy before the engine may forbid this route.
     }
+  }
+
+  @Override
+  public Confinement confinement() {
+    Confinement known = confinement;
+    if (known == null) {
+      known = ConfinementReader.read(api.get("/info", QueryString.NONE));
+      confinement = known;
+    }
+    return known;
   }
 
   @Override
@@ -221,6 +235,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   private String createIn(ContainerRequest request) {
     ObjectNode body = ContainerJson.of(request, api.version());
+    request
+        .files()
+        .forEach(
+            file ->
+                HostConfigJson.addFile(body.withObjectProperty("HostConfig"), file, confinement()));
     List<ContainerNetworking.Joined> joined = networks.resolve(request);
     networks.putFirst(joined, body);
     String id = create(request, body);
@@ -328,6 +347,8 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       throw EngineException.unavailable("engine: an event that is no JSON", e);
     } catch (IOException e) {
       throw api.broken(e);
+    } finally {
+      confinement = null;
     }
     throw EngineException.unavailable("engine: the events end");
   }

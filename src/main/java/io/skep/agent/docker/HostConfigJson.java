@@ -2,6 +2,7 @@ package io.skep.agent.docker;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.model.spec.LogDriver;
@@ -10,6 +11,7 @@ import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.DnsConfig;
+import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.node.Resources;
 import io.skep.protocol.OverlayAttachment;
 import java.util.Arrays;
@@ -42,6 +44,18 @@ final class HostConfigJson {
     host.list("SecurityOpt", SecurityOptions.of(request.spec().privileges()));
     CdiDevices.request(request.generic(), host.json);
     return host.json;
+  }
+
+  /**
+   * Mounts a secret or config. Only {@code Binds} can ask the engine to give a file the SELinux
+   * label of its container, and that notation has no way to write a colon.
+   */
+  static void addFile(ObjectNode host, Mount file, Confinement confinement) {
+    if (confinement.selinux() && !String.valueOf(file.target()).contains(":")) {
+      host.withArrayProperty("Binds").add(file.source() + ":" + file.target() + ":ro,Z");
+    } else {
+      host.withArrayProperty("Mounts").add(EngineApi.JSON.<ObjectNode>valueToTree(file));
+    }
   }
 
   /** The container port in the engine's notation, such as {@code 80/tcp}. */

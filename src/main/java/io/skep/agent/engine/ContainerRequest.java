@@ -9,6 +9,7 @@ import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.OverlayAttachment;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param overlays overlay networks to join. If all three lists are empty, the container joins the
  *     default bridge
  * @param mesh whether the container publishes ports in the routing mesh
+ * @param files the mounts of its secrets and configs
  */
 public record ContainerRequest(
     String name,
@@ -41,7 +43,8 @@ public record ContainerRequest(
     List<NetworkAttachment> networks,
     List<NodeNetwork> made,
     List<OverlayAttachment> overlays,
-    boolean mesh) {
+    boolean mesh,
+    List<Mount> files) {
   /** Copies the collections. */
   public ContainerRequest {
     labels = Immutable.sortedOrEmpty(labels);
@@ -50,12 +53,13 @@ public record ContainerRequest(
     networks = List.copyOf(networks);
     made = List.copyOf(made);
     overlays = List.copyOf(overlays);
+    files = List.copyOf(files);
   }
 
   /**
    * Creates the request for a task; {@code spec} is the task's spec with its templates expanded.
    */
-  public static ContainerRequest of(AssignedTask task, ContainerSpec spec) {
+  public static ContainerRequest of(AssignedTask task, ContainerSpec spec, List<Mount> files) {
     return new ContainerRequest(
         task.name(),
         TaskLabels.of(task, spec),
@@ -67,14 +71,15 @@ public record ContainerRequest(
         orEmpty(task.spec().networks()),
         task.met().networks(),
         task.met().overlays(),
-        !ingressPorts(task).isEmpty());
+        !ingressPorts(task).isEmpty(),
+        files);
   }
 
   /** The same container outside of networks that span the swarm. */
   public ContainerRequest alone() {
     return new ContainerRequest(
         name, labels, spec, resources, generic, logDriver, hostPorts, networks, made, List.of(),
-        false);
+        false, files);
   }
 
   /** The ports to publish through the ingress network on every node. */

@@ -19,6 +19,9 @@ public interface Engine {
   /** The node's description, without its TLS information, which the caller adds. */
   NodeDescription describe();
 
+  /** What files need so that containers can read them. */
+  Confinement confinement();
+
   /**
    * Pulls an image; returns when the pull is complete.
    *

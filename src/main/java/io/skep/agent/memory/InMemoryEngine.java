@@ -1,5 +1,6 @@
 package io.skep.agent.memory;
 
+import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
@@ -296,5 +297,10 @@ public final class InMemoryEngine implements Engine {
       CallLog.hang();
     }
     throw EngineException.unavailable(operation + ": " + fault);
+  }
+
+  @Override
+  public Confinement confinement() {
+    return Confinement.NONE;
   }
 }

@@ -1,6 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.ContainerNetworks;
+import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
@@ -87,6 +88,11 @@ final class CertifiedEngine implements Engine {
   @Override
   public void pull(String image, @Nullable String registryAuth, Runnable answered) {
     engine.pull(image, registryAuth, answered);
+  }
+
+  @Override
+  public Confinement confinement() {
+    return engine.confinement();
   }
 
   @Override

@@ -43,7 +43,8 @@ final class HostConfigJsonTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                false));
+                false,
+                List.of()));
     host.retain("Memory", "MemorySwap", "MemorySwappiness");
     assertThat(host.toString()).isEqualTo("{" + expected + "}");
   }

@@ -1,0 +1,39 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.Confinement;
+import io.skep.agent.engine.IdMap;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds out whether an engine uses user namespaces or SELinux. */
+final class ConfinementReader {
+  /** The API tells the remapped root only by the name of the engine's directory. */
+  private static final Pattern REMAPPED = Pattern.compile(".*/(\\d{1,10})\\.(\\d{1,10})");
+
+  private ConfinementReader() {}
+
+  /** Parses a response of {@code /info}. */
+  static Confinement read(JsonNode info) {
+    List<String> options =
+        info.path("SecurityOptions").valueStream().map(JsonNode::asText).toList();
+    boolean selinux = options.contains("name=selinux");
+    Matcher root = REMAPPED.matcher(info.path("DockerRootDir").asText());
+    return options.contains("name=userns") && root.matches()
+        ? new Confinement(
+            ids(root.group(1), "/etc/subuid"), ids(root.group(2), "/etc/subgid"), selinux)
+        : new Confinement(IdMap.SAME, IdMap.SAME, selinux);
+  }
+
+  private static IdMap ids(String root, String file) {
+    try {
+      return IdMap.of(Long.parseLong(root), Files.readAllLines(Path.of(file)));
+    } catch (IOException missing) {
+      return IdMap.of(Long.parseLong(root), List.of());
+    }
+  }
+}

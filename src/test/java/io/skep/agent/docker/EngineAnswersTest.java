@@ -1,0 +1,43 @@
+package io.skep.agent.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.agent.Tasks;
+import io.skep.agent.engine.ContainerRequest;
+import io.skep.model.spec.container.Mount;
+import io.skep.protocol.AssignedTask;
+import io.skep.testbed.JsonServer;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the agent makes of answers that the engines of the tests do not give. */
+final class EngineAnswersTest {
+  private static DockerEngine engine(JsonServer server) {
+    server.answer("/version", "{'ApiVersion':'1.47'}");
+    return new DockerEngine(URI.create(server.url().replace("http", "tcp")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "name=selinux | \"Binds\":[\"/run/0:/key:ro,Z\"]",
+        "name=apparmor | \"Source\":\"/run/0\""
+      })
+  void anEngineWithSelinuxIsAskedToLabelSecrets(String option, String sent) throws IOException {
+    try (JsonServer server = new JsonServer();
+        DockerEngine engine = engine(server)) {
+      server.answer("/info", "{'SecurityOptions':['" + option + "']}");
+      AssignedTask task = Tasks.of("t1");
+      engine.create(
+          ContainerRequest.of(
+              task, Tasks.container(task), List.of(Mount.bind("/run/0", "/key", true))));
+      assertThat(server.requests("/containers/create").getFirst())
+          .contains(sent)
+          .containsOnlyOnce("/run/0");
+    }
+  }
+}
