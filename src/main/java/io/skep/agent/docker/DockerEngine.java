@@ -123,8 +123,10 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       while (progress.hasNextValue()) {
         JsonNode step = progress.nextValue();
         answered.run(); // the engine's first output comes after the image's manifest
-        if (step.has("error")) {
-          throw EngineException.refused(step.get("error").asText());
+        if (step.hasNonNull("errorDetail") || step.hasNonNull("error")) {
+          throw EngineException.refused(
+              step.at("/errorDetail/message")
+                  .asText(step.path("error").asText("the pull failed: " + step)));
         }
       }
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.skep.agent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.Tasks;
 import io.skep.agent.engine.ContainerRequest;
@@ -12,6 +13,7 @@ import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the agent makes of answers that the engines of the tests do not give. */
 final class EngineAnswersTest {
@@ -38,6 +40,21 @@ final class EngineAnswersTest {
       assertThat(server.requests("/containers/create").getFirst())
           .contains(sent)
           .containsOnlyOnce("/run/0");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'errorDetail':{'message':'no space'}}",
+        "{'error':'no space'}",
+        "{'errorDetail':{'code':1},'error':'no space'}"
+      })
+  void aPullFailsByEitherField(String last) throws IOException {
+    try (JsonServer server = new JsonServer();
+        DockerEngine engine = engine(server)) {
+      server.answer("/images/create", "{'status':'Pulling'}" + last);
+      assertThatThrownBy(() -> engine.pull("app", null, () -> {})).hasMessage("no space");
     }
   }
 }
