@@ -1,5 +1,7 @@
 package io.skep.api.service;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.ActiveSwarm;
 import io.skep.api.ErrorResponses;
@@ -33,6 +35,7 @@ import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.validation.Unsupported;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Set;
@@ -73,15 +76,18 @@ public final class ServiceChanges {
               .thenApply(
                   commandResult -> {
                     ErrorResponses.requireDone(commandResult);
-                    return ApiResponse.json(201, new Created(id.value()));
+                    return ApiResponse.json(
+                        201, new Created(id.value(), ServiceWarnings.of(swarm, spec)));
                   });
         });
   }
 
-  private record Created(@com.fasterxml.jackson.annotation.JsonProperty("ID") String id) {}
+  private record Created(
+      @JsonProperty("ID") String id,
+      @JsonProperty("Warnings") @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable List<String> warnings) {}
 
-  private record Updated(
-      @com.fasterxml.jackson.annotation.JsonProperty("Warnings") @Nullable List<String> warnings) {}
+  private record Updated(@JsonProperty("Warnings") @Nullable List<String> warnings) {}
 
   CompletionStage<ApiResponse> update(ApiRequest request) {
     ServiceSpec sent = DockerMapper.serviceSpec(request.json(), request.version());
@@ -120,7 +126,9 @@ public final class ServiceChanges {
         .thenApply(
             commandResult -> {
               ErrorResponses.requireDone(commandResult);
-              return updated();
+              return back
+                  ? updated()
+                  : ApiResponse.json(200, new Updated(ServiceWarnings.of(swarm, spec)));
             });
   }
 
@@ -220,6 +228,8 @@ public final class ServiceChanges {
     }
     ErrorResponses.require(ServiceSpecs.invalid(spec));
     ErrorResponses.require(TemplateChecks.fault(spec));
+    ErrorResponses.require(
+        Unsupported.refusal(before == null ? null : before.value().spec(), spec));
     Automation.check(spec);
     SocketLabels socket = SocketLabels.of(spec);
     if (before == null || !socket.equals(SocketLabels.of(before.value().spec()))) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -56,6 +57,18 @@ public final class Template {
     template.root = dot;
     template.run(template.nodes, dot);
     return template.out.toString();
+  }
+
+  /** Returns why the template of a secret or config cannot be parsed; empty if it can. */
+  public static Optional<String> payloadFault(String source) {
+    Set<String> names = new HashSet<>(Builtins.NAMES);
+    names.addAll(List.of("join", "env", "secret", "config"));
+    try {
+      new Parser(NAME, source, names).parse();
+      return Optional.empty();
+    } catch (TemplateException e) {
+      return Optional.of(e.words());
+    }
   }
 
   private void run(List<TemplateNode> some, Object dot) {

@@ -3,6 +3,7 @@ package io.skep.model.spec.container;
 import io.skep.model.spec.DockerJson;
 import io.skep.model.spec.OmitZero;
 import io.skep.model.spec.validation.SpecFaults;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A mount of a container: a host directory, a volume, a tmpfs or the like. */
@@ -41,7 +42,7 @@ public record Mount(
   /** Returns the form that Swarm stores; a mount without a type is a bind mount. */
   Mount stored() {
     return new Mount(
-        SpecFaults.isEmpty(type) ? "bind" : type,
+        SpecFaults.isEmpty(type) ? "bind" : SpecFaults.orEmpty(type).toLowerCase(Locale.ROOT),
         source,
         target,
         readOnly,

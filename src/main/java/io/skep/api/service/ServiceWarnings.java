@@ -1,0 +1,65 @@
+package io.skep.api.service;
+
+import io.skep.api.ActiveSwarm;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.model.ConfigId;
+import io.skep.model.EntityKind;
+import io.skep.model.SecretId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ConfigReference;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.SecretReference;
+import io.skep.model.spec.validation.Unsupported;
+import io.skep.model.template.Template;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the warnings for the client that creates or updates a service. */
+final class ServiceWarnings {
+  private ServiceWarnings() {}
+
+  /** Returns them; null if there are none, as Swarm does. */
+  static @Nullable List<String> of(ActiveSwarm swarm, ServiceSpec spec) {
+    List<String> warnings = new ArrayList<>(Unsupported.warnings(spec));
+    SwarmView view = swarm.view().current();
+    Optional<ContainerSpec> container =
+        Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec);
+    for (ConfigReference each : container.map(ContainerSpec::configs).orElse(List.of())) {
+      String id = String.valueOf(each.configId());
+      templateFault(
+              swarm,
+              EntityKind.CONFIG.persistenceId(id),
+              view.shared().configs().get(new ConfigId(id)))
+          .ifPresent(
+              why -> warnings.add("Skep cannot expand config " + each.configName() + ": " + why));
+    }
+    for (SecretReference each : container.map(ContainerSpec::secrets).orElse(List.of())) {
+      String id = String.valueOf(each.secretId());
+      // Without the reason, which quotes the secret.
+      templateFault(
+              swarm,
+              EntityKind.SECRET.persistenceId(id),
+              view.shared().secrets().get(new SecretId(id)))
+          .ifPresent(
+              why ->
+                  warnings.add("Skep cannot expand the template of secret " + each.secretName()));
+    }
+    return warnings.isEmpty() ? null : warnings;
+  }
+
+  private static Optional<String> templateFault(
+      ActiveSwarm swarm, String object, @Nullable Versioned<SealedPayload> held) {
+    return held == null || held.value().spec().templating() == null
+        ? Optional.empty()
+        : swarm
+            .secrets()
+            .payload(object, held.value().sealed())
+            .flatMap(bytes -> Template.payloadFault(new String(bytes, StandardCharsets.UTF_8)));
+  }
+}

@@ -1,0 +1,81 @@
+package io.skep.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.http.RawClient;
+import io.skep.api.json.DockerMapper;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.validation.Unsupported;
+import io.skep.testbed.LocalDaemon;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What Skep cannot run is said to the client that asks for it, not only in a failed task. */
+final class UnsupportedServicesTest extends ApiBench {
+  private static final String CLUSTER = "'Mounts':[{'Type':'Cluster','Source':'v','Target':'/v'}]";
+
+  private static String service(String fields) {
+    return ("{'Name':'s','TaskTemplate':{'ContainerSpec':{'Image':'a'," + fields + "}}}")
+        .replace('\'', '"');
+  }
+
+  private RawClient.Answer submit(String path, String body) throws IOException {
+    return client
+        .send(
+            "POST %s HTTP/1.1\r\nHost: d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+                .formatted(path, body.length(), body))
+        .answer("POST");
+  }
+
+  private RawClient.Answer change(String fields) throws IOException {
+    JsonNode version = LocalDaemon.json(client.get("/services/s").body()).at("/Version/Index");
+    return submit("/services/s/update?version=" + version, service(fields));
+  }
+
+  @Test
+  void aClusterVolumeIsRefused() throws IOException {
+    RawClient.Answer refused = submit("/services/create", service(CLUSTER));
+    assertThat(refused.status()).isEqualTo(501);
+    assertThat(refused.body()).contains("mount /v: type cluster");
+    assertThat(submit("/services/create", service("'User':'a'")).body()).doesNotContain("Warnings");
+    assertThat(change(CLUSTER).status()).isEqualTo(501);
+  }
+
+  @Test
+  void aServiceThatHasOneAlreadyIsOnlyWarned() {
+    ServiceSpec stored = DockerMapper.read(LocalDaemon.json(service(CLUSTER)), ServiceSpec.class);
+    assertThat(Unsupported.refusal(stored, stored)).isEmpty();
+    assertThat(Unsupported.warnings(stored)).singleElement().asString().contains("type cluster");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'Mounts':[{'Type':'npipe','Source':'p','Target':'p'}]",
+        "'Isolation':'hyperv'",
+        "'Privileges':{'CredentialSpec':{'File':'f'}}"
+      })
+  void optionsForWindowsGetAWarning(String fields) throws IOException {
+    assertThat(submit("/services/create", service(fields)).body())
+        .contains("Warnings", "needs a Windows node");
+    assertThat(change(fields).body()).contains("Warnings", "needs a Windows node");
+  }
+
+  @Test
+  void aTemplateBeyondSkepsLanguageGetsAWarning() throws IOException {
+    String data =
+        Base64.getEncoder()
+            .encodeToString("{{env `A`}}{{define `a`}}{{end}}".getBytes(StandardCharsets.UTF_8));
+    String config = "{'Name':'c','Templating':{'Name':'golang'},'Data':'" + data + "'}";
+    JsonNode id =
+        LocalDaemon.json(submit("/configs/create", config.replace('\'', '"')).body()).path("ID");
+    String fields = "'Configs':[{'ConfigID':" + id + ",'ConfigName':'c','File':{'Name':'c'}}]";
+    assertThat(submit("/services/create", service(fields)).body())
+        .contains("cannot expand config c", "{{define}} is not supported");
+  }
+}
