@@ -272,6 +272,7 @@ quickstart() {
 Skep is running. Try these commands next:
 
   export DOCKER_HOST=$host
+  $0 context                      # keeps that for later shells and ssh:// clients
   docker service scale sample=3
   docker service ps sample
   docker service logs -f sample

@@ -40,6 +40,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RebalanceCommand.class,
       AccessCommand.class,
       TokenCommand.class,
+      ContextCommand.class,
       MoveCommand.class,
       HealthCommand.class,
       DoctorCommand.class,
