@@ -7,7 +7,7 @@ services:
     pull_policy: never
     network_mode: host
     pid: host
-    # For networks, see skep.service; the daemon also writes to /proc/sys/net.
+    # For networks and mounted sockets, see skep.service; the daemon also writes to /proc/sys/net.
     cap_add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE]
     security_opt: [apparmor=unconfined, systempaths=unconfined]
     restart: unless-stopped

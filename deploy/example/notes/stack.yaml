@@ -89,7 +89,7 @@ services:
       - source: prometheus.yml
         target: /etc/prometheus/prometheus.yml
     volumes:
-      - ${SOCKET:-/run/skep/skep.sock}:/var/run/docker.sock
+      - ${SOCKET:-/var/run/docker.sock}:/var/run/docker.sock
     deploy:
       placement:
         constraints: [node.role == manager]

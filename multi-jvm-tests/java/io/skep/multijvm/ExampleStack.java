@@ -96,9 +96,6 @@ public final class ExampleStack implements Callable<Integer> {
         new ProcessBuilder("sh", EXAMPLE.resolve("images.sh").toString(), images.toString());
     script.environment().put("DOCKER_HOST", member.host().engineUri().toString());
     Ran.of(LIMIT.multipliedBy(2), script).orThrow();
-    // The address that stack.yaml expects.
-    member.shell(
-        "mkdir -p /run/skep; ln -s %s /run/skep/skep.sock".formatted(member.api().getPath()));
   }
 
   private String docker(String... command) {
