@@ -34,6 +34,11 @@ final class TaskTemplates {
         slot);
   }
 
+  /** Expands one field of a spec that {@link #spec} has accepted. */
+  static String text(AssignedTask task, String template) {
+    return Template.expand(template, context(task).dot(), Map.of());
+  }
+
   /** Returns the spec with its templates expanded; throws {@link TemplateException}. */
   static ContainerSpec spec(AssignedTask task, ContainerSpec spec) {
     return SpecTemplates.expand(spec, context(task));

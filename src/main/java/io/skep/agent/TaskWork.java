@@ -189,14 +189,20 @@ final class TaskWork {
     return !task.met().overlays().isEmpty() || !ContainerRequest.ingressPorts(task).isEmpty();
   }
 
+  private TaskStatus running(AssignedTask task, ContainerView container) {
+    return new RemoteVolumes(engine).addTo(taskStatuses.running(container, remarks(task)), task);
+  }
+
   private StepResult whileStarting(AssignedTask task, ContainerView container) {
     return switch (container.health()) {
       case NONE -> {
         awaitListening(task, container);
-        yield StepResult.of(taskStatuses.running(container, remarks(task)));
+        yield StepResult.of(running(task, container));
       }
-      case HEALTHY -> StepResult.of(taskStatuses.running(container, remarks(task)));
-      case STARTING -> StepResult.of(taskStatuses.starting("starting", container));
+      case HEALTHY -> StepResult.of(running(task, container));
+      case STARTING ->
+          StepResult.of(
+              new RemoteVolumes(engine).addTo(taskStatuses.starting("starting", container), task));
       case UNHEALTHY -> StepResult.UNHEALTHY;
     };
   }
@@ -227,8 +233,7 @@ final class TaskWork {
       return StepResult.of(ended(container, "starting"));
     }
     // The container did run, if only briefly. Report RUNNING too, so that no state is skipped.
-    return StepResult.of(
-        taskStatuses.running(container, remarks(task)), ended(container, "started"));
+    return StepResult.of(running(task, container), ended(container, "started"));
   }
 
   /** Checks the state of a container that was running. */

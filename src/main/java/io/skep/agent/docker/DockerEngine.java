@@ -135,6 +135,17 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public boolean isRemoteVolume(String name) {
+    // Only other drivers allow other names.
+    return !name.matches("[\\w.-]+")
+        || find("/volumes/" + name)
+            .filter(
+                volume ->
+                    VolumeReader.isRemote(volume, local ? VolumeReader::mountTable : () -> ""))
+            .isPresent();
+  }
+
+  @Override
   public boolean hasImage(String image) {
     String digest = image.substring(image.indexOf('@') + 1);
     return find("/images/" + image + "/json")

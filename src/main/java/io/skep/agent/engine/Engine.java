@@ -92,4 +92,7 @@ public interface Engine {
    * EngineException} when the connection breaks.
    */
   void watch(EngineWatcher watcher);
+
+  /** Whether a volume exists and keeps its data elsewhere than on the disk of this node. */
+  boolean isRemoteVolume(String name);
 }

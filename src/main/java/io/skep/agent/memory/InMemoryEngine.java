@@ -303,4 +303,9 @@ public final class InMemoryEngine implements Engine {
   public Confinement confinement() {
     return Confinement.NONE;
   }
+
+  @Override
+  public boolean isRemoteVolume(String name) {
+    return false;
+  }
 }

@@ -96,6 +96,11 @@ final class CertifiedEngine implements Engine {
   }
 
   @Override
+  public boolean isRemoteVolume(String name) {
+    return engine.isRemoteVolume(name);
+  }
+
+  @Override
   public boolean hasImage(String image) {
     return engine.hasImage(image);
   }

@@ -6,16 +6,19 @@ import io.skep.model.spec.container.VolumeOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Tells which volumes keep a task's data on the disk of its node. */
 public final class LocalVolumes {
-  /** File systems whose data are on other hosts, or end with the container. */
+  /** File systems whose data are on other hosts. */
   private static final Pattern ELSEWHERE =
       Pattern.compile(
-          "nfs.*|cifs|smb.*|ceph|glusterfs|lustre|beegfs|gpfs|gfs2|ocfs2|davfs|efs|tmpfs|ramfs"
+          "nfs.*|cifs|smb.*|ceph|glusterfs|lustre|beegfs|gpfs|gfs2|ocfs2|davfs|efs"
               + "|fuse\\.(glusterfs|ceph.*|sshfs|s3fs|rclone|juicefs|mfs|seaweedfs|gcsfuse)");
+
+  private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
   /** A name that differs for each task, so that no other task could use the volume. */
   private static final Pattern OF_ONE_TASK = Pattern.compile("\\{\\{[^}]*\\.Task\\.(ID|Name)\\b");
@@ -51,12 +54,13 @@ public final class LocalVolumes {
 
   /** Whether a volume with this driver and these options is on the disk of its node. */
   public static boolean isLocal(@Nullable String driver, @Nullable Map<String, String> options) {
+    String type = options == null ? null : options.get("type");
     return (driver == null || driver.isEmpty() || driver.equals("local"))
-        && (options == null || isLocalFileSystem(options.getOrDefault("type", "")));
+        && (type == null || !(isShared(type) || IN_MEMORY.contains(type)));
   }
 
-  /** Whether a file system of this type keeps its data on the node. */
-  public static boolean isLocalFileSystem(@Nullable String type) {
-    return type == null || !ELSEWHERE.matcher(type).matches();
+  /** Whether a file system of this type keeps its data on other hosts. */
+  public static boolean isShared(String type) {
+    return ELSEWHERE.matcher(type).matches();
   }
 }

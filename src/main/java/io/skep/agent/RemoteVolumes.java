@@ -1,0 +1,45 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineException;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.TaskStatus;
+import io.skep.protocol.AssignedTask;
+import java.util.List;
+
+/**
+ * Tells the managers of volumes that look local in the spec and are not, as with an NFS volume that
+ * was created beforehand. Their slot need not wait for this node.
+ */
+record RemoteVolumes(Engine engine) {
+  /** Returns the status of a container that has started, with such volumes. */
+  TaskStatus addTo(TaskStatus status, AssignedTask task) {
+    List<String> remote =
+        LocalVolumes.of(task.spec()).stream()
+            .filter(source -> isRemote(TaskTemplates.text(task, source)))
+            .toList();
+    ContainerStatus container = status.containerStatus();
+    return remote.isEmpty() || container == null
+        ? status
+        : new TaskStatus(
+            status.timestamp(),
+            status.state(),
+            status.message(),
+            status.err(),
+            new ContainerStatus(
+                container.containerId(), container.pid(), container.exitCode(), remote),
+            status.portStatus());
+  }
+
+  private boolean isRemote(String volume) {
+    try {
+      return engine.isRemoteVolume(volume);
+    } catch (EngineException e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      return false; // The task runs all the same, and its slot stays on the safe side.
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.spec.LocalVolumes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Reads from the engine's description of a volume where its data are. */
+final class VolumeReader {
+  private VolumeReader() {}
+
+  /**
+   * Whether the volume is not on this node's disk.
+   *
+   * @param mountTable that of the engine's host, for a volume that binds a directory
+   */
+  static boolean isRemote(JsonNode volume, Supplier<String> mountTable) {
+    Map<String, String> options = Map.of("type", volume.at("/Options/type").asText());
+    if (!LocalVolumes.isLocal(volume.path("Driver").asText(), options)) {
+      return true;
+    }
+    String directory = volume.at("/Options/device").asText() + "/";
+    return volume.at("/Options/o").asText().contains("bind")
+        && mountTable
+            .get()
+            .lines()
+            .map(line -> line.split(" "))
+            .filter(mount -> directory.startsWith(mount[1].replace("\\040", " ") + "/"))
+            .reduce((outer, later) -> later[1].length() >= outer[1].length() ? later : outer)
+            .filter(mount -> LocalVolumes.isShared(mount[2]))
+            .isPresent();
+  }
+
+  /** Returns this host's mounts. Asking the directory itself could hang on a dead file server. */
+  static String mountTable() {
+    try {
+      return new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      return ""; // The volume then counts as local, which is the safe side.
+    }
+  }
+}
