@@ -12,10 +12,21 @@ import org.jspecify.annotations.Nullable;
 /** Answers this node's containers as long as it has overlay networks. Not thread-safe. */
 final class ContainerNames implements Closeable {
   private final StandIn standIn = new StandIn();
+  private final InnerResolvers inner = new InnerResolvers();
   private @Nullable NameServer server;
 
   /** Whether the stand-in of an earlier daemon has ended. */
   private boolean relieved;
+
+  /**
+   * Listens in new containers, before rules send their questions there. Returns the first process
+   * of each container in which it listens.
+   */
+  Set<Long> prepare(
+      Endpoints endpoints, List<OverlayNetwork> networks, List<NetworkedContainer> containers) {
+    return inner.open(
+        new NameTable(endpoints, networks.stream().map(OverlayNetwork::id).toList()), containers);
+  }
 
   /**
    * Replaces what is answered.
@@ -29,6 +40,8 @@ final class ContainerNames implements Closeable {
       List<OverlayNetwork> networks,
       List<NetworkedContainer> containers)
       throws IOException, InterruptedException {
+    Knowledge knowledge = Knowledge.of(endpoints, networks, containers);
+    inner.know(knowledge.names(), containers);
     if (addresses.isEmpty()) {
       if (server != null) {
         standIn.dismiss();
@@ -38,7 +51,7 @@ final class ContainerNames implements Closeable {
     }
     NameServer running = server == null ? new NameServer() : server;
     server = running;
-    running.know(Knowledge.of(endpoints, networks, containers));
+    running.know(knowledge);
     running.listen(addresses);
     if (!relieved) {
       StandIn.relieve();
@@ -54,6 +67,7 @@ final class ContainerNames implements Closeable {
 
   @Override
   public void close() throws IOException {
+    inner.close();
     if (server != null) {
       server.close();
       server = null;

@@ -29,6 +29,9 @@ final class KernelSettings {
   private final Shell shell = new Shell();
   private Map<TablePlace, AppliedTable> applied = new HashMap<>();
 
+  /** Where tables were written last, even if that has failed. */
+  private Set<TablePlace> places = Set.of();
+
   /** Whether the last commands failed, so that nobody knows what the kernel holds. */
   private boolean failed;
 
@@ -111,7 +114,7 @@ final class KernelSettings {
               tables.put(place, new AppliedTable(table, count, kept ? sum : ""));
               after.append(Connections.newlyReachable(place, old.ruleset(), table));
             });
-    write(alignment.script() + after + removal(wanted, before));
+    write(alignment.script() + after + removal(wanted, before) + disconnected(wanted));
     Map<Long, Long> written = alignment.script().isEmpty() ? changes : changes(wanted);
     tables.replaceAll(
         (place, table) ->
@@ -191,6 +194,17 @@ final class KernelSettings {
       failed = true;
       throw new IllegalStateException(errors);
     }
+  }
+
+  /** Removes the tables of containers that have left all networks, and may run on. */
+  private String disconnected(WantedNetworks wanted) {
+    String script =
+        places.stream()
+            .filter(place -> place.pid() > 0 && !wanted.tables().containsKey(place))
+            .map(Removal::table)
+            .collect(Collectors.joining());
+    places = Set.copyOf(wanted.tables().keySet());
+    return script;
   }
 
   private static String removal(WantedNetworks wanted, @Nullable WantedNetworks old) {

@@ -53,22 +53,9 @@ final class NameServerPorts implements Closeable {
       throws IOException {
     InetSocketAddress at = new InetSocketAddress(address, PORT);
     try {
-      // A daemon and its stand-in may both have the ports while one takes over from the other.
-      DatagramSocket udp = new DatagramSocket(null);
-      try {
-        udp.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-        udp.bind(at);
-        ServerSocket tcp = new ServerSocket();
-        tcp.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-        tcp.bind(at);
-        NameServerPorts ports = new NameServerPorts(udp, tcp, threads, answerer);
-        threads.execute(ports::receive);
-        threads.execute(ports::accept);
-        return ports;
-      } catch (IOException e) {
-        udp.close();
-        throw e;
-      }
+      NameServerPorts ports = bind(at, threads, answerer);
+      ports.serve();
+      return ports;
     } catch (IOException e) {
       throw new IOException(
           "no names for containers: port 53 at %s: %s (another name server on this host must not"
@@ -76,6 +63,29 @@ final class NameServerPorts implements Closeable {
               + " listen on all addresses)",
           e);
     }
+  }
+
+  /** Takes the ports in this thread's network namespace; questions wait until {@link #serve}. */
+  static NameServerPorts bind(InetSocketAddress at, Executor threads, Answerer answerer)
+      throws IOException {
+    NameServerPorts ports =
+        new NameServerPorts(new DatagramSocket(null), new ServerSocket(), threads, answerer);
+    try {
+      // A daemon and its stand-in may both have the ports while one takes over from the other.
+      ports.udp.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+      ports.udp.bind(at);
+      ports.tcp.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+      ports.tcp.bind(at);
+      return ports;
+    } catch (IOException e) {
+      ports.close();
+      throw e;
+    }
+  }
+
+  void serve() {
+    threads.execute(this::receive);
+    threads.execute(this::accept);
   }
 
   private void receive() {

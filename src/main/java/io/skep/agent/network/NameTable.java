@@ -52,6 +52,11 @@ final class NameTable {
     return in(networks).flatMap(names -> names.nameOf(address).stream()).findFirst();
   }
 
+  /** Whether it has the names of one of these networks. */
+  boolean hasAny(Collection<String> networks) {
+    return networks.stream().anyMatch(present::contains);
+  }
+
   private Stream<NetworkNames> in(Collection<String> networks) {
     return networks.stream()
         .filter(present::contains)

@@ -343,7 +343,13 @@ public final class NodeNetworks implements ContainerNetworks {
         node == null || node.address().isEmpty()
             ? WantedNetworks.NONE
             : WantedNetworks.of(
-                endpoints, node, Overlays.ownAddress(node), networks, here, ports::has);
+                endpoints,
+                node,
+                Overlays.ownAddress(node),
+                networks,
+                here,
+                names.prepare(endpoints, networks, here),
+                ports::has);
     List<String> repairs = List.of();
     if (!wanted.equals(WantedNetworks.NONE) || !wanted.equals(before)) {
       List<String> differences = kernel.align(wanted, before, keys, now.port(), look);

@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.network.KernelReading.TablePlace;
 import java.util.List;
 
 /** Scripts that remove Skep's settings from the kernel. They ignore what is not there. */
@@ -35,6 +36,11 @@ final class Removal {
         """
             .formatted(Alignment.COMMENT));
     return script.toString();
+  }
+
+  /** A table in a container. */
+  static String table(TablePlace place) {
+    return quiet(place.in("nft delete table " + place.table()));
   }
 
   private static String quiet(String command) {

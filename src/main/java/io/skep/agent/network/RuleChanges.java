@@ -74,7 +74,8 @@ final class RuleChanges {
     return counts;
   }
 
-  private static boolean enter(long pid) {
+  /** Moves this platform thread to the network namespace of a process; false if it has ended. */
+  static boolean enter(long pid) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment file = arena.allocateFrom("/proc/" + pid + "/ns/net");
       int opened = (int) OPEN.invokeExact(file, CLOSE_ON_EXEC);

@@ -80,6 +80,7 @@ final class StandIn {
         .filter(option -> option.matches("-XX:(AOTCache=.*|[+]UseCompactObjectHeaders)"))
         .forEach(command::add);
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx32m", "-Xss512k"));
+    command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-Xlog:disable", "-cp", System.getProperty("java.class.path")));
     command.add(StandInNameServer.class.getName());
     return command;

@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.network.NameServer.Knowledge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +19,12 @@ public final class StandInNameServer {
   /** Runs it; takes no arguments. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     NameRecords records = NameRecords.read(StandIn.RECORDS);
-    try (NameServer server = new NameServer()) {
-      server.know(records.knowledge());
+    try (NameServer server = new NameServer();
+        InnerResolvers inner = new InnerResolvers()) {
+      Knowledge knowledge = records.knowledge();
+      server.know(knowledge);
       server.listen(records.addresses());
+      inner.open(knowledge.names(), records.containers());
       while (hasOverlays()) {
         Thread.sleep(LOOK_MILLIS);
       }

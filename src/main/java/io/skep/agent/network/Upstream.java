@@ -24,6 +24,9 @@ final class Upstream {
   private static final Path CONFIG = Path.of("/etc/resolv.conf");
   private static final int PORT = 53;
 
+  /** Room for an answer over UDP, in bytes: four times what servers usually send at most. */
+  private static final int LARGEST = 16_384;
+
   /** Returns the host's own name servers. */
   List<String> ofHost() {
     try {
@@ -44,7 +47,9 @@ final class Upstream {
     for (String server : servers) {
       InetSocketAddress address = new InetSocketAddress(server, PORT);
       try {
-        return overTcp ? overTcp(address, query) : overUdp(address, query);
+        return overTcp
+            ? overTcp(new Socket(), address, query, LIMIT_MILLIS)
+            : overUdp(new DatagramSocket(), address, query, LIMIT_MILLIS);
       } catch (IOException e) {
         LOG.debug("name server {}: {}", server, e.toString());
       }
@@ -52,12 +57,14 @@ final class Upstream {
     return new byte[0];
   }
 
-  private static byte[] overUdp(InetSocketAddress server, byte[] query) throws IOException {
-    try (DatagramSocket socket = new DatagramSocket()) {
-      socket.setSoTimeout(LIMIT_MILLIS);
+  /** Asks a server through a socket, and closes it. */
+  static byte[] overUdp(DatagramSocket socket, InetSocketAddress server, byte[] query, int millis)
+      throws IOException {
+    try (socket) {
+      socket.setSoTimeout(millis);
       socket.connect(server);
       socket.send(new DatagramPacket(query, query.length));
-      byte[] space = new byte[65_535];
+      byte[] space = new byte[LARGEST];
       DatagramPacket answer = new DatagramPacket(space, space.length);
       do {
         socket.receive(answer);
@@ -66,10 +73,12 @@ final class Upstream {
     }
   }
 
-  private static byte[] overTcp(InetSocketAddress server, byte[] query) throws IOException {
-    try (Socket socket = new Socket()) {
-      socket.connect(server, LIMIT_MILLIS);
-      socket.setSoTimeout(LIMIT_MILLIS);
+  /** Asks a server through a socket, and closes it. */
+  static byte[] overTcp(Socket socket, InetSocketAddress server, byte[] query, int millis)
+      throws IOException {
+    try (socket) {
+      socket.connect(server, millis);
+      socket.setSoTimeout(millis);
       socket.getOutputStream().write(framed(query));
       DataInputStream input = new DataInputStream(socket.getInputStream());
       byte[] answer = new byte[input.readUnsignedShort()];

@@ -45,8 +45,10 @@ final class VirtualIps {
       ip daddr @idle reject
       ip6 daddr @idle6 meta l4proto tcp reject with tcp reset
       ip6 daddr @idle6 reject
+      %s
       }
-      """;
+      """
+          .formatted(InnerResolver.NO_REFUSAL);
 
   /**
    * For containers that were connected to a network later, and ask the host's name servers. This
@@ -62,14 +64,18 @@ final class VirtualIps {
    * Containers with the same table.
    *
    * @param resolved as in {@link NetworkedContainer}
+   * @param inner whether they have an {@link InnerResolver}
    */
-  record Members(Set<String> networks, boolean resolved) {}
+  record Members(Set<String> networks, boolean resolved, boolean inner) {}
 
   /** Returns the table for such containers. */
   static Ruleset table(Endpoints endpoints, Members members) {
     Ruleset.Builder table = new Ruleset.Builder();
     Set<String> networks = members.networks();
     table.chain("names");
+    if (members.inner()) {
+      table.rule("names", InnerResolver.REDIRECT);
+    }
     if (!members.resolved()) {
       table.rule("names", ASK_HERE);
     }

@@ -45,6 +45,7 @@ record WantedNetworks(
    *
    * @param networks the overlay networks that the engine has and this node can carry
    * @param local the address from which this host sends to other nodes; empty for any
+   * @param inner the first process of each container that has an {@link InnerResolver}
    * @param mayTake whether no other program on this node uses a port
    */
   static WantedNetworks of(
@@ -53,6 +54,7 @@ record WantedNetworks(
       String local,
       List<OverlayNetwork> networks,
       List<NetworkedContainer> containers,
+      Set<Long> inner,
       Predicate<PublishedPort> mayTake) {
     NetworkState state = endpoints.state();
     List<VxlanDevice> devices = new ArrayList<>();
@@ -82,7 +84,8 @@ record WantedNetworks(
       joined.remove(NetworkEngine.MESH);
       if (!joined.isEmpty()) {
         TablePlace place = new TablePlace(container.pid(), VirtualIps.TABLE);
-        Members members = new Members(joined, container.resolved());
+        Members members =
+            new Members(joined, container.resolved(), inner.contains(container.pid()));
         tables.put(place, made.computeIfAbsent(members, key -> VirtualIps.table(endpoints, key)));
         corrections.put(place, ContainerInterfaces.corrections(container));
       }

@@ -112,7 +112,7 @@ final class KernelSettingsTest {
             true,
             List.of());
     return WantedNetworks.of(
-        new Endpoints(state), SELF, "", List.of(network), List.of(client), port -> true);
+        new Endpoints(state), SELF, "", List.of(network), List.of(client), Set.of(), port -> true);
   }
 
   private static TaskEndpoint task(String id, String address, boolean ready) {

@@ -28,7 +28,7 @@ final class SilentNodeTest {
   }
 
   private Collection<String> behindVirtualIps() {
-    var members = new VirtualIps.Members(Set.of("back"), true);
+    var members = new VirtualIps.Members(Set.of("back"), true, true);
     return VirtualIps.table(new Endpoints(swarm.state()), members).elements().get("tasks").values();
   }
 

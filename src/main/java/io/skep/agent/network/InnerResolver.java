@@ -1,0 +1,110 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.NetworkedContainer;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Rcode;
+
+/**
+ * Takes the questions of one container before the engine's resolver does, inside the container's
+ * network namespace.
+ *
+ * <p>The engine knows the host names of its own node's containers, and would answer with these
+ * alone where tasks on other nodes or a service have the same name. With the option {@code ndots}
+ * it passes on no name without a dot. So the swarm's names are answered here. The rest goes to the
+ * engine, which knows its local networks and asks the {@link NameServer} for all else.
+ */
+final class InnerResolver implements Closeable {
+  private static final String ENGINE = "127.0.0.11";
+
+  /** Questions from this address reach the engine. */
+  private static final String PASSED_ON = "127.0.0.12";
+
+  /** Above the ports that the kernel gives to clients. */
+  private static final int PORT = 61_953;
+
+  /** The rule that brings a container's questions here. */
+  static final String REDIRECT =
+      "ip daddr %s ip saddr != %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
+          .formatted(ENGINE, PASSED_ON, ENGINE, PORT);
+
+  /** The rule that lets clients try again, not fail, between a daemon and its stand-in. */
+  static final String NO_REFUSAL =
+      "ip saddr %s ip daddr != %s icmp type destination-unreachable drop"
+          .formatted(ENGINE, PASSED_ON);
+
+  /** The engine tries three servers for 4 s each. */
+  private static final int ENGINE_MILLIS = 12_000;
+
+  private record Known(NameTable names, NetworkedContainer container) {}
+
+  private final Semaphore passing;
+  private final NameServerPorts ports;
+  private volatile Known known;
+
+  /**
+   * Begins to answer.
+   *
+   * @param passing limits the questions that wait for the engine
+   * @throws IOException if the container has ended, or uses the port itself
+   */
+  InnerResolver(NameTable names, NetworkedContainer container, Executor threads, Semaphore passing)
+      throws IOException {
+    this.passing = passing;
+    this.known = new Known(names, container);
+    InetSocketAddress at = new InetSocketAddress(ENGINE, PORT);
+    this.ports =
+        ContainerSockets.open(
+            container.pid(),
+            () ->
+                NameServerPorts.bind(
+                    at, threads, (query, from, overTcp) -> answer(query, overTcp)));
+    ports.serve();
+  }
+
+  void know(NameTable names, NetworkedContainer container) {
+    known = new Known(names, container);
+  }
+
+  private byte[] answer(byte[] query, boolean overTcp) throws IOException, InterruptedException {
+    Known now = known;
+    Message asked = new Message(query);
+    Optional<byte[]> own =
+        NameAnswers.of(asked, now.names(), now.container().addresses().keySet(), overTcp);
+    if (own.isPresent()) {
+      return own.get();
+    }
+    passing.acquire();
+    try {
+      return askEngine(now.container().pid(), query, overTcp);
+    } catch (IOException e) {
+      return NameAnswers.error(asked, Rcode.SERVFAIL);
+    } finally {
+      passing.release();
+    }
+  }
+
+  private static byte[] askEngine(long pid, byte[] query, boolean overTcp) throws IOException {
+    InetSocketAddress from = new InetSocketAddress(PASSED_ON, 0);
+    InetSocketAddress to = new InetSocketAddress(ENGINE, 53);
+    if (overTcp) {
+      try (SocketChannel channel = ContainerSockets.open(pid, SocketChannel::open)) {
+        return Upstream.overTcp(channel.bind(from).socket(), to, query, ENGINE_MILLIS);
+      }
+    }
+    return Upstream.overUdp(
+        ContainerSockets.open(pid, () -> new DatagramSocket(from)), to, query, ENGINE_MILLIS);
+  }
+
+  @Override
+  public void close() throws IOException {
+    ports.close();
+  }
+}
