@@ -1,5 +1,6 @@
 package io.skep.agent;
 
+import io.skep.model.ObservedContainer;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
@@ -7,7 +8,6 @@ import io.skep.protocol.OverlayNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -32,10 +32,19 @@ public interface ContainerNetworks extends AutoCloseable {
   void listen(Consumer<InLine> listener);
 
   /**
-   * Sets who gives back the address of a plain container that was removed. It gets the container's
-   * key and the network's id, and may be asked again.
+   * Tells the managers of containers that belong to no task. It gets the container's key and the
+   * network's id, must not block, and is asked again until they know.
    */
-  void releaseBy(BiConsumer<String, String> release);
+  interface PlainContainers {
+    /** The container is gone, so its address is free. */
+    void removed(String container, String network);
+
+    /** The container has started, stopped or got another name. */
+    void changed(String container, String network, ObservedContainer observed);
+  }
+
+  /** Sets who tells the managers of plain containers. */
+  void reportTo(PlainContainers managers);
 
   /** Takes news from the managers, in the order in which they were sent. */
   void update(NetworkUpdate update);

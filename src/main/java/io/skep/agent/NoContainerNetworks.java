@@ -1,5 +1,6 @@
 package io.skep.agent;
 
+import io.skep.agent.ContainerNetworks.PlainContainers;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
@@ -7,7 +8,6 @@ import io.skep.protocol.OverlayNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Stands for the networks of a node that cannot carry them. */
@@ -25,7 +25,7 @@ final class NoContainerNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void releaseBy(BiConsumer<String, String> release) {
+  public void reportTo(PlainContainers managers) {
     // No container gets an address here.
   }
 

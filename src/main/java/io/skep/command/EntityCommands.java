@@ -15,6 +15,8 @@ import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.cluster.ClusterRejection;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
+import io.skep.entity.network.NetworkCommand.ObserveContainer;
+import io.skep.entity.network.NetworkEvent.ContainerObserved;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.refusal.CommandRefused;
@@ -174,6 +176,11 @@ public final class EntityCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> network(NetworkId id, NetworkCommand command, Meta meta) {
     AdmissionRule rule = NetworkRules.of(view(), id, command);
+    if (command instanceof ObserveContainer) {
+      return since(
+          ContainerObserved.FORMAT,
+          () -> jointly(rule, EntityKind.NETWORK, id.value(), command, meta));
+    }
     return inTime(
         joint.decide(
             rule,

@@ -16,12 +16,14 @@ import io.skep.entity.network.Network;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.DetachContainer;
+import io.skep.entity.network.NetworkCommand.ObserveContainer;
 import io.skep.model.Cause;
 import io.skep.model.ContainerEndpoint;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
+import io.skep.model.ObservedContainer;
 import io.skep.model.Principal;
 import io.skep.protocol.OverlayAttachment;
 import io.skep.protocol.OverlayNetwork;
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class ContainerAttachmentRoute {
   public static final String ATTACH = "/control/v1/attach";
   public static final String DETACH = "/control/v1/detach";
+  public static final String OBSERVE = "/control/v1/observe";
 
   /**
    * A container to connect.
@@ -55,6 +58,17 @@ public final class ContainerAttachmentRoute {
   /** A container to disconnect; the network is given by its id. */
   public record Detach(String container, String network) {}
 
+  /** What a node has seen of a connected container; the network is given by its id. */
+  public record Observe(String container, String network, ObservedContainer observed) {
+    /** Refuses a request that says nothing. */
+    public Observe {
+      Objects.requireNonNull(observed, "observed");
+    }
+  }
+
+  /** The response to {@link Observe}. */
+  public record Observed(boolean done) {}
+
   /** The response to {@link Detach}. */
   public record Detached(boolean done) {}
 
@@ -71,6 +85,7 @@ public final class ContainerAttachmentRoute {
   public ControlRoutes routes() {
     return ControlRoutes.none()
         .with("POST", ATTACH, Access.MEMBER, this::attach)
+        .with("POST", OBSERVE, Access.MEMBER, this::observe)
         .with("POST", DETACH, Access.MEMBER, this::detach);
   }
 
@@ -118,6 +133,20 @@ public final class ContainerAttachmentRoute {
       throw new ControlException(503, "network " + network.name() + " has just been removed");
     }
     return new OverlayAttachment(overlay, address);
+  }
+
+  private CompletionStage<HttpResponse> observe(ControlRequest request) {
+    NodeId node = sender(request);
+    return request
+        .json(Observe.class)
+        .thenCompose(
+            seen ->
+                tell(
+                    node,
+                    new NetworkId(seen.network()),
+                    new ObserveContainer(key(node, seen.container()), seen.observed()),
+                    "report " + seen.observed().name()))
+        .thenApply(done -> ControlJson.ok(new Observed(true)));
   }
 
   private CompletionStage<HttpResponse> detach(ControlRequest request) {

@@ -6,8 +6,10 @@ import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.AllocatedAddress;
+import io.skep.model.ContainerEndpoint;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
+import io.skep.model.ObservedContainer;
 import io.skep.model.ServiceAddresses;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -272,17 +274,22 @@ public final class NetworkFeed {
     Versioned<Network> network = view.shared().networks().get(id);
     return network == null
         ? List.of()
-        : network.value().containers().values().stream()
-            .map(
-                each ->
-                    new TaskEndpoint(
-                        TaskEndpoint.plain(id.value(), each.container()),
-                        each.name(),
-                        each.aliases(),
-                        "",
-                        each.node().value(),
-                        Map.of(id.value(), each.ip()),
-                        true))
-            .toList();
+        : network.value().containers().values().stream().map(each -> container(id, each)).toList();
+  }
+
+  private static TaskEndpoint container(NetworkId network, ContainerEndpoint container) {
+    ObservedContainer observed = container.observed();
+    Set<String> aliases = new LinkedHashSet<>(container.aliases());
+    if (observed != null) {
+      aliases.addAll(observed.hostnames());
+    }
+    return new TaskEndpoint(
+        TaskEndpoint.plain(network.value(), container.container()),
+        container.name(),
+        List.copyOf(aliases),
+        "",
+        container.node().value(),
+        Map.of(network.value(), container.ip()),
+        observed == null || observed.running());
   }
 }

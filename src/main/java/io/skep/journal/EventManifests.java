@@ -136,6 +136,7 @@ final class EventManifests {
               entry(NetworkEvent.NetworkCreated.class, "network-created", 1),
               entry(NetworkEvent.ContainerAttached.class, "container-attached", 1),
               entry(NetworkEvent.ContainerDetached.class, "container-detached", 1),
+              entry(NetworkEvent.ContainerObserved.class, "container-observed", 1),
               entry(NetworkEvent.NetworkRemoved.class, "network-removed", 1));
       case SUBSCRIPTION ->
           Stream.of(

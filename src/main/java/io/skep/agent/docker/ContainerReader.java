@@ -5,6 +5,7 @@ import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.ContainerView.Phase;
+import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.PortConfig;
@@ -89,6 +90,21 @@ final class ContainerReader {
         all,
         labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER),
         servers.isEmpty() ? List.of() : List.of(servers.split(",")));
+  }
+
+  /**
+   * Parses one element of {@code /containers/json} for its name; links add names with two slashes.
+   */
+  static NetworkEngine.Listed named(JsonNode json) {
+    String name =
+        json.path("Names")
+            .valueStream()
+            .map(each -> each.asText().replaceFirst("^/", ""))
+            .filter(each -> !each.contains("/"))
+            .findFirst()
+            .orElse("");
+    return new NetworkEngine.Listed(
+        json.path("Id").asText(), name, phase(json.path("State").asText()) == Phase.RUNNING);
   }
 
   private static Phase phase(String status) {

@@ -28,7 +28,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +46,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
           + "\"event\":[\"die\",\"oom\",\"destroy\",\"health_status\"]}";
 
   private static final String NETWORK_EVENTS =
-      "{\"event\":[\"start\",\"die\",\"destroy\",\"connect\",\"disconnect\"]}";
+      "{\"event\":[\"start\",\"die\",\"destroy\",\"rename\",\"connect\",\"disconnect\"]}";
 
   private final EngineApi api;
 
@@ -209,13 +209,20 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public Set<String> containers() {
-    Set<String> found = new HashSet<>();
+  public Map<String, NetworkEngine.Listed> containers() {
+    Map<String, NetworkEngine.Listed> found = new HashMap<>();
     for (JsonNode each : api.get("/containers/json", QueryString.of("all", 1))) {
-      found.add(each.path("Id").asText());
-      found.add(each.path("Labels").path(TaskLabels.CONTAINER).asText(""));
+      NetworkEngine.Listed container = ContainerReader.named(each);
+      found.put(container.id(), container);
+      // An image that was committed from a container passes its label on; the oldest comes last.
+      found.put(each.path("Labels").path(TaskLabels.CONTAINER).asText(""), container);
     }
     return found;
+  }
+
+  @Override
+  public Optional<String> hostname(String container) {
+    return find(path(container, "/json")).map(found -> found.at("/Config/Hostname").asText());
   }
 
   /** The container's first process; 0 if it does not run any more. */

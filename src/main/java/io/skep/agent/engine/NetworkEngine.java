@@ -2,7 +2,8 @@ package io.skep.agent.engine;
 
 import io.skep.protocol.OverlayNetwork;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the node's networking needs of an engine that runs containers on this host. All methods
@@ -21,12 +22,18 @@ public interface NetworkEngine {
   /** Makes this node's part of an overlay network, unless it exists. */
   void ensure(OverlayNetwork network);
 
+  /** A container on the engine. */
+  record Listed(String id, String name, boolean running) {}
+
   /**
-   * Lists the ids of all containers, running or not, and the values of their labels {@link
+   * Lists all containers, running or not, by their ids and by the values of their labels {@link
    * TaskLabels#CONTAINER}.
    */
-  Set<String> containers();
+  Map<String, Listed> containers();
 
-  /** Runs a callback whenever a container starts, ends or changes its networks. */
+  /** The host name of a container; empty if the container is gone. */
+  Optional<String> hostname(String container);
+
+  /** Runs a callback whenever a container starts, ends or changes its name or its networks. */
   void watchNetworks(Runnable changed);
 }

@@ -1,17 +1,22 @@
 package io.skep.agent.network;
 
+import io.skep.agent.ContainerNetworks.PlainContainers;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.model.NodeId;
+import io.skep.model.ObservedContainer;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * This node's containers in networks of the swarm, as its engine last listed them. Also gives back
- * the addresses of plain containers that were removed.
+ * This node's containers in networks of the swarm, as its engine last listed them. Also tells the
+ * managers what has become of plain containers.
  */
 final class LocalContainers {
   /**
@@ -27,12 +32,14 @@ final class LocalContainers {
   private final RemovedContainers removed;
 
   // Guarded by this.
-  private BiConsumer<String, String> release = (container, network) -> {};
   private int looks = LOOKS;
 
   private volatile List<NetworkedContainer> containers = List.of();
+  private volatile @Nullable PlainContainers managers;
 
-  /** Used by the thread of the rounds only. */
+  // Used by the thread of the rounds only.
+  private final ChangedContainers changes = new ChangedContainers();
+  private Map<String, NetworkEngine.Listed> listed = Map.of();
   private int checks;
 
   LocalContainers(NodeId self, NetworkEngine engine) {
@@ -40,9 +47,8 @@ final class LocalContainers {
     this.removed = new RemovedContainers(self.value());
   }
 
-  /** Sets who gives back an address; see {@link io.skep.agent.ContainerNetworks#releaseBy}. */
-  synchronized void releaseBy(BiConsumer<String, String> next) {
-    release = next;
+  void reportTo(PlainContainers next) {
+    managers = next;
   }
 
   /** Containers may have changed, and are listed in the next rounds. */
@@ -59,10 +65,6 @@ final class LocalContainers {
     boolean look = looks > 0;
     looks = Math.max(0, looks - 1);
     return look;
-  }
-
-  private synchronized BiConsumer<String, String> release() {
-    return release;
   }
 
   /** The containers that were listed last. */
@@ -82,15 +84,40 @@ final class LocalContainers {
       if (look) {
         containers = engine.networked();
       }
-      List<TaskEndpoint> plain = removed.known(now);
-      if (!plain.isEmpty() && (look || ++checks % LOOK_FOR_REMOVED == 0)) {
-        for (TaskEndpoint gone : removed.among(plain, engine.containers(), System.nanoTime())) {
-          gone.addresses().keySet().forEach(network -> release().accept(gone.container(), network));
-        }
+      PlainContainers to = managers;
+      if (to != null) {
+        report(removed.known(now), look, to);
       }
       return Optional.empty();
     } catch (EngineException e) {
       return Optional.of(e);
     }
+  }
+
+  private void report(List<TaskEndpoint> plain, boolean look, PlainContainers to) {
+    if (plain.isEmpty()) {
+      listed = Map.of();
+      return;
+    }
+    if (look || listed.isEmpty() || ++checks % LOOK_FOR_REMOVED == 0) {
+      listed = engine.containers();
+      for (TaskEndpoint gone : removed.among(plain, listed.keySet(), System.nanoTime())) {
+        gone.addresses().keySet().forEach(network -> to.removed(gone.container(), network));
+      }
+    }
+    changes
+        .among(plain, listed, System.nanoTime())
+        .forEach(
+            (told, actual) -> {
+              for (String network : told.addresses().keySet()) {
+                to.changed(told.container(), network, observed(actual));
+              }
+            });
+  }
+
+  private ObservedContainer observed(NetworkEngine.Listed container) {
+    Set<String> hostnames = new TreeSet<>(Set.of(TaskEndpoint.shortId(container.id())));
+    engine.hostname(container.id()).ifPresent(hostnames::add);
+    return new ObservedContainer(container.name(), List.copyOf(hostnames), container.running());
   }
 }

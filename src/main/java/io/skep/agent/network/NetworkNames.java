@@ -71,7 +71,8 @@ final class NetworkNames {
   private void add(TaskEndpoint task, NetworkState state) {
     String address = task.addresses().get(network.id());
     Peer node = state.nodes().get(task.node());
-    if (address == null || node == null || node.down()) {
+    boolean stopped = task.service().isEmpty() && !task.ready();
+    if (address == null || stopped || node == null || node.down()) {
       return;
     }
     Rank rank = rank(task, state);

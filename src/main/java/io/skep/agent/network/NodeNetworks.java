@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.ContainerNetworks;
+import io.skep.agent.ContainerNetworks.PlainContainers;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -133,8 +133,8 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void releaseBy(BiConsumer<String, String> next) {
-    containers.releaseBy(next);
+  public void reportTo(PlainContainers managers) {
+    containers.reportTo(managers);
   }
 
   @Override

@@ -64,7 +64,7 @@ final class EventDerivation {
       }
       case NETWORK -> {
         view = view.apply(logged);
-        yield Optional.of(shared(before, logged, action((NetworkEvent) event)));
+        yield action((NetworkEvent) event).map(action -> shared(before, logged, action));
       }
       case SWARM, TASK, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
@@ -87,12 +87,13 @@ final class EventDerivation {
     };
   }
 
-  private static String action(NetworkEvent event) {
+  private static Optional<String> action(NetworkEvent event) {
     return switch (event) {
-      case NetworkEvent.NetworkCreated created -> "create";
-      case NetworkEvent.ContainerAttached joined -> "connect";
-      case NetworkEvent.ContainerDetached left -> "disconnect";
-      case NetworkEvent.NetworkRemoved removed -> "remove";
+      case NetworkEvent.NetworkCreated created -> Optional.of("create");
+      case NetworkEvent.ContainerAttached joined -> Optional.of("connect");
+      case NetworkEvent.ContainerObserved seen -> Optional.empty();
+      case NetworkEvent.ContainerDetached left -> Optional.of("disconnect");
+      case NetworkEvent.NetworkRemoved removed -> Optional.of("remove");
     };
   }
 

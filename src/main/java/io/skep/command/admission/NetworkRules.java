@@ -5,6 +5,7 @@ import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
 import io.skep.entity.network.NetworkCommand.DetachContainer;
+import io.skep.entity.network.NetworkCommand.ObserveContainer;
 import io.skep.entity.network.NetworkCommand.RemoveNetwork;
 import io.skep.entity.network.NetworkRejection;
 import io.skep.entity.service.Service;
@@ -44,7 +45,7 @@ public final class NetworkRules {
                   .together(LockNames.object(EntityKind.NETWORK, id.value()), LockNames.USED)
                   .all(),
               now -> Optional.empty());
-      case DetachContainer detach ->
+      case DetachContainer _, ObserveContainer _ ->
           new AdmissionRule(new LockSet(id.value()).all(), now -> Optional.empty());
     };
   }

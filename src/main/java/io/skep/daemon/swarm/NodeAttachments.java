@@ -11,6 +11,9 @@ import io.skep.daemon.ContainerAttachmentRoute;
 import io.skep.daemon.ContainerAttachmentRoute.Attach;
 import io.skep.daemon.ContainerAttachmentRoute.Detach;
 import io.skep.daemon.ContainerAttachmentRoute.Detached;
+import io.skep.daemon.ContainerAttachmentRoute.Observe;
+import io.skep.daemon.ContainerAttachmentRoute.Observed;
+import io.skep.model.ObservedContainer;
 import io.skep.protocol.OverlayAttachment;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +23,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks the managers for places in the swarm's networks for containers of this node. */
-final class NodeAttachments implements ContainerAttachments {
+final class NodeAttachments implements ContainerAttachments, ContainerNetworks.PlainContainers {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeAttachments.class);
   private static final Executor THREADS = task -> Thread.ofVirtual().name("attachment").start(task);
 
   private final LeaderRequests requests;
@@ -96,6 +102,25 @@ final class NodeAttachments implements ContainerAttachments {
     Detach gone = new Detach(container, networkId);
     return async(() -> ask(ContainerAttachmentRoute.DETACH, gone, Detached.class))
         .thenAccept(done -> {});
+  }
+
+  @Override
+  public void removed(String container, String network) {
+    logFailure(container, detach(container, network));
+  }
+
+  @Override
+  public void changed(String container, String network, ObservedContainer observed) {
+    Observe seen = new Observe(container, network, observed);
+    logFailure(container, async(() -> ask(ContainerAttachmentRoute.OBSERVE, seen, Observed.class)));
+  }
+
+  private static void logFailure(String container, CompletionStage<?> report) {
+    report.exceptionally(
+        notNow -> {
+          LOG.debug("the managers lack news of container {}", container, notNow);
+          return null;
+        });
   }
 
   private <T> T ask(String path, Object body, Class<T> answer) throws InterruptedException {

@@ -40,15 +40,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node as a member of a swarm: its state, its keys, its agent and, on managers, the manager
  * part.
  */
 public final class SwarmNode implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SwarmNode.class);
 
   /** The time limit for becoming the leader of a new swarm and storing its first objects. */
   static final Duration FOUNDING = Duration.ofSeconds(60);
@@ -225,15 +222,7 @@ public final class SwarmNode implements AutoCloseable {
   /** Starts the agent's session and the gossip. */
   void begin() {
     founded.complete(null);
-    networks.releaseBy(
-        (container, network) ->
-            attachments
-                .detach(container, network)
-                .exceptionally(
-                    notNow -> {
-                      LOG.debug("container {} still has an address", container, notNow);
-                      return null;
-                    }));
+    networks.reportTo(attachments);
     links.begin();
     address.note(state());
     if (address.isToBeTold()) {

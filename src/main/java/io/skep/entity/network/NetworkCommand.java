@@ -2,6 +2,7 @@ package io.skep.entity.network;
 
 import io.skep.model.ContainerEndpoint;
 import io.skep.model.NetworkAllocation;
+import io.skep.model.ObservedContainer;
 import io.skep.model.spec.NetworkSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ public sealed interface NetworkCommand {
    * @param endpoint without an address for any, or with the one that its user wants
    */
   record AttachContainer(ContainerEndpoint endpoint) implements NetworkCommand {}
+
+  /** Records what its node has seen of such a container; does nothing if it is not connected. */
+  record ObserveContainer(String container, ObservedContainer observed) implements NetworkCommand {}
 
   /** Disconnects such a container; does nothing if it is not connected. */
   record DetachContainer(String container) implements NetworkCommand {}

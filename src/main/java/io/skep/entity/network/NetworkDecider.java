@@ -4,9 +4,11 @@ import io.skep.entity.Decider;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
 import io.skep.entity.network.NetworkCommand.DetachContainer;
+import io.skep.entity.network.NetworkCommand.ObserveContainer;
 import io.skep.entity.network.NetworkCommand.RemoveNetwork;
 import io.skep.entity.network.NetworkEvent.ContainerAttached;
 import io.skep.entity.network.NetworkEvent.ContainerDetached;
+import io.skep.entity.network.NetworkEvent.ContainerObserved;
 import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.network.NetworkEvent.NetworkRemoved;
 import io.skep.model.ContainerEndpoint;
@@ -24,6 +26,7 @@ public record NetworkDecider(String id) implements Decider<NetworkCommand, Netwo
     return switch (command) {
       case CreateNetwork create -> create(state, create);
       case AttachContainer attach -> attach(state, attach.endpoint());
+      case ObserveContainer observe -> observe(state, observe);
       case DetachContainer detach ->
           state == null || !state.containers().containsKey(detach.container())
               ? Decision.nothing()
@@ -56,6 +59,13 @@ public record NetworkDecider(String id) implements Decider<NetworkCommand, Netwo
         : Decision.accept(new ContainerAttached(endpoint));
   }
 
+  private static Decision<NetworkEvent> observe(@Nullable Network state, ObserveContainer command) {
+    ContainerEndpoint known = state == null ? null : state.containers().get(command.container());
+    return known == null || command.observed().equals(known.observed())
+        ? Decision.nothing()
+        : Decision.accept(new ContainerObserved(command.container(), command.observed()));
+  }
+
   @Override
   public Network apply(@Nullable Network state, NetworkEvent event, Meta meta) {
     return switch (event) {
@@ -67,6 +77,13 @@ public record NetworkDecider(String id) implements Decider<NetworkCommand, Netwo
                   existing(state)
                       .containers()
                       .plus(joined.endpoint().container(), joined.endpoint()));
+      case ContainerObserved seen -> {
+        Network last = existing(state);
+        ContainerEndpoint known = last.containers().get(seen.container());
+        yield known == null
+            ? last
+            : last.with(last.containers().plus(seen.container(), known.as(seen.observed())));
+      }
       case ContainerDetached left ->
           existing(state).with(existing(state).containers().minus(left.container()));
       case NetworkRemoved gone -> {

@@ -3,6 +3,7 @@ package io.skep.entity.network;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.ContainerEndpoint;
 import io.skep.model.NetworkAllocation;
+import io.skep.model.ObservedContainer;
 import io.skep.model.spec.NetworkSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,12 @@ public sealed interface NetworkEvent {
 
   /** A container that belongs to no task was connected. */
   record ContainerAttached(ContainerEndpoint endpoint) implements NetworkEvent {}
+
+  /** Such a container has started, stopped or got another name. */
+  record ContainerObserved(String container, ObservedContainer observed) implements NetworkEvent {
+    /** The first format with this event. */
+    public static final int FORMAT = 3;
+  }
 
   /** Such a container was disconnected, and its address is free again. */
   record ContainerDetached(String container) implements NetworkEvent {}

@@ -29,6 +29,7 @@ final class NameAnswersTest {
           .ready("mq.1", 1, "10.0.1.3", "mq-1", "pool", "0123456789ab")
           .ready("mq.2", 2, "10.0.1.4", "mq-2", "pool", "Mail.example.test")
           .unready("mq.3", 3, "10.0.1.5", "mq-3", "pool")
+          .unready("stopped", 1, "10.0.1.10", "pool")
           .service("idle", "10.0.1.6", "queue", "moved")
           .service("db", "10.0.1.7")
           .ready("db.1", 1, "10.0.1.8", "db")
@@ -87,6 +88,7 @@ final class NameAnswersTest {
   @ParameterizedTest
   @CsvSource({
     "mail, A",
+    "stopped, A",
     "tasks.mq-1, A",
     "mq.front, A",
     "example.test, MX",

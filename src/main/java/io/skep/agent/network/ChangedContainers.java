@@ -1,0 +1,53 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.NetworkEngine.Listed;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the plain containers of this node that have started, stopped or got another name without
+ * the managers knowing. Not thread-safe.
+ */
+final class ChangedContainers {
+  /** After this time, a change that the managers have not confirmed is reported again. */
+  static final Duration AGAIN = Duration.ofSeconds(5);
+
+  private record Change(TaskEndpoint told, Listed actual) {}
+
+  private Map<Change, Long> due = Map.of();
+
+  /**
+   * Returns those to report now.
+   *
+   * @param present the containers on the engine, by id and key
+   * @param nanos the present time
+   */
+  Map<TaskEndpoint, Listed> among(
+      List<TaskEndpoint> known, Map<String, Listed> present, long nanos) {
+    Map<TaskEndpoint, Listed> changed = new HashMap<>();
+    Map<Change, Long> next = new HashMap<>();
+    long later = nanos + AGAIN.toNanos();
+    for (TaskEndpoint told : known) {
+      Listed actual = present.get(told.container());
+      if (actual == null) {
+        continue;
+      }
+      boolean reported = told.aliases().contains(TaskEndpoint.shortId(actual.id()));
+      if (!reported || told.ready() != actual.running() || !told.name().equals(actual.name())) {
+        Change change = new Change(told, actual);
+        // A new container is usually about to start, and should not lose its name in between.
+        long time = due.getOrDefault(change, reported || actual.running() ? nanos : later);
+        if (nanos - time >= 0) {
+          changed.put(told, actual);
+          time = later;
+        }
+        next.put(change, time);
+      }
+    }
+    due = next;
+    return changed;
+  }
+}
