@@ -60,6 +60,9 @@ final class ComposeFile implements ComposeService.Declarations {
                                 .withArrayProperty("aliases")
                                 .removeIf(alias -> alias.asText().equals(key)));
                 services.set(key, translated.json());
+                if (translated.needsNewFormat()) {
+                  document.put("version", "3.13"); // Only then, as older clients refuse it.
+                }
                 translated
                     .lost()
                     .forEach(
@@ -140,20 +143,8 @@ final class ComposeFile implements ComposeService.Declarations {
     if (network == null || !isOwn(network) || !network.path("Driver").asText().equals("overlay")) {
       return external("network", name);
     }
-    ObjectNode to = declare("network", name);
-    ComposeService.move(
-        network.deepCopy(),
-        to,
-        "Driver=driver",
-        "Options=driver_opts",
-        "Internal=internal",
-        "Attachable=attachable",
-        "Labels=labels");
-    // Subnets of the default pool were chosen by the swarm, and the next one may use them
-    // otherwise.
-    network.path("IPAM").findValuesAsText("Subnet").stream()
-        .filter(subnet -> !subnet.matches("10\\.0\\.\\d+\\.0/24"))
-        .forEach(subnet -> to.withArray("/ipam/config").addObject().put("subnet", subnet));
+    ComposeNetwork.translate(network, declare("network", name))
+        .forEach(field -> notes.add("network " + name + ": a Compose file cannot have " + field));
     return key(name);
   }
 

@@ -61,6 +61,12 @@ final class ComposeService {
     return service;
   }
 
+  /** Whether it has fields that format 3.9 lacks, and 3.13 has. */
+  boolean needsNewFormat() {
+    return service.path("healthcheck").has("start_interval")
+        || service.path("networks").valueStream().anyMatch(each -> each.has("driver_opts"));
+  }
+
   /** The paths of the fields that were not translated. */
   List<String> lost() {
     return lost("", rest).toList();
@@ -81,6 +87,10 @@ final class ComposeService {
   }
 
   private void container(JsonNode from) {
+    if (from.at("/Healthcheck/StartInterval").asLong() == 0) {
+      take(from, "Healthcheck/StartInterval"); // The default is not worth a newer format.
+    }
+    // Not OomScoreAdj: Docker's client (28.2) accepts oom_score_adj, but drops it.
     move(
         from,
         service,
@@ -111,7 +121,8 @@ final class ComposeService {
         "StopGracePeriod=stop_grace_period",
         "Healthcheck/Interval=healthcheck/interval",
         "Healthcheck/Timeout=healthcheck/timeout",
-        "Healthcheck/StartPeriod=healthcheck/start_period");
+        "Healthcheck/StartPeriod=healthcheck/start_period",
+        "Healthcheck/StartInterval=healthcheck/start_interval");
     for (JsonNode line : take(from, "Hosts")) {
       String[] words = line.asText().split("\\s+");
       Stream.of(words)
@@ -132,7 +143,8 @@ final class ComposeService {
       move(
           attachment,
           service.withObjectProperty("networks").putObject(declared.network(attachment)),
-          "Aliases=aliases");
+          "Aliases=aliases",
+          "DriverOpts=driver_opts");
       take(attachment, "Target");
     }
     for (JsonNode mount : container.path("Mounts")) {
