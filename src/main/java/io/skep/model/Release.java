@@ -16,7 +16,7 @@ public record Release(String version, int format) {
   public static final Release FIRST = new Release("0.1.0", 1);
 
   /** This one. Its version is that of the pom. */
-  public static final Release CURRENT = new Release(builtVersion(), 2);
+  public static final Release CURRENT = new Release(builtVersion(), 3);
 
   private static String builtVersion() {
     try (InputStream in =
