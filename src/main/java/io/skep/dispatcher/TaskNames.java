@@ -28,7 +28,7 @@ final class TaskNames {
 
   /**
    * Its host name and its short id. A task that waits for its predecessor has no host name yet, as
-   * both have the same. The id comes with the news that the task runs, which saves all nodes a
+   * both have the same. The id comes with the news that the container runs, which saves all nodes a
    * round.
    */
   static List<String> aliases(SwarmView view, TaskId id, Task task, NodeId node) {
@@ -37,8 +37,8 @@ final class TaskNames {
       hostname(view, id, task, node).ifPresent(names::add);
     }
     ContainerStatus status = task.status().containerStatus();
-    String container = status == null ? null : status.containerId();
-    if (container != null && task.state() == TaskState.RUNNING) {
+    String container = status == null || status.pid() == 0 ? null : status.containerId();
+    if (container != null) {
       names.add(TaskEndpoint.shortId(container));
     }
     names.removeIf(String::isEmpty);

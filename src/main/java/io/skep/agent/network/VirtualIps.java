@@ -51,8 +51,8 @@ final class VirtualIps {
           .formatted(InnerResolver.NO_REFUSAL);
 
   /**
-   * For containers that were connected to a network later, and ask the host's name servers. This
-   * node's own one passes on what it does not know.
+   * For containers that were connected to a network later, have no {@link InnerResolver}, and ask
+   * the host's name servers. This node's own one passes on what it does not know.
    */
   private static final String ASK_HERE =
       "meta l4proto { tcp, udp } th dport 53 ip daddr != { 127.0.0.0/8, %s } dnat ip to %s"
@@ -75,8 +75,7 @@ final class VirtualIps {
     table.chain("names");
     if (members.inner()) {
       table.rule("names", InnerResolver.REDIRECT);
-    }
-    if (!members.resolved()) {
+    } else if (!members.resolved()) {
       table.rule("names", ASK_HERE);
     }
     for (ServiceEndpoint service : endpoints.state().services().values()) {
