@@ -1,0 +1,128 @@
+package io.skep.multijvm.names;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.DockerCli;
+import io.skep.testbed.EngineHost;
+import io.skep.testbed.EngineTest;
+import io.skep.testbed.Lan;
+import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Asks Docker Swarm and Skep the same questions about the same containers. All answers are left in
+ * {@code target/names-*.txt}.
+ */
+@EngineTest
+@Tag("exhaustive")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class NamesLikeSwarmTest {
+  /** The questions to which only Skep may have an answer. */
+  private static final List<String> ONLY_SKEP =
+      List.of(
+          // Services without a ready task.
+          ".* (tasks\\.)?(idle|idle-rr|ended|sick|moved)(\\.back)?",
+          // Tasks that are not healthy yet.
+          ".*(starting|joining).*",
+          // Swarm minds the case of a network's name, and of no other.
+          ".*\\.BACK",
+          ".* PTR vip:.*",
+          // Swarm has no names for IPv6 addresses in overlay networks.
+          "client.* (AAAA .*(client|v6|six).*|PTR .*/6)",
+          // Swarm 20.10 knows a container whose name the engine chose by its id only.
+          ".* unnamed(\\.back)?");
+
+  @Test
+  void skepAnswersAsSwarmDoesAlsoWithoutItsDaemons() throws IOException {
+    Map<String, String> swarm =
+        onTwoHosts(
+            hosts ->
+                settled("swarm", survey(hosts, hosts.stream().map(EngineHost::docker).toList())));
+    Map<String, String> skep = onTwoHosts(NamesLikeSwarmTest::ofSkep);
+    assertThat(swarm).containsEntry("client.h1 UDP A db", "db.1@back db.2@back vip:db@back");
+    assertThat(swarm.keySet())
+        .filteredOn(asked -> !isAlike(asked, swarm.get(asked), skep.get(asked)))
+        .map(
+            asked -> asked + ": " + swarm.get(asked) + " in Swarm, " + skep.get(asked) + " in Skep")
+        .isEmpty();
+    assertThat(skep.keySet())
+        .as("questions whose answer depends on the node")
+        .filteredOn(
+            asked -> !skep.get(asked).equals(skep.get(asked.replaceFirst("^(\\S+)0 ", "$11 "))))
+        .isEmpty();
+  }
+
+  private static boolean isAlike(String question, String swarm, String skep) {
+    return swarm.replace("id:unnamed", "unnamed").equals(skep)
+        || (swarm.matches("NXDOMAIN|NOERROR") && ONLY_SKEP.stream().anyMatch(question::matches));
+  }
+
+  private static Map<String, String> ofSkep(List<EngineHost> hosts) throws IOException {
+    List<SkepDaemon> daemons = hosts.stream().map(host -> SkepDaemon.start(host)).toList();
+    NameSurvey survey = survey(hosts, daemons.stream().map(SkepDaemon::docker).toList());
+    Map<String, String> answers = settled("skep", survey);
+    daemons.forEach(SkepDaemon::kill9);
+    assertThat(settled("stand-in", survey)).isEqualTo(answers);
+    daemons.forEach(SkepDaemon::restart);
+    assertThat(settled("restarted", survey)).isEqualTo(answers);
+    return answers;
+  }
+
+  private interface Asking {
+    Map<String, String> on(List<EngineHost> hosts) throws IOException;
+  }
+
+  private static Map<String, String> onTwoHosts(Asking asking) throws IOException {
+    try (Lan lan = Lan.start();
+        OutsideNameServer _ = new OutsideNameServer(lan);
+        EngineHost first = EngineHost.start("h0", lan, "", 0);
+        EngineHost second = EngineHost.start("h1", lan, "", 0)) {
+      return asking.on(List.of(first, second));
+    }
+  }
+
+  private static NameSurvey survey(List<EngineHost> hosts, List<DockerCli> nodes)
+      throws IOException {
+    DockerCli manager = nodes.getFirst();
+    String address = hosts.getFirst().address();
+    manager.ok("swarm", "init", "--advertise-addr", address);
+    String token = manager.ok("swarm", "join-token", "-q", "worker");
+    nodes
+        .getLast()
+        .ok(
+            "swarm",
+            "join",
+            "--token",
+            token,
+            "--advertise-addr",
+            hosts.getLast().address(),
+            address + ":2377");
+    new NamedContainers(nodes).deploy();
+    return new NameSurvey(manager, hosts);
+  }
+
+  /** Asks until the answers are the same twice. */
+  private static Map<String, String> settled(String name, NameSurvey survey) throws IOException {
+    AtomicReference<Map<String, String>> last = new AtomicReference<>(Map.of());
+    Map<String, String> answers =
+        await(name)
+            .atMost(Duration.ofMinutes(3))
+            .pollInterval(Duration.ofSeconds(10))
+            .until(survey::answers, now -> now.equals(last.getAndSet(now)));
+    Files.write(
+        Path.of("target", "names-" + name + ".txt"),
+        answers.entrySet().stream().map(each -> each.getKey() + " = " + each.getValue()).toList());
+    return answers;
+  }
+}
