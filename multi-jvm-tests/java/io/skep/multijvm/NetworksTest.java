@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,12 +32,13 @@ final class NetworksTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int HOST_COUNT = 3;
 
-  /** A web server that says who it is, and whom it sees. */
+  /** A web server that says who it is, and whom it sees. One page never comes. */
   private static final String SERVER =
       """
       mkdir -p /w/cgi-bin
       printf '#!/bin/sh\\necho\\necho $HOSTNAME $REMOTE_ADDR\\n' > /w/cgi-bin/who
-      chmod +x /w/cgi-bin/who
+      printf '#!/bin/sh\\necho yes > /w/asked\\nsleep 9999\\n' > /w/cgi-bin/never
+      chmod +x /w/cgi-bin/*
       httpd -p 80 -h /w
       trap 'exit 0' TERM
       while :; do sleep 1000 & wait $!; done
@@ -156,6 +158,44 @@ final class NetworksTest {
     }
   }
 
+  /**
+   * The engine's resolver answered a host name with the tasks of its own node alone, and with the
+   * option ndots it knew no service.
+   */
+  @Test
+  void aHostNameThatIsSharedLeadsToAllItsHolders() {
+    docker(0).ok("network", "create", "-d", "overlay", "back");
+    serve("db", HOST_COUNT, "--network", "back", "--hostname", "db", "--dns-option", "ndots:2");
+    String id = swarm.host(2).docker().lines("ps", "-q", "--filter", "name=db.").getFirst();
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              assertThat(addresses(1, "db", "db."))
+                  .as("the virtual IP and the tasks")
+                  .hasSize(1 + HOST_COUNT);
+              assertThat(addresses(1, "db", id + ".")).hasSize(1);
+            });
+  }
+
+  /** A client that has spoken last, as on a websocket, kept a service down for its grace period. */
+  @Test
+  void anOpenConnectionDoesNotKeepASingleReplicaDown() throws IOException {
+    serve("web", 1, "--publish", "8080:80", "--stop-grace-period", "1h");
+    String pages = "http://" + address(0) + ":8080/cgi-bin/";
+    String first =
+        await().atMost(LIMIT).until(() -> fetch(1, pages + "who"), who -> !who.isEmpty());
+    Process client = swarm.host(1).inside(List.of("curl", "-s", pages + "never")).start();
+    await()
+        .atMost(LIMIT)
+        .until(() -> fetch(1, "http://" + address(0) + ":8080/asked").equals("yes"));
+    assertThat(client.isAlive()).isTrue();
+    docker(0).ok("service", "update", "--detach", "--force", "web");
+    await()
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(fetch(1, pages + "who")).isNotIn("", first));
+  }
+
   /** Hosts that let no plain packets of overlay networks through still carry encrypted ones. */
   @Test
   void anEncryptedNetworkSendsNothingInPlainText() {
@@ -264,9 +304,18 @@ final class NetworksTest {
                         .run("exec", "plain2", "wget", "-q", "-O", "-", "http://db/cgi-bin/who")
                         .exit()
                     == 0);
+    docker(1).ok("rename", "plain2", "plain3");
+    docker(2).ok("kill", "plain1");
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              assertThat(addresses(0, "db", "plain3.")).hasSize(1);
+              assertThat(addresses(0, "db", "friend.")).isEmpty();
+            });
     docker(0).ok("service", "rm", "db");
     assertThat(docker(0).run("network", "rm", "back").err()).contains("is in use by container");
-    docker(1).ok("network", "disconnect", "back", "plain2");
+    docker(1).ok("network", "disconnect", "back", "plain3");
     docker(2).ok("rm", "-f", "plain1");
     docker(0).ok("network", "rm", "back");
   }
