@@ -31,7 +31,7 @@ final class Failover {
   }
 
   /** From the death of a worker's host. */
-  record WorkerLoss(double[] shownDown, double[] replaced) {}
+  record WorkerLoss(double[] notReady, double[] shownDown, double[] replaced) {}
 
   /**
    * Kills the leader, again and again; once it is dead, clients of all other managers try to write.
@@ -92,6 +92,7 @@ final class Failover {
 
   /** Cuts the power of a worker that runs tasks, again and again. */
   WorkerLoss worker(int times) throws IOException {
+    double[] notReady = new double[times];
     double[] down = new double[times];
     double[] replaced = new double[times];
     for (int i = 0; i < times; i++) {
@@ -105,6 +106,11 @@ final class Failover {
       String node = swarm.node(manager, worker.name()).orElseThrow().id();
       long begin = System.nanoTime();
       worker.powerOff();
+      Awaitility.await("not ready")
+          .atMost(LIMIT)
+          .pollInterval(POLL)
+          .until(() -> swarm.node(manager, worker.name()).stream().noneMatch(Node::isReady));
+      notReady[i] = (System.nanoTime() - begin) / 1e9;
       Awaitility.await("down")
           .atMost(LIMIT)
           .pollInterval(POLL)
@@ -119,11 +125,12 @@ final class Failover {
       swarm.api(manager).send("DELETE", "/services/" + service, "").ok();
     }
     awaitAllWell();
-    return new WorkerLoss(down, replaced);
+    return new WorkerLoss(notReady, down, replaced);
   }
 
   private void create(Member manager, String name, int replicas) throws IOException {
     ObjectNode spec = Objects.service(name, "bench", replicas);
+    spec.withObject("/TaskTemplate").remove("RestartPolicy");
     spec.withObject("/TaskTemplate/Placement").putArray("Constraints").add("node.role==worker");
     swarm.api(manager).post("/services/create", spec).ok();
   }

@@ -84,6 +84,7 @@ public final class FailoverBench {
   private void failovers(Failover failover) throws IOException {
     if (parts.contains("worker")) {
       Failover.WorkerLoss loss = failover.worker(times);
+      row("worker's host dies, to no longer Ready, s", new Times(loss.notReady()));
       row("worker's host dies, to shown Down, s", new Times(loss.shownDown()));
       row("worker's host dies, to all replaced and Running, s", new Times(loss.replaced()));
     }
