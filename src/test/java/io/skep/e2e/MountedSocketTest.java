@@ -133,7 +133,13 @@ final class MountedSocketTest {
   @Test
   @Tag("exhaustive")
   void socketsWorkAgainInTheSameContainersAfterEachStop() {
-    surviveRestart(daemon::stop, List.of(proxy, viewer));
+    surviveRestart(
+        () -> {
+          daemon.stop();
+          // For a copy, as for a start, the engine needs the sources of all mounts.
+          host.docker().ok("cp", proxy.task() + ":/etc/passwd", "-");
+        },
+        List.of(proxy, viewer));
     surviveRestart(daemon::stop, List.of(proxy, viewer));
   }
 

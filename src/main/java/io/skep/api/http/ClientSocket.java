@@ -25,8 +25,9 @@ public final class ClientSocket implements AutoCloseable {
     listener.start(accepted -> server.serve(new Listener.Accepted(accepted.duplex(), client)));
   }
 
+  /** Leaves the file, which the engine may be about to mount. */
   @Override
   public void close() {
-    listener.close();
+    listener.stop();
   }
 }

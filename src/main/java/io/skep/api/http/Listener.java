@@ -119,15 +119,24 @@ final class Listener implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() {
+  /** Stops listening, but leaves the file of a unix socket. */
+  void stop() {
     try {
       channel.close();
+    } catch (IOException failed) {
+      LOG.warn("closing {} failed: {}", address, failed.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    stop();
+    try {
       if (address instanceof ListenAddress.Unix unix) {
         Files.deleteIfExists(unix.path());
       }
     } catch (IOException failed) {
-      LOG.warn("closing {} failed: {}", address, failed.toString());
+      LOG.warn("deleting {} failed: {}", address, failed.toString());
     }
   }
 }
