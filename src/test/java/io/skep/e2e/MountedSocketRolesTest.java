@@ -30,7 +30,7 @@ final class MountedSocketRolesTest {
           .docker()
           .ok("swarm", "join", "--token", token, first.address() + ":2377");
       leader.skep("access", "enable").orThrow();
-      leader.skep("access", "role", "nodes", "read:node").orThrow();
+      leader.skep("access", "role", "nodes", "read:node,service").orThrow();
       String role = MOUNT + " --label io.skep.socket.role=";
       SocketClient admin = SocketClient.create(leader, second, "admin", MOUNT);
       SocketClient operator = SocketClient.create(leader, second, "operator", role + "operator");
@@ -56,7 +56,7 @@ final class MountedSocketRolesTest {
           "lacks privileged:service");
       custom.soonSays("docker node ls", "Leader");
       leader.skep("access", "role", "nodes", "read:config").orThrow();
-      custom.soonSays("docker node update --label-add a=b first", "lacks read:node");
+      custom.soonSays("docker node inspect first", "lacks read:node");
 
       docker.ok("node", "demote", "second");
       admin.soonSays("docker node ls", WORKER);
