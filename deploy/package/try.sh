@@ -50,9 +50,7 @@ finish() {
 trap finish EXIT
 
 mkdir "$work/shared"
-[ -d "$debian" ] || mmdebstrap --quiet --variant=apt \
-  --include=systemd-sysv,dbus,docker.io,busybox,man-db,conntrack,iproute2,nftables,wireguard-tools,wireguard-go \
-  bookworm "$debian"
+"$(dirname "$0")/try-debian.sh" "$debian"
 boot first
 on '! command -v java'
 engine() { on 'docker network ls; docker ps -aq; systemctl show -p MainPID docker; nft -s list ruleset 2>&1'; }

@@ -164,6 +164,11 @@ public final class EngineHost implements AutoCloseable {
     return init;
   }
 
+  /** Returns the host's root directory, as seen from outside. */
+  public Path root() {
+    return Path.of("/proc/" + init + "/root");
+  }
+
   /** Prepares a command that runs inside the host's namespaces. */
   public ProcessBuilder inside(List<String> command) {
     List<String> entered = new ArrayList<>(List.of("nsenter", "-t", Long.toString(init)));
@@ -280,7 +285,7 @@ public final class EngineHost implements AutoCloseable {
     docker().ok("tag", "alpine:latest", "busybox:latest");
   }
 
-  private static void unpack(String resource, Path folder) throws IOException {
+  static void unpack(String resource, Path folder) throws IOException {
     try (InputStream from = EngineHost.class.getResourceAsStream(resource)) {
       if (from == null) {
         throw new IllegalStateException("resource is missing: " + resource);

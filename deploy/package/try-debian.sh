@@ -1,0 +1,12 @@
+#!/bin/sh
+# try-debian.sh FOLDER: makes a fresh Debian with systemd and a Docker Engine but no Java, on which
+# packages are tried, unless FOLDER has one.
+set -eu
+folder=${1:?usage: try-debian.sh FOLDER}
+[ ! -d "$folder" ] || exit 0
+mkdir -p "$(dirname "$folder")"
+rm -rf --one-file-system "$folder.new"
+mmdebstrap --quiet --variant=apt --format=directory \
+  --include=systemd-sysv,dbus,docker.io,busybox,man-db,conntrack,iproute2,nftables,wireguard-tools,wireguard-go \
+  bookworm "$folder.new"
+mv "$folder.new" "$folder"

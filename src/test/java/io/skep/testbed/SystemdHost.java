@@ -1,0 +1,105 @@
+package io.skep.testbed;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/**
+ * A simulated machine on a {@link Lan} that boots a whole system with systemd and a Docker Engine.
+ * Like an {@link EngineHost}, it ends with this JVM at the latest.
+ */
+public final class SystemdHost implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  private final Process keeper;
+  private final long init;
+
+  private SystemdHost(Process keeper, long init) {
+    this.keeper = keeper;
+    this.init = init;
+  }
+
+  /** Boots a copy of the root directory {@code system}, and waits for its engine. */
+  public static SystemdHost boot(String name, Lan lan, Path system) {
+    try {
+      Path folder = Files.createTempDirectory("skep-" + name + "-");
+      EngineHost.unpack("systemd-host.sh", folder);
+      Path console = folder.resolve("console.log");
+      Process keeper =
+          new ProcessBuilder(
+                  "setsid",
+                  "unshare",
+                  "--mount",
+                  "bash",
+                  folder + "/systemd-host.sh",
+                  folder.toString(),
+                  name,
+                  system.toAbsolutePath().toString())
+              .redirectOutput(console.toFile())
+              .redirectErrorStream(true)
+              .start();
+      try {
+        long init =
+            Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> systemd(keeper), Optional::isPresent)
+                .orElseThrow()
+                .pid();
+        SystemdHost host = new SystemdHost(keeper, init);
+        lan.plug(name, init);
+        host.awaitEngine();
+        return host;
+      } catch (ConditionTimeoutException e) {
+        throw new IllegalStateException(name + " did not boot:\n" + Files.readString(console), e);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Optional<ProcessHandle> systemd(Process keeper) {
+    return keeper
+        .children()
+        .flatMap(ProcessHandle::children)
+        .filter(each -> each.info().command().orElse("").endsWith("/systemd"))
+        .findFirst();
+  }
+
+  private void awaitEngine() {
+    Awaitility.await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> run("docker version").exit() == 0);
+    // With control groups of version 1, systemd-nspawn gives no engine the right to make its own.
+    run("findmnt -nlt cgroup -o TARGET | xargs -rn1 mount -o remount,bind,rw").orThrow();
+  }
+
+  /** Returns the host's root directory, as seen from outside. */
+  public Path root() {
+    return Path.of("/proc/" + init + "/root");
+  }
+
+  /** Runs a shell script on the host, as root. */
+  public Ran run(String script) {
+    List<String> command = new ArrayList<>(List.of("nsenter", "-t", "" + init, "-a", "env", "-i"));
+    command.addAll(List.of("HOME=/root", "PATH=/usr/sbin:/usr/bin", "sh", "-ec", script));
+    return Ran.of(LIMIT, command);
+  }
+
+  @Override
+  public void close() {
+    try {
+      keeper.getOutputStream().close();
+      Awaitility.await("the end of a host").atMost(LIMIT).until(() -> !keeper.isAlive());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

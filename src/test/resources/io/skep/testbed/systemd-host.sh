@@ -1,0 +1,35 @@
+# shellcheck shell=bash
+# Boots a copy of a system with systemd, and clears up behind it when standard input ends. Needs a
+# mount namespace of its own. $1: the host's folder; $2: its name; $3: the system, which stays as it is.
+folder=$1
+mkdir "$folder"/{root,upper,work,docker}
+mount -t overlay -o "lowerdir=$3,upperdir=$folder/upper,workdir=$folder/work" overlay "$folder/root" || exit
+echo "$2" >"$folder/root/etc/hostname"
+: >"$folder/root/etc/machine-id"
+
+# Each systemd takes the control groups in which it starts for its own.
+groups=()
+while IFS=: read -r _ controllers path; do
+  if [ -n "$controllers" ]; then kind=(-t cgroup -O "$controllers"); else kind=(-t cgroup2); fi
+  mounted=$(findmnt -fno TARGET "${kind[@]}") && groups+=("$mounted$path/${folder##*/}")
+done </proc/self/cgroup
+(
+  for group in "${groups[@]}"; do
+    mkdir "$group"
+    [ ! -e "$group/cpuset.effective_cpus" ] || cp "$group"/../cpuset.{cpus,mems} "$group"
+    echo "$BASHPID" >"$group/cgroup.procs"
+  done
+  SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network SYSTEMD_NSPAWN_USE_CGNS=1 SYSTEMD_NSPAWN_LOCK=0 \
+    exec systemd-nspawn --quiet --boot --directory "$folder/root" --machine "${folder##*/}" --hostname "$2" \
+    --register=no --keep-unit --private-network --capability=all --console=read-only \
+    --bind "$folder/docker:/var/lib/docker"
+) &
+machine=$!
+trap '' INT TERM HUP
+cat >/dev/null
+read -r init _ <"/proc/$machine/task/$machine/children"
+kill -KILL "${init:-$machine}"
+wait
+find "${groups[@]}" -depth -type d -exec rmdir {} +
+umount -l "$folder/root"
+rm -rf --one-file-system "$folder"
