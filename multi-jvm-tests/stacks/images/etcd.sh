@@ -1,0 +1,3 @@
+# shellcheck shell=bash
+debian etcd-server etcd-client
+change 'CMD ["etcd"]' 'EXPOSE 2379 2380'

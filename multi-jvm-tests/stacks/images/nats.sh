@@ -1,0 +1,3 @@
+# shellcheck shell=bash
+debian nats-server
+change 'ENTRYPOINT ["nats-server"]'
