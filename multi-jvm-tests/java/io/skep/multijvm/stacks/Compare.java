@@ -1,0 +1,179 @@
+package io.skep.multijvm.stacks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code skep compare}; see {@code docs/compatibility.md}. */
+@Command(
+    name = "skep compare",
+    sortOptions = false,
+    description = {
+      "Runs the same stacks on Docker Swarm and on Skep, on three simulated hosts each, and compares what containers and clients see. Needs root.",
+      "Exit code 1: a wrong value, or a difference that docs/compatibility.md does not list."
+    })
+public final class Compare implements Callable<Integer> {
+  private static final String DIST = "target/dist";
+
+  @Option(
+      names = "--stacks",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Default: all in multi-jvm-tests/stacks; with --package etcd,postgres,traefik.")
+  private Set<String> stacks = new TreeSet<>();
+
+  @Option(
+      names = "--steps",
+      split = ",",
+      paramLabel = "STEP",
+      description = "Some of ${COMPLETION-CANDIDATES}; the first always runs. Default: all.")
+  private List<Step> steps = new ArrayList<>(List.of(Step.values()));
+
+  @Option(
+      names = "--side",
+      description = "Checks only swarm or only skep, against the right values.")
+  private @Nullable Side side;
+
+  @Option(
+      names = "--reuse",
+      split = ",",
+      paramLabel = "SIDE",
+      description = "Reads the saved observations of swarm or skep instead of running it.")
+  private List<Side> reused = new ArrayList<>();
+
+  @Option(
+      names = "--package",
+      arity = "0..1",
+      fallbackValue = DIST,
+      paramLabel = "DEB",
+      description = "Installs this package on hosts with systemd. Default: that in " + DIST + ".")
+  private @Nullable Path installed;
+
+  @Option(
+      names = "--out",
+      defaultValue = "target/compare",
+      description = "Keeps observations and logs. Default: ${DEFAULT-VALUE}.")
+  private Path folder;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Shows this help.")
+  boolean help;
+
+  /** Exits with 1 if the comparison fails, and with 2 if it cannot begin. */
+  public static void main(String[] arguments) {
+    System.exit(run(arguments));
+  }
+
+  static int run(String... arguments) {
+    return new CommandLine(new Compare())
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .execute(arguments);
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    try {
+      List<ListedDifference> differences = ListedDifference.documented();
+      List<Observations> sides = observe();
+      Verdict verdict = Verdict.on(sides, differences);
+      print(sides, verdict);
+      return verdict.failures().isEmpty() ? 0 : 1;
+    } catch (IllegalArgumentException e) {
+      System.err.println("skep compare: " + e.getMessage());
+      return 2;
+    } catch (ConditionTimeoutException | AssertionError e) {
+      System.out.println("FAILED: " + e.getMessage() + "\nThe logs are in " + folder);
+      return 1;
+    }
+  }
+
+  private List<Observations> observe() throws IOException {
+    List<String> usual = installed == null ? Stack.names() : Stack.MAIN;
+    List<String> names = stacks.isEmpty() ? usual : List.copyOf(stacks);
+    List<Step> ordered =
+        Stream.concat(Stream.of(Step.DEPLOY), steps.stream()).distinct().sorted().toList();
+    // First all that can be refused, as a trial takes minutes.
+    List<Observations> sides = new ArrayList<>();
+    Map<Side, Host.Starter> trials = new EnumMap<>(Side.class);
+    for (Side each : side == null ? List.of(Side.values()) : List.of(side)) {
+      if (reused.contains(each)) {
+        sides.add(Observations.read(folder.resolve(each + ".json")).part(names, ordered));
+      } else {
+        trials.put(each, hosts(each));
+      }
+    }
+    for (var trial : trials.entrySet()) {
+      sides.add(Trial.run(trial.getKey(), trial.getValue(), names, ordered, folder));
+    }
+    return sides;
+  }
+
+  private Host.Starter hosts(Side of) throws IOException {
+    String user = System.getProperty("user.name");
+    if (!user.equals("root")) {
+      throw new IllegalArgumentException("user: " + user + " (expected: root)");
+    }
+    return switch (of) {
+      case SWARM -> DockerHost::start;
+      case SKEP ->
+          installed == null ? SkepHost::start : PackageHost.with(deb(installed), Images.CACHE);
+    };
+  }
+
+  private static Path deb(Path given) throws IOException {
+    try (Stream<Path> files = Files.isDirectory(given) ? Files.list(given) : Stream.of(given)) {
+      return files
+          .filter(file -> Files.isRegularFile(file) && file.toString().endsWith(".deb"))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new IllegalArgumentException(
+                      "--package: "
+                          + given
+                          + " (expected: a .deb; './skep package deb' builds one)"));
+    }
+  }
+
+  private void print(List<Observations> sides, Verdict verdict) {
+    verdict
+        .listed()
+        .forEach((reason, count) -> System.out.println("listed (" + count + "): " + reason));
+    verdict.failures().forEach(System.out::println);
+    for (Observations seen : sides) {
+      long stated = seen.facts().stream().filter(fact -> fact.right() != null).count();
+      System.out.printf(
+          Locale.ROOT,
+          "%s on engine %s: %d facts, %d of them with a stated right value%n",
+          seen.side(),
+          seen.engine(),
+          seen.facts().size(),
+          stated);
+    }
+    if (sides.size() > 1) {
+      System.out.println(verdict.equal() + " facts are equal");
+    }
+    if (verdict.unasked() > 0) {
+      System.out.println(verdict.unasked() + " answers of swarm were " + Fact.NO_IPVS);
+    }
+    System.out.println(
+        verdict.failures().isEmpty()
+            ? "passed"
+            : "FAILED: " + verdict.failures().size() + " findings; the logs are in " + folder);
+  }
+}

@@ -1,0 +1,14 @@
+package io.skep.multijvm.stacks;
+
+import java.util.Locale;
+
+/** The orchestrator of a trial. */
+enum Side {
+  SWARM,
+  SKEP;
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

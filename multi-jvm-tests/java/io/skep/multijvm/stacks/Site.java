@@ -1,0 +1,125 @@
+package io.skep.multijvm.stacks;
+
+import io.skep.testbed.DockerCli;
+import io.skep.testbed.Lan;
+import io.skep.testbed.NetworkNamespace;
+import io.skep.testbed.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.awaitility.Awaitility;
+
+/** A swarm of a manager and two workers, and a client outside of it. */
+final class Site implements AutoCloseable {
+  static final Duration LIMIT = Duration.ofMinutes(3);
+  static final String MANAGER = "m1";
+
+  /** The worker that has the data, and to which things happen. */
+  static final String TROUBLED = "w1";
+
+  static final List<String> WORKERS = List.of(TROUBLED, "w2");
+  static final List<String> HOSTS = List.of(MANAGER, TROUBLED, "w2");
+
+  /** The constraints that stacks may use, and the hosts that meet them. */
+  static final Map<String, List<String>> CONSTRAINTS =
+      Map.of(
+          "node.role == manager", List.of(MANAGER),
+          "node.role == worker", WORKERS,
+          "node.labels.storage == true", List.of(TROUBLED));
+
+  private final Lan lan = Lan.start();
+  private final NetworkNamespace outside = lan.outside();
+  private final OutsideNameServer names = OutsideNameServer.start(outside);
+  private final Map<String, Host> hosts = new ConcurrentHashMap<>();
+
+  /** Starts the hosts, gives them their images, and forms the swarm. */
+  void start(Host.Starter starter, Images images) {
+    HOSTS.forEach(lan::address); // so that addresses follow the order of the names
+    Threads.each(
+        HOSTS,
+        name -> {
+          hosts.put(name, starter.start(name, lan));
+          images.load(name, host(name).engine());
+        });
+    manager().ok("swarm", "init", "--advertise-addr", lan.address(MANAGER));
+    String token = manager().ok("swarm", "join-token", "-q", "worker");
+    String manager = lan.address(MANAGER) + ":2377";
+    Threads.each(
+        WORKERS,
+        name ->
+            host(name)
+                .swarm()
+                .ok(
+                    "swarm",
+                    "join",
+                    "--token",
+                    token,
+                    "--advertise-addr",
+                    lan.address(name),
+                    manager));
+    Awaitility.await("three ready nodes")
+        .atMost(LIMIT)
+        .until(
+            () ->
+                manager()
+                    .lines("node", "ls", "--format", "{{.Status}}")
+                    .equals(List.of("Ready", "Ready", "Ready")));
+    updateNode(TROUBLED, "--label-add=storage=true");
+  }
+
+  Host host(String name) {
+    return hosts.get(name);
+  }
+
+  DockerCli manager() {
+    return host(MANAGER).swarm();
+  }
+
+  Lan lan() {
+    return lan;
+  }
+
+  /** Tries again if the node changes between the client's read and its write. */
+  void updateNode(String name, String option) {
+    Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () -> manager().run("node", "update", option, name),
+            ran -> !ran.err().contains("out of sequence"))
+        .orThrow();
+  }
+
+  /** Runs a shell script as the client outside. */
+  Ran fromOutside(String script) {
+    String path = "PATH=" + System.getenv("PATH");
+    return Ran.of(
+        LIMIT,
+        List.of("nsenter", "--net=" + outside.file(), "env", "-i", path, "sh", "-c", script));
+  }
+
+  /** Saves what the orchestrators and the containers of all hosts have logged. */
+  void saveLogs(Path folder) throws IOException {
+    Files.createDirectories(folder);
+    for (var host : hosts.entrySet()) {
+      DockerCli engine = host.getValue().engine();
+      StringBuilder text = new StringBuilder(host.getValue().log());
+      engine
+          .run("ps", "-a", "--format", "{{.Names}}")
+          .out()
+          .lines()
+          .forEach(name -> text.append(engine.run("logs", "-t", "--tail=60", name)));
+      Files.writeString(folder.resolve(host.getKey() + ".log"), text);
+    }
+  }
+
+  @Override
+  public void close() {
+    Threads.each(hosts.values(), Host::close);
+    names.close();
+    lan.close();
+  }
+}

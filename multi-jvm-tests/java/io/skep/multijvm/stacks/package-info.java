@@ -1,0 +1,8 @@
+/**
+ * The stacks of {@code multi-jvm-tests/stacks} on Docker Swarm and on Skep: a {@code Trial} puts
+ * them through the steps and records facts, and a {@code Verdict} compares the facts of two trials.
+ */
+@NullMarked
+package io.skep.multijvm.stacks;
+
+import org.jspecify.annotations.NullMarked;
