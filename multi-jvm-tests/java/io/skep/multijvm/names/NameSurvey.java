@@ -36,7 +36,7 @@ final class NameSurvey {
   private static final String NAMES =
       """
       mq MQ queue either mq-1 mq-2 mq.1 db rr round pool post letters mail mail.example.test
-      on-h0 on-h1 multi far moved broker1 v6 six-1 idle idle-rr ended ended-1 starting starting-1
+      on-h0 on-h1 multi far moved broker1 idle idle-rr ended ended-1 starting starting-1
       sick sick-1 friends host0 host1 before stopped created late-host late-alias
       back h0 _http._tcp.mq unknown www.example.test
       """;
@@ -92,7 +92,6 @@ final class NameSurvey {
         .forEachEntry(
             (network, endpoint) -> {
               address(endpoint.path("IPAddress").asText(), word + "@" + network);
-              address(endpoint.path("GlobalIPv6Address").asText(), word + "@" + network + "/6");
             });
     if (word.matches("(client|dots|plain|late|left).*")) {
       clients.put(word, NetworkNamespace.ofContainer(host, id));

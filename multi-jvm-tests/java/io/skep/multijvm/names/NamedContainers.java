@@ -29,8 +29,8 @@ final class NamedContainers {
     docker(0, "network create -d overlay --attachable back");
     docker(0, "network create -d overlay front");
     docker(0, "network create -d overlay --internal admin");
-    docker(0, "network create -d overlay --ipv6 --subnet 10.6.0.0/24 --subnet fd06::/64 six");
-    service("client --mode global --network front --network back --network admin --network six");
+    // No IPv6: Swarm 20.10 has no names for it, and Swarm 28 started no task in such a network.
+    service("client --mode global --network front --network back --network admin");
     service(
         "dots --mode global --network back --dns-option ndots:2 --hostname on-{{.Node.Hostname}}");
     service(
@@ -40,7 +40,6 @@ final class NamedContainers {
     service("Post --network name=back,alias=Letters --hostname mail.example.test" + ON_FIRST);
     service("multi --network front --network admin --network back" + ON_FIRST);
     service("far --network name=front,alias=moved,alias=post.back --hostname Broker1" + ON_FIRST);
-    service("v6 --network six --hostname six-1" + ON_FIRST);
     service("idle --network name=back,alias=queue,alias=moved --replicas 0");
     service("idle-rr --network back --endpoint-mode dnsrr --replicas 0");
     service("many --endpoint-mode dnsrr --replicas 19 --network name=front,alias=" + LONG_NAME);

@@ -38,8 +38,6 @@ final class NamesLikeSwarmTest {
           // Swarm minds the case of a network's name, and of no other.
           ".*\\.BACK",
           ".* PTR vip:.*",
-          // Swarm has no names for IPv6 addresses in overlay networks.
-          "client.* (AAAA .*(client|v6|six).*|PTR .*/6)",
           // Swarm 20.10 knows a container whose name the engine chose by its id only.
           ".* unnamed(\\.back)?");
 
