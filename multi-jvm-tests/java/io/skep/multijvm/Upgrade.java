@@ -3,7 +3,6 @@ package io.skep.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.skep.model.Release;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
 import io.skep.testbed.SkepDaemon;
@@ -74,10 +73,8 @@ public final class Upgrade {
       roll("upgraded", null, 0, 1, 2);
       roll("back", previous, 0, 1, 2);
       roll("upgraded", null, 0, 1);
-      if (hasOlderFormat()) {
-        assertThat(swarm.daemon(0).skep("upgrade", "finish").err())
-            .containsPattern("not upgraded yet: .*m2");
-      }
+      assertThat(swarm.daemon(0).skep("upgrade", "finish").err())
+          .containsPattern("not upgraded yet: .*m2");
       roll("upgraded", null, 2);
       OUT.print(swarm.daemon(2).skep("upgrade", "finish").orThrow());
     }
@@ -90,15 +87,6 @@ public final class Upgrade {
     OUT.printf(
         "%d of %d writes were acknowledged; none is lost, no container was replaced%n",
         acknowledged.size(), sent.get());
-  }
-
-  /** Without a new format there is nothing to finish, and so nothing to refuse. */
-  private boolean hasOlderFormat() {
-    return !swarm
-        .run(0, "cat " + swarm.daemon(0).dataFolder() + "/swarm/format")
-        .out()
-        .strip()
-        .equals("" + Release.CURRENT.format());
   }
 
   private List<String> containers() {
