@@ -32,6 +32,7 @@ run_tests() {
   case " $* " in *" -Dtest="* | *" -Dgroups="*) tier=chosen ;; esac
   if [ "$tier" = fast ]; then want_build; else want_tests; fi
   if is_root; then
+    [ "$tier" != all ] || want sshd openssh-server
     want shellcheck shellcheck
     want npm npm
   fi
