@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
@@ -26,6 +27,7 @@ import io.skep.model.spec.container.VolumeOptions;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.Rebalancing;
 import io.skep.testdata.Seeds;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -319,5 +321,14 @@ final class DataLawsTest extends LawBench {
   void aWrongLabelIsNamed(String value) {
     assertThat(DataPolicy.check(DB.build().withLabel(DataPolicy.LABEL, value)).toString())
         .contains("io.skep.data.move: " + value + " (expected: never, freely, or a duration");
+  }
+
+  @Test
+  void aMisspeltLabelIsRefusedAndOneOnTheContainersCounts() throws IOException {
+    assertThat(DataPolicy.check(DB.build().withLabel("io.skep.data.mvoe", "never")).toString())
+        .contains("io.skep.data.mvoe (expected: io.skep.data.move)");
+    String json = "{'TaskTemplate':{'ContainerSpec':{'Labels':{'io.skep.data.move':'never'}}}}";
+    ServiceSpec spec = new ObjectMapper().readValue(json.replace('\'', '"'), ServiceSpec.class);
+    assertThat(DataPolicy.of(spec)).isEqualTo(new DataPolicy.Never());
   }
 }

@@ -1,8 +1,11 @@
 package io.skep.model.spec;
 
+import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.validation.SpecFault;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** When a slot may leave the node that has its local volumes, by a label of its service. */
 public sealed interface DataPolicy {
@@ -23,24 +26,47 @@ public sealed interface DataPolicy {
 
   /** Returns the policy of a spec. */
   static DataPolicy of(ServiceSpec spec) {
-    return spec.label(LABEL).flatMap(DataPolicy::parse).orElse(DEFAULT);
+    return labels(spec)
+        .filter(label -> label.getKey().equals(LABEL))
+        .findFirst()
+        .flatMap(label -> parse(label.getValue()))
+        .orElse(DEFAULT);
   }
 
   /** Returns what is wrong with the label. */
   static Optional<SpecFault> check(ServiceSpec spec) {
-    return spec.label(LABEL)
-        .filter(text -> parse(text).isEmpty())
+    return labels(spec)
+        .filter(label -> !label.getKey().equals(LABEL) || parse(label.getValue()).isEmpty())
         .map(
-            text ->
-                SpecFault.invalid(
-                    LABEL + ": " + text + " (expected: never, freely, or a duration such as 10m)"));
+            label ->
+                label.getKey().equals(LABEL)
+                    ? LABEL
+                        + ": "
+                        + label.getValue()
+                        + " (expected: never, freely, or a duration such as 90s, 10m or 24h)"
+                    : "label: " + label.getKey() + " (expected: " + LABEL + ")")
+        .map(SpecFault::invalid)
+        .findFirst();
+  }
+
+  /** Those of the containers count too, after the service's: a misplaced one must not cost data. */
+  private static Stream<Map.Entry<String, String>> labels(ServiceSpec spec) {
+    return Stream.concat(
+            Stream.ofNullable(spec.labels()),
+            Optional.ofNullable(spec.taskTemplate())
+                .map(TaskSpec::containerSpec)
+                .map(ContainerSpec::labels)
+                .stream())
+        .flatMap(labels -> labels.entrySet().stream())
+        .filter(label -> label.getKey().startsWith("io.skep.data"));
   }
 
   private static Optional<DataPolicy> parse(String text) {
     return switch (text) {
+      case "0" -> Optional.of(new After(Duration.ZERO));
       case "never" -> Optional.of(new Never());
       case "freely" -> Optional.of(new Freely());
-      default -> GoDuration.parse(text).filter(time -> !time.isNegative()).map(After::new);
+      default -> GoDuration.parse(text).map(After::new);
     };
   }
 }
