@@ -9,6 +9,9 @@ import java.util.stream.Collectors;
  * @param why the reason why the task is not there, such as {@code drained}
  */
 public record LeftData(String volume, NodeId node, String hostname, String why) {
+  /** How the reason begins if the spec of the task rules the node out. */
+  public static final String EXCLUDED = "excluded by ";
+
   /** Returns the sentence that tells users of these volumes. */
   public static String words(List<LeftData> all) {
     return all.stream()

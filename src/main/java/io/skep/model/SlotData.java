@@ -2,6 +2,7 @@ package io.skep.model;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +26,54 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
    * @param source the name of the volume in the spec, which may be a template
    * @param volume its name on the node
    * @param writer the index of the event that created the last task that used it
+   * @param restored whether a rollback has made it the home again, and no task has run there since
    */
   public record Home(
-      String source, String volume, NodeId node, String hostname, String address, long writer) {}
+      String source,
+      String volume,
+      NodeId node,
+      String hostname,
+      String address,
+      long writer,
+      boolean restored) {
+    private Home restoredAt(long index) {
+      return new Home(source, volume, node, hostname, address, index, true);
+    }
+  }
 
-  /** The index of an assignment away from the data, and its node. */
-  public record Move(long index, NodeId to) {}
+  /**
+   * The index of an assignment away from the data, and its node.
+   *
+   * @param undo the homes before, while the update whose constraints moved the slot may still fail
+   */
+  public record Move(long index, NodeId to, List<Home> undo) {
+    /** Copies the list. */
+    public Move {
+      undo = List.copyOf(undo);
+    }
+  }
 
   /** Returns the homes of these volumes, the last used first. */
   public List<Home> of(Collection<String> sources) {
     return homes.stream().filter(home -> sources.contains(home.source())).toList();
+  }
+
+  /** Returns these data with a move that no rollback takes back any more. */
+  public SlotData settled() {
+    return move == null ? this : new SlotData(homes, new Move(move.index(), move.to(), List.of()));
+  }
+
+  /** Returns these data after the rollback with this index. */
+  public SlotData rolledBack(long index) {
+    if (move == null || move.undo().isEmpty()) {
+      return this;
+    }
+    List<String> sources = move.undo().stream().map(Home::source).toList();
+    return new SlotData(
+        Stream.concat(
+                move.undo().stream().map(home -> home.restoredAt(index)),
+                homes.stream().filter(home -> !sources.contains(home.source())))
+            .toList(),
+        null);
   }
 }

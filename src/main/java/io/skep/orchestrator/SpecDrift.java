@@ -37,6 +37,7 @@ public final class SpecDrift {
       return false;
     }
     if (Rebalancing.moves(service.spec(), task)
+        || view.shared().homes().isCalledBack(task)
         || !SocketLabels.of(service.spec())
             .equals(SocketLabels.of(task.serviceLabels(), task.spec()))
         || !sameEndpoint(task.endpoint(), service.spec().endpointSpec())) {

@@ -1,5 +1,6 @@
 package io.skep.scheduler;
 
+import io.skep.model.LeftData;
 import io.skep.model.spec.Placement;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,7 +46,7 @@ final class Pipeline {
     return filters.stream()
         .filter(filter -> filter instanceof ConstraintFilter || filter instanceof PlatformFilter)
         .filter(filter -> !filter.check(node))
-        .map(filter -> "excluded by " + filter.name())
+        .map(filter -> LeftData.EXCLUDED + filter.name())
         .findFirst();
   }
 

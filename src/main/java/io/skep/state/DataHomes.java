@@ -4,7 +4,9 @@ import io.skep.entity.node.Node;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.LeftData;
 import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
@@ -18,11 +20,13 @@ import io.skep.model.template.TaskContext;
 import io.skep.model.template.Template;
 import io.skep.model.template.TemplateException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -49,6 +53,14 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     return services.getOrDefault(service, HashTreePMap.<Long, SlotData>empty());
   }
 
+  /** Whether the task is on a node from which a rollback has called its slot back. */
+  public boolean isCalledBack(Task task) {
+    return task.nodeId() != null
+        && of(task).homes().stream()
+            .limit(1)
+            .anyMatch(home -> home.restored() && !home.node().equals(task.nodeId()));
+  }
+
   /** Brings the homes in the view after an event of a task or service up to date. */
   static SwarmView follow(SwarmView before, SwarmView after, LoggedEvent logged) {
     DataHomes homes = after.shared().homes();
@@ -63,10 +75,30 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
                   .task(new TaskId(logged.id()))
                   .flatMap(task -> homes.reported(before, task, changed.status()));
           case ServiceEvent.ServiceRemoved removed -> Optional.of(homes.bounded(after));
+          case ServiceEvent.ServiceRolledBack back ->
+              homes.inAllSlots(after, logged, slot -> slot.rolledBack(logged.index()));
+          case ServiceEvent.ServiceUpdated updated ->
+              homes.inAllSlots(after, logged, SlotData::settled);
+          case ServiceEvent.UpdateStatusChanged changed
+              when changed.status().completedAt() != null ->
+              homes.inAllSlots(after, logged, SlotData::settled);
           default -> Optional.empty();
         };
     return next.map(each -> after.withShared(after.index(), after.shared().withHomes(each)))
         .orElse(after);
+  }
+
+  private Optional<DataHomes> inAllSlots(
+      SwarmView view, LoggedEvent ofService, UnaryOperator<SlotData> change) {
+    return view.service(new ServiceId(ofService.id()))
+        .map(service -> service.value().name())
+        .filter(services::containsKey)
+        .map(
+            name -> {
+              Map<Long, SlotData> slots = new HashMap<>(of(name));
+              slots.replaceAll((slot, data) -> change.apply(data));
+              return new DataHomes(services.plus(name, HashTreePMap.from(slots)));
+            });
   }
 
   private DataHomes with(Task task, SlotData data) {
@@ -80,8 +112,17 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   private Optional<DataHomes> assigned(Task task, TaskEvent.TaskAssigned event, long index) {
     SlotData data = of(task);
     if (event.leftBehind() != null) {
+      boolean byUpdate =
+          task.isMadeByUpdate()
+              && event.leftBehind().stream()
+                  .anyMatch(left -> left.why().startsWith(LeftData.EXCLUDED));
+      List<SlotData.Home> undo =
+          Optional.ofNullable(data.move())
+              .map(SlotData.Move::undo)
+              .filter(earlier -> !earlier.isEmpty())
+              .orElse(byUpdate ? data.of(LocalVolumes.of(task.spec())) : List.of());
       return Optional.of(
-          with(task, new SlotData(data.homes(), new SlotData.Move(index, event.nodeId()))));
+          with(task, new SlotData(data.homes(), new SlotData.Move(index, event.nodeId(), undo))));
     }
     return Optional.ofNullable(data.move())
         .filter(move -> !move.to().equals(event.nodeId()))
@@ -152,7 +193,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             task.slot() == 0 ? id.value() : Long.toString(task.slot()));
     String address = Objects.requireNonNullElse(node.status().address(), "");
     return new SlotData.Home(
-        source, expanded(source, context), id, hostname, address, entry.createdIndex());
+        source, expanded(source, context), id, hostname, address, entry.createdIndex(), false);
   }
 
   private static String expanded(String source, TaskContext context) {

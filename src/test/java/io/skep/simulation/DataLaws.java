@@ -1,15 +1,19 @@
 package io.skep.simulation;
 
 import io.skep.entity.node.Node;
+import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
+import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.scheduler.NaiveScheduler;
 import io.skep.scheduler.Placements;
+import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -21,7 +25,12 @@ import java.util.Optional;
 
 /** Checks that slots stay with their volumes, by its own record of where their tasks ran. */
 final class DataLaws {
-  private final Map<String, Versioned<Task>> writers = new HashMap<>();
+  private record Writer(NodeId node, long index) {}
+
+  private final Map<String, Writer> writers = new HashMap<>();
+
+  /** By service and slot: the nodes that an unfinished update has ruled out. */
+  private final Map<String, Map<String, NodeId>> left = new HashMap<>();
 
   private static String slot(Task task) {
     return task.serviceName() + "." + task.slot();
@@ -40,17 +49,42 @@ final class DataLaws {
         .orElse("300s");
   }
 
+  /** Follows the moves that a rollback must take back. */
+  void event(SwarmView view, LoggedEvent logged) {
+    switch (logged.recorded().event()) {
+      case TaskEvent.TaskAssigned assigned when assigned.leftBehind() != null -> {
+        Task task = view.tasks().get(new TaskId(logged.id())).value();
+        if (task.isMadeByUpdate()
+            && assigned.leftBehind().getFirst().why().contains("constraints")) {
+          left.computeIfAbsent(task.serviceId().value(), id -> new HashMap<>())
+              .putIfAbsent(slot(task), writers.get(slot(task)).node());
+        }
+      }
+      case ServiceEvent.ServiceRolledBack back -> {
+        left.getOrDefault(logged.id(), Map.of())
+            .forEach((slot, node) -> writers.put(slot, new Writer(node, logged.index())));
+        left.remove(logged.id());
+      }
+      case ServiceEvent.ServiceUpdated updated -> left.remove(logged.id());
+      case ServiceEvent.UpdateStatusChanged changed
+          when changed.status().state().endsWith("completed") ->
+          left.remove(logged.id());
+      default -> {}
+    }
+  }
+
   /** Takes note of a task's new status. */
   void seen(SwarmView view, Versioned<Task> entry) {
     Task task = entry.value();
     if (!hasVolume(task) || task.nodeId() == null || view.node(task.nodeId()).isEmpty()) {
       return;
     }
+    Writer writer = new Writer(task.nodeId(), entry.createdIndex());
     ContainerStatus container = task.status().containerStatus();
     if (task.state() == TaskState.RUNNING) {
-      writers.merge(slot(task), entry, (a, b) -> a.createdIndex() > b.createdIndex() ? a : b);
+      writers.merge(slot(task), writer, (a, b) -> a.index() > b.index() ? a : b);
     } else if (task.state() == TaskState.STARTING && container != null && container.pid() > 0) {
-      writers.putIfAbsent(slot(task), entry);
+      writers.putIfAbsent(slot(task), writer);
     }
   }
 
@@ -59,8 +93,8 @@ final class DataLaws {
     if (placed.preassigned() || view.service(task.serviceId()).isEmpty()) {
       return;
     }
-    Versioned<Task> writer = writers.get(slot(task));
-    NodeId home = writer == null ? placed.node() : writer.value().nodeId();
+    Writer writer = writers.get(slot(task));
+    NodeId home = writer == null ? placed.node() : writer.node();
     boolean moves = !home.equals(placed.node());
     Laws.hold(
         "a task is told where its data are, if and only if it leaves them",

@@ -331,4 +331,34 @@ final class DataLawsTest extends LawBench {
     ServiceSpec spec = new ObjectMapper().readValue(json.replace('\'', '"'), ServiceSpec.class);
     assertThat(DataPolicy.of(spec)).isEqualTo(new DataPolicy.Never());
   }
+
+  /** The failed task had run for a moment, so the rollback stayed with its empty volume. */
+  @ParameterizedTest
+  @CsvSource({
+    "rollback, stop-first",
+    "pause, stop-first",
+    "rollback, start-first",
+    "pause, start-first"
+  })
+  void theRollbackOfAFailedMoveReturnsToTheData(String action, String order) {
+    Specs specs = DB.update(new UpdateConfig(1, 0, action, 0, 0, order));
+    start(specs.mounting(DATA));
+    swarm.update(db, specs.constraints("node.hostname==n2").mounting(DATA));
+    swarm.run();
+    killOne(db, 1);
+    if (action.equals("pause")) {
+      runsOn(other);
+      swarm.rollBack(db);
+    }
+    runsOn(home);
+    assertThat(status(db).state()).isEqualTo("rollback_completed");
+  }
+
+  @Test
+  void theRollbackOfACompletedMoveStaysWithTheNewerData() {
+    start(DB.mounting(DATA));
+    update(DB.constraints("node.hostname==n2").forced().mounting(DATA));
+    swarm.rollBack(db);
+    runsOn(other);
+  }
 }

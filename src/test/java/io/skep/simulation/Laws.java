@@ -62,6 +62,7 @@ final class Laws {
                     cause > 0 && cause < logged.index(),
                     cause,
                     logged));
+    data.event(after, logged);
     Instant now = logged.recorded().meta().time();
     switch (logged.recorded().event()) {
       case TaskEvent event -> task(before, after, logged, event, now);
