@@ -81,6 +81,10 @@ record Homing(
     }
     List<Claim> earlier = earlier(task, node);
     Optional<String> refusal = refusalWithout(earlier, pipeline, node);
+    if (refusal.isPresent() && node.node().isReady() && earlier.stream().anyMatch(Claim::active)) {
+      // The slot still serves, so nothing is gained by giving up its data.
+      return new Wait(node.id(), waiting(home, refusal.get()) + "the previous task runs on", null);
+    }
     if (refusal.isPresent()) {
       return policy instanceof DataPolicy.After(Duration patience)
           ? waitAtMost(patience, task, node, home, refusal.get())

@@ -141,9 +141,12 @@ final class DataLaws {
         || (node.isDown() && !now.isBefore(node.updatedAt().plus(wait)));
   }
 
-  /** Whether a pending task may never move, and the node with its data cannot take it. */
+  /** Whether a pending task may not or need not move, and the node with its data cannot take it. */
   static boolean mayWaitForever(SwarmView view, NaiveScheduler naive, Task task) {
-    return label(view, task).equals("never")
+    boolean serves =
+        ServicePlanLaws.slot(view, task.serviceId(), task.slot(), null).stream()
+            .anyMatch(other -> other.value().isRunnable() && other.value().nodeId() != null);
+    return (serves || label(view, task).equals("never"))
         && view.shared().homes().of(task).homes().stream()
             .anyMatch(home -> view.node(home.node()).isEmpty() || !naive.fits(home.node(), task));
   }

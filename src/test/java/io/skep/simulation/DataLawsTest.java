@@ -361,4 +361,17 @@ final class DataLawsTest extends LawBench {
     swarm.rollBack(db);
     runsOn(other);
   }
+
+  @Test
+  void aStartFirstUpdateWaitsForAPausedNodeAsLongAsTheOldTaskRuns() {
+    Specs specs = DB.update(new UpdateConfig(1, 0, "pause", 0, 0, "start-first"));
+    start(specs.mounting(DATA));
+    swarm.availability(home, "pause");
+    update(specs.forced().mounting(DATA));
+    assertThat(error())
+        .isEqualTo("waiting for n1 (paused), which has volume data; the previous task runs on");
+    swarm.availability(home, "active");
+    runsOn(home);
+    assertThat(status(db).state()).isEqualTo("completed");
+  }
 }
