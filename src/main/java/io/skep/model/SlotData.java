@@ -26,7 +26,7 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
    * @param source the name of the volume in the spec, which may be a template
    * @param volume its name on the node
    * @param writer the index of the event that created the last task that used it
-   * @param restored whether a rollback has made it the home again, and no task has run there since
+   * @param restored whether a rollback that is not complete has made it the home again
    */
   public record Home(
       String source,
@@ -36,8 +36,13 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
       String address,
       long writer,
       boolean restored) {
-    private Home restoredAt(long index) {
-      return new Home(source, volume, node, hostname, address, index, true);
+    private Home with(long index, boolean isRestored) {
+      return new Home(source, volume, node, hostname, address, index, isRestored);
+    }
+
+    /** Returns this home as the successor of another one of its volume. */
+    public Home after(Home old) {
+      return with(writer, old.restored && old.node.equals(node));
     }
   }
 
@@ -60,7 +65,9 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
 
   /** Returns these data with a move that no rollback takes back any more. */
   public SlotData settled() {
-    return move == null ? this : new SlotData(homes, new Move(move.index(), move.to(), List.of()));
+    return new SlotData(
+        homes.stream().map(home -> home.with(home.writer(), false)).toList(),
+        move == null ? null : new Move(move.index(), move.to(), List.of()));
   }
 
   /** Returns these data after the rollback with this index. */
@@ -71,7 +78,7 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
     List<String> sources = move.undo().stream().map(Home::source).toList();
     return new SlotData(
         Stream.concat(
-                move.undo().stream().map(home -> home.restoredAt(index)),
+                move.undo().stream().map(home -> home.with(index, true)),
                 homes.stream().filter(home -> !sources.contains(home.source())))
             .toList(),
         null);

@@ -154,7 +154,8 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
       if (remote != null && remote.contains(source)) {
         homes.remove(source);
       } else if (old == null || (runs && old.writer() < entry.createdIndex())) {
-        homes.put(source, home(source, entry, id, view.node(id).orElseThrow().value()));
+        SlotData.Home next = home(source, entry, id, view.node(id).orElseThrow().value());
+        homes.put(source, old == null ? next : next.after(old));
       }
     }
     List<SlotData.Home> kept =

@@ -66,7 +66,10 @@ final class DataLawsTest extends LawBench {
 
   private void runsOn(NodeId node) {
     swarm.settle(Duration.ofSeconds(20));
-    assertThat(running(db)).extracting(Task::nodeId).containsExactly(node);
+    assertThat(running(db))
+        .as(() -> swarm.story(db))
+        .extracting(Task::nodeId)
+        .containsExactly(node);
   }
 
   private String error() {
