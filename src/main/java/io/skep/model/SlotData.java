@@ -27,6 +27,7 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
    * @param volume its name on the node
    * @param writer the index of the event that created the last task that used it
    * @param restored whether a rollback that is not complete has made it the home again
+   * @param earlier the last few nodes that were its home before, and so have an older copy
    */
   public record Home(
       String source,
@@ -35,14 +36,35 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
       String hostname,
       String address,
       long writer,
-      boolean restored) {
+      boolean restored,
+      List<NodeId> earlier) {
+    private static final int MOST_EARLIER = 4;
+
+    /** Copies the list. */
+    public Home {
+      earlier = List.copyOf(earlier);
+    }
+
     private Home with(long index, boolean isRestored) {
-      return new Home(source, volume, node, hostname, address, index, isRestored);
+      return new Home(source, volume, node, hostname, address, index, isRestored, earlier);
     }
 
     /** Returns this home as the successor of another one of its volume. */
     public Home after(Home old) {
-      return with(writer, old.restored && old.node.equals(node));
+      List<NodeId> others =
+          Stream.concat(Stream.of(old.node), old.earlier.stream())
+              .filter(each -> !each.equals(node))
+              .limit(MOST_EARLIER)
+              .toList();
+      return new Home(
+          source,
+          volume,
+          node,
+          hostname,
+          address,
+          writer,
+          old.restored && old.node.equals(node),
+          others);
     }
   }
 

@@ -106,7 +106,14 @@ record Homing(
   List<LeftData> leftBehind(Task task, NodeInfo on, String why) {
     return homes(task).stream()
         .filter(home -> !on.equals(host(home)))
-        .map(home -> new LeftData(home.volume(), home.node(), home.hostname(), why))
+        .map(
+            home ->
+                new LeftData(
+                    home.volume(),
+                    home.node(),
+                    home.hostname(),
+                    why,
+                    home.earlier().contains(on.id())))
         .toList();
   }
 

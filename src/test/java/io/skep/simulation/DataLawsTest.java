@@ -172,6 +172,10 @@ final class DataLawsTest extends LawBench {
     runsOn(other);
     assertThat(warnings())
         .containsExactly("starts without its data: volume data-1 is on n1 (down)");
+
+    swarm.availability(other, "drain");
+    runsOn(home);
+    assertThat(warnings().getLast()).endsWith("is on n2 (drained) and an older copy is used");
   }
 
   @Test
@@ -316,7 +320,7 @@ final class DataLawsTest extends LawBench {
                     () -> new TaskId(ids.next()))
                 .moves())
         .flatMap(Forecast.Move::leftBehind)
-        .containsExactly(new LeftData("data", home, "n1", "moved by skep rebalance"));
+        .containsExactly(new LeftData("data", home, "n1", "moved by skep rebalance", false));
   }
 
   @ParameterizedTest

@@ -150,7 +150,8 @@ public final class DryRun {
               .put("volume", each.volume())
               .put("node", each.node().value())
               .put("hostname", each.hostname())
-              .put("why", each.why());
+              .put("why", each.why())
+              .put("olderCopy", each.olderCopy());
         }
       }
     }
