@@ -43,6 +43,7 @@ final class RebalanceCommand implements Runnable {
             } else {
               Table.of(result.path("moves"), "task", "from", "to").print(out);
             }
+            result.path("warnings").forEach(warning -> out.println(warning.asText()));
             result
                 .path("skipped")
                 .forEachEntry((name, why) -> out.println(name + " stays: " + why.asText()));

@@ -3,6 +3,7 @@ package io.skep.orchestrator;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
+import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
@@ -36,7 +37,7 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
   private static final int MOST_MOVES = 200;
 
   /** A task that is expected to move. */
-  public record Move(long slot, NodeId from, NodeId to) {}
+  public record Move(long slot, NodeId from, NodeId to, List<LeftData> leftBehind) {}
 
   /** The tasks on a node; the scheduler looks at those of the service first. */
   private record Load(long own, long all) {
@@ -60,15 +61,23 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
     // Resources, ports and preferences may send a task back to its node. It need not restart then.
     for (List<Long> slots = surplus(view, id, service); !slots.isEmpty(); ) {
       ServiceSpec spec = RebalanceLabel.set(service.spec(), service.revision() + 1, slots);
-      SwarmView end =
-          Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids).end();
+      Forecast.Outcome outcome =
+          Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids);
+      SwarmView end = outcome.end();
       Map<Long, NodeId> after = places(end, id);
       List<Move> moves =
           slots.stream()
               .map(
                   slot -> {
                     NodeId from = Objects.requireNonNull(before.get(slot));
-                    return new Move(slot, from, after.getOrDefault(slot, from));
+                    return new Move(
+                        slot,
+                        from,
+                        after.getOrDefault(slot, from),
+                        outcome.moves().stream()
+                            .filter(move -> move.slot() == slot)
+                            .flatMap(move -> move.leftBehind().stream())
+                            .toList());
                   })
               .filter(move -> !move.from().equals(move.to()))
               .toList();

@@ -307,10 +307,10 @@ final class DataLawsTest extends LawBench {
   void aPlanAndARebalancingSayWhatStaysBehind() {
     start(DB.mounting(DATA));
     IdSource ids = new IdSource(Seeds.generator(1));
-    ServiceSpec moved =
-        Rebalancing.of(swarm.view(), db, swarm.user(), () -> new TaskId(ids.next()))
-            .orElseThrow()
-            .spec();
+    Rebalancing plan =
+        Rebalancing.of(swarm.view(), db, swarm.user(), () -> new TaskId(ids.next())).orElseThrow();
+    ServiceSpec moved = plan.spec();
+    assertThat(plan.moves()).flatMap(Rebalancing.Move::leftBehind).hasSize(1);
     assertThat(
             Forecast.of(
                     swarm.view(),

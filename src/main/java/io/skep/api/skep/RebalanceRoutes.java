@@ -16,6 +16,7 @@ import io.skep.api.service.DryRun;
 import io.skep.entity.CommandResult;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -88,6 +89,13 @@ final class RebalanceRoutes {
                         .put("task", service.name() + "." + move.slot())
                         .put("from", names.node(move.from()))
                         .put("to", names.node(move.to())));
+        for (Rebalancing.Move move : plan.moves()) {
+          if (!move.leftBehind().isEmpty()) {
+            result
+                .withArrayProperty("warnings")
+                .add(service.name() + "." + move.slot() + " " + LeftData.words(move.leftBehind()));
+          }
+        }
         view = plan.end();
       }
     }
@@ -116,6 +124,7 @@ final class RebalanceRoutes {
         DockerMapper.tree(service.spec())
             .at("/TaskTemplate/ContainerSpec/Mounts")
             .valueStream()
+            .filter(mount -> !mount.path("Source").asText().endsWith(".sock"))
             .anyMatch(mount -> mount.has("Source") && !mount.path("ReadOnly").asBoolean());
     DataPolicy policy = DataPolicy.of(service.spec());
     if (writes && policy instanceof DataPolicy.Never) {
