@@ -1,7 +1,6 @@
 package io.skep.multijvm.stacks;
 
 import io.skep.testbed.DockerCli;
-import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SystemdHost;
 import java.io.IOException;
@@ -31,9 +30,6 @@ record PackageHost(SystemdHost machine) implements Host {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    machine
-        .run("rm -f /etc/resolv.conf; echo nameserver " + Lan.OUTSIDE + " >/etc/resolv.conf")
-        .orThrow();
     machine.run("apt-get install -qqy /opt/skep.deb; systemctl status skep").orThrow();
     return new PackageHost(machine);
   }

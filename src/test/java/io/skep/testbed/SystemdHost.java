@@ -41,7 +41,8 @@ public final class SystemdHost implements AutoCloseable {
                   folder + "/systemd-host.sh",
                   folder.toString(),
                   name,
-                  system.toAbsolutePath().toString())
+                  system.toAbsolutePath().toString(),
+                  Lan.OUTSIDE)
               .redirectOutput(console.toFile())
               .redirectErrorStream(true)
               .start();

@@ -1,10 +1,13 @@
 # shellcheck shell=bash
 # Boots a copy of a system with systemd, and clears up behind it when standard input ends. Needs a
-# mount namespace of its own. $1: the host's folder; $2: its name; $3: the system, which stays as it is.
+# mount namespace of its own. $1: the host's folder; $2: its name; $3: the system, which stays as it is;
+# $4: the address of its name server.
 folder=$1
 mkdir "$folder"/{root,upper,work,docker}
 mount -t overlay -o "lowerdir=$3,upperdir=$folder/upper,workdir=$folder/work" overlay "$folder/root" || exit
 echo "$2" >"$folder/root/etc/hostname"
+rm -f "$folder/root/etc/resolv.conf"
+echo "nameserver $4" >"$folder/root/etc/resolv.conf"
 : >"$folder/root/etc/machine-id"
 
 # Each systemd takes the control groups in which it starts for its own.
