@@ -61,6 +61,7 @@ final class CassandraOneNodeTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void theAuditTrailGoesThereFromTheSwarmsOwnJournal(EngineHost host) throws IOException {
     String address = CassandraHost.shared().link(host);
     String keyspace = CassandraHost.keyspace();
@@ -86,6 +87,7 @@ final class CassandraOneNodeTest {
    * later.
    */
   @Test
+  @Tag("exhaustive")
   void aManagerThatStartsBeforeItsDatabaseWaitsForIt(EngineHost host) {
     CassandraServer database = CassandraHost.shared().server();
     try (SkepDaemon daemon = SkepDaemon.start(host, TestJournal.CASSANDRA)) {
@@ -111,6 +113,7 @@ final class CassandraOneNodeTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void aKeyspaceIsOneSwarmsForEver(EngineHost host) {
     try (SkepDaemon daemon = SkepDaemon.start(host, TestJournal.CASSANDRA)) {
       DockerCli docker = daemon.docker();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A swarm moves to Cassandra and back, and answers as before. */
 @Tag("cassandra")
+@Tag("exhaustive")
 final class JournalMoveTest {
   private final Settings raft = Settings.load(null);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connections to a Cassandra that requires a password and TLS. */
 @Tag("cassandra")
+@Tag("exhaustive")
 final class CassandraAccessTest {
   private static final String STORE_PASSWORD = "not-a-secret";
   @TempDir Path dir;

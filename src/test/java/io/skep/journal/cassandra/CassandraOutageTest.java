@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * If Cassandra hangs or stops, writes fail with a clear error, and no acknowledged event is lost.
  */
 @Tag("cassandra")
+@Tag("exhaustive")
 final class CassandraOutageTest {
   private static CassandraServer server;
   private final String keyspace = CassandraSettings.keyspace();
