@@ -50,6 +50,7 @@ public final class WallTest {
       POST address                  | 401      in       in       in       shut     shut     shut     shut     shut
       POST attach                   | 401      in       in       in       shut     shut     shut     shut     shut
       POST detach                   | 401      in       in       in       shut     shut     shut     shut     shut
+      POST observe                  | 401      in       in       in       shut     shut     shut     shut     shut
       GET keys                      | 401      403      in       403      shut     shut     shut     shut     shut
       GET view-digest/{index}       | 401      403      in       403      shut     shut     shut     shut     shut
       POST ready                    | 401      403      in       403      shut     shut     shut     shut     shut
