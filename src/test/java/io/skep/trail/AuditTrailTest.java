@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each event of the log gets to the tables of a real Cassandra, whatever happens to either. */
 @Tag("cassandra")
+@Tag("exhaustive")
 final class AuditTrailTest {
   private static final String DAY = "2026-12-21";
   private static final Instant NOON = Instant.parse(DAY + "T12:00:00Z");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Events move from the Raft journal to Cassandra and back. */
 @Tag("cassandra")
+@Tag("exhaustive")
 final class CassandraCopyTest {
   private static final PayloadKey KEY = PayloadKey.of(new byte[PayloadKey.BYTES]);
   private static final AesGcmCipher CIPHER = new AesGcmCipher(KEY.bytes());
