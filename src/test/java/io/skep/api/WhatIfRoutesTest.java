@@ -1,12 +1,14 @@
 package io.skep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.whatif.WhatIfRoutes;
 import java.io.IOException;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +33,9 @@ final class WhatIfRoutesTest extends ApiBench {
     assertThat(post("/services/create", SPEC.formatted(2)).status()).isEqualTo(201);
     world.settle();
     long end = index();
+    // The replay ends at the time of the request, and its managers need milliseconds to react.
+    Instant reacted = Instant.now().plusMillis(100);
+    await().until(() -> Instant.now().isAfter(reacted));
     String body =
         """
         {"from":%d,"addNodes":[{"count":2,"nanoCpus":1000000000,"memoryBytes":1024}],\
