@@ -379,6 +379,30 @@ final class NetworksTest {
     assertThat(servers(2, "web", "http://web/cgi-bin/who")).hasSize(HOST_COUNT);
   }
 
+  /** A second stand-in would outlive the next start, and answer old names beside the daemon. */
+  @Test
+  void oneStandInWaitsAfterChangesOfTheRole() {
+    docker(0).ok("network", "create", "-d", "overlay", "back");
+    serve("web", HOST_COUNT, "--network", "back");
+    String name = swarm.host(2).name();
+    List<String> changes =
+        docker(2).ok("info", "-f", "{{.Swarm.ControlAvailable}}").equals("true")
+            ? List.of("demote:false", "promote:true")
+            : List.of("promote:true", "demote:false");
+    for (String change : changes) {
+      docker(0).ok("node", change.split(":")[0], name);
+      await()
+          .atMost(SOON)
+          .until(
+              () ->
+                  change.endsWith(":" + docker(2).ok("info", "-f", "{{.Swarm.ControlAvailable}}")));
+    }
+    docker(0).ok("service", "scale", "-d", "web=" + (HOST_COUNT + 1));
+    await().atMost(SOON).until(() -> addresses(2, "web", "tasks.web").size() == HOST_COUNT + 1);
+    List<String> count = List.of("sh", "-c", "grep -ls '[S]tandInNameServer' /proc/[0-9]*/cmdline");
+    assertThat(Ran.of(LIMIT, swarm.host(2).inside(count)).out()).hasLineCount(1);
+  }
+
   /** A task leaves all balancers before it stops, and ends the requests that it has. */
   @Test
   void anUpdateUnderLoadLosesNoRequest() {

@@ -1,12 +1,12 @@
 package io.skep.agent.network;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,10 +32,12 @@ final class StandIn {
   /** How many times as long as it took to write the names, until they are written again. */
   private static final int REST = 20;
 
-  /** Ends when the daemon closes its end of the pipe, and leaves its process id behind. */
+  /** Ends when the daemon closes its end of the pipe. Earlier releases need its process id. */
   private static final String WAIT = "cat >/dev/null; echo $$ > " + PID + "; exec \"$@\"";
 
-  private @Nullable Process waiting;
+  /** One for the whole process, in which a node's networks start anew when its role changes. */
+  private static @Nullable Process waiting;
+
   private @Nullable NameRecords written;
   private long next;
 
@@ -56,17 +58,28 @@ final class StandIn {
         long end = System.nanoTime();
         next = end + REST * (end - now);
       }
-      if (waiting == null || !waiting.isAlive()) {
-        List<String> command = new ArrayList<>(List.of("setsid", "sh", "-c", WAIT, "stand-in"));
-        command.addAll(nameServer());
-        waiting =
-            new ProcessBuilder(command)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-      }
+      startWaiting();
     } catch (IOException e) {
       LOG.warn("names will not be answered while the daemon is stopped: {}", e.toString());
+    }
+  }
+
+  private static synchronized void startWaiting() throws IOException {
+    if (waiting == null || !waiting.isAlive()) {
+      List<String> command = new ArrayList<>(List.of("setsid", "sh", "-c", WAIT, "stand-in"));
+      command.addAll(nameServer());
+      waiting =
+          new ProcessBuilder(command)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+    }
+  }
+
+  private static synchronized void stopWaiting() {
+    if (waiting != null) {
+      waiting.destroyForcibly();
+      waiting = null;
     }
   }
 
@@ -86,38 +99,34 @@ final class StandIn {
     return command;
   }
 
-  /** Ends the stand-in of an earlier daemon, as this one answers now. */
+  /** Ends the stand-ins of earlier daemons, as this one answers now. Release 0.2.0 left several. */
   static void relieve() throws InterruptedException {
-    Optional<ProcessHandle> process = found();
-    if (process.isPresent()) {
-      process.get().destroy();
+    for (ProcessHandle process : ProcessHandle.allProcesses().filter(StandIn::isLeft).toList()) {
+      process.destroy();
       try {
-        process.get().onExit().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        process.onExit().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       } catch (ExecutionException | TimeoutException e) {
-        process.get().destroyForcibly();
+        process.destroyForcibly();
       }
     }
   }
 
-  private static Optional<ProcessHandle> found() {
+  /** Whether this is a stand-in for the same network of the host, and not that of this daemon. */
+  private static boolean isLeft(ProcessHandle process) {
+    Path proc = Path.of("/proc/" + process.pid());
     try {
-      long pid = Long.parseLong(Files.readString(PID).strip());
-      Files.delete(PID);
-      String command = Files.readString(Path.of("/proc/" + pid + "/cmdline"));
-      return command.contains(StandInNameServer.class.getName())
-          ? ProcessHandle.of(pid)
-          : Optional.empty();
-    } catch (IOException | NumberFormatException e) {
-      return Optional.empty(); // There was none, or it has ended.
+      return Files.readString(proc.resolve("cmdline"), StandardCharsets.ISO_8859_1)
+              .endsWith("\0" + StandInNameServer.class.getName() + "\0")
+          && Files.isSameFile(proc.resolve("ns/net"), Path.of("/proc/self/ns/net"))
+          && process.parent().filter(ProcessHandle.current()::equals).isEmpty();
+    } catch (IOException ended) {
+      return false;
     }
   }
 
   /** Gives it up, as there are no names to answer. */
   void dismiss() {
-    if (waiting != null) {
-      waiting.destroyForcibly();
-      waiting = null;
-    }
+    stopWaiting();
     written = null;
     try {
       Files.deleteIfExists(RECORDS);
