@@ -11,6 +11,7 @@ import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.stream.Stream;
 
 /**
  * Manages the file of a unix socket: removes a stale one, and restricts access to root and the
@@ -22,7 +23,10 @@ final class SocketFile {
 
   private SocketFile() {}
 
-  /** Creates the folder, and removes a socket that no process listens on. */
+  /**
+   * Creates the folder, and removes a socket that no process listens on. Also removes the empty
+   * directory that the engine makes in its place if a container mounts it while it is missing.
+   */
   static void prepare(Path path) throws IOException {
     Path folder = path.toAbsolutePath().getParent();
     if (folder != null) {
@@ -31,14 +35,21 @@ final class SocketFile {
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
-    if (!Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-        .isOther()) {
+    BasicFileAttributes found =
+        Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    if (!found.isOther() && !(found.isDirectory() && isEmpty(path))) {
       throw new IOException("cannot listen on unix://" + path + ": the file is no socket");
     }
     if (isServed(path)) {
       throw new IOException("cannot listen on unix://" + path + ": another process serves it");
     }
     Files.delete(path);
+  }
+
+  private static boolean isEmpty(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.findAny().isEmpty();
+    }
   }
 
   private static boolean isServed(Path path) {

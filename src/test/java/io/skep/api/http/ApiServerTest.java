@@ -385,6 +385,19 @@ final class ApiServerTest {
   }
 
   @Test
+  void onlyAnEmptyDirectoryGivesWayToTheSocket() throws IOException {
+    Path empty = Files.createDirectory(folder.resolve("empty.sock"));
+    try (Listener _ = Listener.open(new ListenAddress.Unix(empty))) {
+      assertThat(Files.isDirectory(empty)).isFalse();
+    }
+    Path used = Files.createDirectory(folder.resolve("used.sock"));
+    Path file = Files.writeString(used.resolve("file"), "precious");
+    assertThatThrownBy(() -> Listener.open(new ListenAddress.Unix(used)))
+        .hasMessageContaining("the file is no socket");
+    assertThat(file).hasContent("precious");
+  }
+
+  @Test
   void tcpBeyondLoopbackIsRefused() throws IOException {
     InetAddress anywhere = InetAddress.getByName("0.0.0.0");
     assertThatThrownBy(() -> Listener.open(new ListenAddress.Tcp(anywhere, 0)))
