@@ -38,7 +38,7 @@ final class NameSurvey {
       mq MQ queue either mq-1 mq-2 mq.1 db rr round pool post letters mail mail.example.test
       on-h0 on-h1 multi far moved broker1 idle idle-rr ended ended-1 starting starting-1
       sick sick-1 friends host0 host1 before stopped created late-host late-alias
-      back h0 _http._tcp.mq unknown www.example.test
+      to-rr to-plain to-mq back h0 _http._tcp.mq unknown www.example.test
       """;
 
   private final Set<Question> questions = new LinkedHashSet<>();

@@ -61,7 +61,8 @@ final class NamedContainers {
     for (int node = 0; node < nodes.size(); node++) {
       docker(
           node,
-          "run -d --network back --network-alias friends --name plain"
+          "run -d --network back --link rr:to-rr --link plain0:to-plain --link mq:to-mq"
+              + " --network-alias friends --name plain"
               + node
               + " -h host"
               + node
@@ -77,7 +78,7 @@ final class NamedContainers {
     docker(1, "restart plain1");
     docker(1, "network create local");
     docker(1, "run -d --network local --name late -h late-host" + IDLE);
-    docker(1, "network connect --alias late-alias back late");
+    docker(1, "network connect --alias late-alias --link rr:to-rr back late");
     docker(1, "run -d --network local --network-alias mq --name left" + IDLE);
     docker(1, "network connect back left");
     await()

@@ -12,6 +12,7 @@ import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,12 +51,31 @@ final class ContainerReader {
         phase(json.path("State").asText()) == Phase.RUNNING);
   }
 
+  /** What the list of containers does not tell about one; see {@link NetworkedContainer}. */
+  record Details(long pid, Map<String, String> links) {
+    static final Details GONE = new Details(0, Map.of());
+  }
+
+  /** Parses the response of {@code /containers/ID/json}. */
+  static Details details(JsonNode json) {
+    Map<String, String> links = new TreeMap<>();
+    for (JsonNode network : json.at("/NetworkSettings/Networks")) {
+      for (JsonNode link : network.path("Links")) {
+        // NAME, NAME:ALIAS, or /NAME:/CONTAINER/ALIAS
+        String text = link.asText().replaceFirst("^/", "");
+        String alias = text.replaceFirst(".*[:/]", "").toLowerCase(Locale.ROOT);
+        links.put(alias, text.replaceFirst(":.*", ""));
+      }
+    }
+    return new Details(inspected(json).pid(), links);
+  }
+
   /**
    * Parses one element of {@code /containers/json} as a container in networks of the swarm.
    *
    * @param ids the ids of these networks in the swarm, by their names on the engine
    */
-  static NetworkedContainer networked(JsonNode json, long pid, Map<String, String> ids) {
+  static NetworkedContainer networked(JsonNode json, Details details, Map<String, String> ids) {
     Map<String, String> addresses = new TreeMap<>();
     Map<String, String> addresses6 = new TreeMap<>();
     Map<String, String> macs = new TreeMap<>();
@@ -83,13 +103,14 @@ final class ContainerReader {
         json.path("Id").asText(),
         json.path("Names").path(0).asText().replaceFirst("^/", ""),
         labels.path(TaskLabels.TASK_ID).asText(""),
-        pid,
+        details.pid(),
         addresses,
         addresses6,
         macs,
         all,
         labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER),
-        servers.isEmpty() ? List.of() : List.of(servers.split(",")));
+        servers.isEmpty() ? List.of() : List.of(servers.split(",")),
+        details.links());
   }
 
   /**

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.agent.docker.ContainerReader.Details;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
@@ -50,8 +51,8 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   private final EngineApi api;
 
-  /** The first process of containers in the swarm's networks, until an event of the container. */
-  private final Map<String, Long> pids = new ConcurrentHashMap<>();
+  /** Those of containers in the swarm's networks, until an event of the container. */
+  private final Map<String, Details> details = new ConcurrentHashMap<>();
 
   private final boolean local;
   private final List<GenericResource> resources;
@@ -191,9 +192,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
             .collect(Collectors.joining(",", "{\"network\":[", "]}"));
     List<NetworkedContainer> found = new ArrayList<>();
     for (JsonNode each : api.get("/containers/json", QueryString.of("filters", names))) {
-      long pid = pid(each.path("Id").asText());
-      if (pid > 0) {
-        found.add(ContainerReader.networked(each, pid, ids));
+      Details more = details(each.path("Id").asText());
+      if (more.pid() > 0) {
+        found.add(ContainerReader.networked(each, more, ids));
       }
     }
     return found;
@@ -225,26 +226,27 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     return find(path(container, "/json")).map(found -> found.at("/Config/Hostname").asText());
   }
 
-  /** The container's first process; 0 if it does not run any more. */
-  private long pid(String container) {
-    long pid = pids.getOrDefault(container, 0L);
-    if (pid == 0) {
-      pid = inspect(container).map(ContainerView::pid).orElse(0L);
-      pids.put(container, pid);
+  /** Its first process is 0 if it does not run any more. */
+  private Details details(String container) {
+    Details known = details.getOrDefault(container, Details.GONE);
+    if (known.pid() == 0) {
+      known = find(path(container, "/json")).map(ContainerReader::details).orElse(Details.GONE);
+      details.put(container, known);
     }
-    return pid;
+    return known;
   }
 
   @Override
   public void watchNetworks(Runnable changed) {
     try (Response response =
         api.stream(Method.GET, "/events", QueryString.of("filters", NETWORK_EVENTS), Map.of())) {
-      pids.clear();
+      details.clear();
       changed.run();
       MappingIterator<JsonNode> events = json(response);
       while (events.hasNextValue()) {
         JsonNode event = events.nextValue();
-        pids.remove(event.path("Actor").path("ID").asText());
+        details.remove(event.at("/Actor/ID").asText());
+        details.remove(event.at("/Actor/Attributes/container").asText()); // of a network's event
         changed.run();
       }
     } catch (IOException e) {

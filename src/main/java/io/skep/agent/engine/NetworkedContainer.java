@@ -16,6 +16,7 @@ import java.util.Set;
  * @param all its addresses in all networks
  * @param resolved whether it was created to ask this node for names
  * @param nameservers those that its user asked for; empty for the host's
+ * @param links the names that its {@code --link} options stand for, by their aliases in lower case
  */
 public record NetworkedContainer(
     String id,
@@ -27,7 +28,8 @@ public record NetworkedContainer(
     Map<String, String> macs,
     Set<String> all,
     boolean resolved,
-    List<String> nameservers) {
+    List<String> nameservers,
+    Map<String, String> links) {
   /** Copies the collections. */
   public NetworkedContainer {
     addresses = Map.copyOf(addresses);
@@ -35,5 +37,6 @@ public record NetworkedContainer(
     macs = Map.copyOf(macs);
     all = Set.copyOf(all);
     nameservers = List.copyOf(nameservers);
+    links = Map.copyOf(links);
   }
 }

@@ -77,7 +77,12 @@ final class InnerResolver implements Closeable {
     Known now = known;
     Message asked = new Message(query);
     Optional<byte[]> own =
-        NameAnswers.of(asked, now.names(), now.container().addresses().keySet(), overTcp);
+        NameAnswers.of(
+            asked,
+            now.names(),
+            now.container().addresses().keySet(),
+            now.container().links(),
+            overTcp);
     if (own.isPresent()) {
       return own.get();
     }

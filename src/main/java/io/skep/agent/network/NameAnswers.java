@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
@@ -48,19 +50,27 @@ final class NameAnswers {
    * Answers a client in these networks; empty if the question is for other name servers. As in
    * Docker, those also get the questions for TXT, SRV and the like about the swarm's names: a host
    * name or alias is often a public name too.
+   *
+   * @param links the client's own aliases in lower case, and the names that they stand for
    */
   static Optional<byte[]> of(
-      Message asked, NameTable names, Collection<String> networks, boolean overTcp) {
+      Message asked,
+      NameTable names,
+      Collection<String> networks,
+      Map<String, String> links,
+      boolean overTcp) {
     Record question = asked.getQuestion();
     if (question == null) {
       return Optional.empty();
     }
+    String written = question.getName().toString(true);
+    String name = links.getOrDefault(written.toLowerCase(Locale.ROOT), written);
     Optional<List<Record>> records =
         switch (question.getType()) {
           case Type.PTR -> pointer(question.getName(), names, networks);
           // An answer without MX records lets mail go to the name's own address.
           case Type.A, Type.AAAA, Type.ANY, Type.MX ->
-              addresses(question, names.find(networks, question.getName().toString(true)));
+              addresses(question, names.find(networks, name));
           default -> Optional.empty();
         };
     return records.map(all -> answer(asked, all, overTcp));

@@ -1,6 +1,10 @@
 package io.skep.agent.network;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.network.NameServer.Knowledge;
 import io.skep.protocol.NetworkUpdate;
@@ -15,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -25,9 +30,18 @@ import java.util.Set;
  */
 record NameRecords(
     NetworkUpdate swarm, List<NetworkedContainer> containers, Set<String> addresses) {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  /** Across an upgrade or a way back, writer and reader are of different releases. */
+  private static final ObjectMapper JSON =
+      JsonMapper.builder().addMixIn(NetworkedContainer.class, OptionalLinks.class).build();
+
   private static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+  private interface OptionalLinks {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonSetter(nulls = Nulls.AS_EMPTY)
+    Map<String, String> links();
+  }
 
   /** Copies the collections. */
   NameRecords {

@@ -102,7 +102,7 @@ final class NameServer implements Closeable {
       return NameAnswers.error(asked, Rcode.REFUSED);
     }
     Optional<byte[]> known =
-        NameAnswers.of(asked, now.names(), client.addresses().keySet(), overTcp);
+        NameAnswers.of(asked, now.names(), client.addresses().keySet(), client.links(), overTcp);
     if (known.isPresent()) {
       return known.get();
     }

@@ -110,7 +110,8 @@ final class KernelSettingsTest {
             Map.of("10.0.1.5", "02:42:0a:00:01:05"),
             Set.of("10.0.1.5"),
             true,
-            List.of());
+            List.of(),
+            Map.of());
     return WantedNetworks.of(
         new Endpoints(state), SELF, "", List.of(network), List.of(client), Set.of(), port -> true);
   }

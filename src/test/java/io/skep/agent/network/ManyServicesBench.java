@@ -61,7 +61,8 @@ public final class ManyServicesBench {
               Map.of(address, "02:42:00:00:00:01"),
               Set.of(address),
               true,
-              List.of()));
+              List.of(),
+              Map.of()));
     }
     networks = NodeNetworks.start(new NodeId("n0"), engine());
     networks.listen(done -> inLine.release());

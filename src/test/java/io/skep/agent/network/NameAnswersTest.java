@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -45,13 +46,15 @@ final class NameAnswersTest {
   }
 
   private Optional<byte[]> ask(Message question, boolean overTcp) {
-    return NameAnswers.of(question, swarm.names(), ToldSwarm.NETWORKS, overTcp);
+    return NameAnswers.of(
+        question, swarm.names(), ToldSwarm.NETWORKS, Map.of("linked", "mq-2"), overTcp);
   }
 
   @ParameterizedTest
   @CsvSource({
     "mq-2, A, 10.0.1.4",
     "MQ-2.Back, A, 10.0.1.4",
+    "Linked, A, 10.0.1.4",
     "0123456789ab, A, 10.0.1.3",
     "mail.example.test, A, 10.0.1.4",
     "mail.example.test.back, A, 10.0.1.4",
@@ -104,7 +107,8 @@ final class NameAnswersTest {
   @Test
   void anAddressInAnotherNetworkHasNoName() throws IOException {
     assertThat(
-            NameAnswers.of(question("10.0.1.4", Type.PTR), swarm.names(), List.of("front"), false))
+            NameAnswers.of(
+                question("10.0.1.4", Type.PTR), swarm.names(), List.of("front"), Map.of(), false))
         .isEmpty();
   }
 
