@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Skep cannot run is said to the client that asks for it, not only in a failed task. */
@@ -64,6 +65,16 @@ final class UnsupportedServicesTest extends ApiBench {
     assertThat(submit("/services/create", service(fields)).body())
         .contains("Warnings", "needs a Windows node");
     assertThat(change(fields).body()).contains("Warnings", "needs a Windows node");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/var/run,true", "/run/skep/,true", "/,true", "/run/docker.sock,false", "/srv,false"})
+  void aRoleThatAMountGoesAroundGetsAWarning(String source, boolean warned) throws IOException {
+    String mount = "'Mounts':[{'Type':'bind','Source':'" + source + "','Target':'/m'}]";
+    assertThat(submit("/services/create", service(mount)).body()).doesNotContain("Warnings");
+    RawClient.Answer answer = change(mount + ",'Labels':{'io.skep.socket.role':'viewer'}");
+    assertThat(answer.status()).isEqualTo(200);
+    assertThat(answer.body().contains("the role viewer does not limit")).isEqualTo(warned);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.SecretId;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
@@ -27,6 +28,7 @@ final class ServiceWarnings {
   /** Returns them; null if there are none, as Swarm does. */
   static @Nullable List<String> of(ActiveSwarm swarm, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>(Unsupported.warnings(spec));
+    warnings.addAll(SocketLabels.warnings(spec));
     SwarmView view = swarm.view().current();
     Optional<ContainerSpec> container =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec);

@@ -3,10 +3,12 @@ package io.skep.model.spec;
 import io.skep.model.Immutable;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.validation.SpecFault;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ public record SocketLabels(boolean engine, @Nullable String role) {
 
   /** The label with the name of a role. */
   public static final String ROLE = SOCKET + ".role";
+
+  /** The directories that usually contain the engine's socket or Skep's. */
+  private static final Pattern WITH_SOCKETS = Pattern.compile("/|(/var)?/run(/skep)?/?");
 
   /** Returns what the tasks of this spec get. */
   public static SocketLabels of(ServiceSpec spec) {
@@ -56,6 +61,24 @@ public record SocketLabels(boolean engine, @Nullable String role) {
     return socket.equals("engine") && labels.containsKey(ROLE)
         ? fault(ROLE, labels.get(ROLE), "none with " + SOCKET + "=engine, which knows no roles")
         : Optional.empty();
+  }
+
+  /** Returns a warning for each mount through which a task with a role reaches another socket. */
+  public static List<String> warnings(ServiceSpec spec) {
+    String role = of(spec).role();
+    return Optional.ofNullable(spec.taskTemplate())
+        .filter(task -> role != null)
+        .map(TaskSpec::containerSpec)
+        .map(ContainerSpec::mounts)
+        .stream()
+        .flatMap(List::stream)
+        .filter(mount -> "bind".equals(mount.type()))
+        .filter(mount -> WITH_SOCKETS.matcher(String.valueOf(mount.source())).matches())
+        .map(
+            mount ->
+                "mount %s: the role %s does not limit the host's own sockets in %s; mount only /var/run/docker.sock"
+                    .formatted(mount.target(), role, mount.source()))
+        .toList();
   }
 
   /** Returns a fault if the role is not one of these. */
