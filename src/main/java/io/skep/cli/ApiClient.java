@@ -189,7 +189,22 @@ final class ApiClient implements AutoCloseable {
             + host
             + ": "
             + cause.getMessage()
-            + ". Is it running?");
+            + ". "
+            + advice());
+  }
+
+  private String advice() {
+    try {
+      if ("unix".equals(host.getScheme()) && !Files.isWritable(Path.of(host.getPath()))) {
+        return "It is open to the group %s; root can add you by: skep context --user %s"
+            .formatted(
+                Files.getAttribute(Path.of(host.getPath()), "posix:group"),
+                System.getProperty("user.name"));
+      }
+      return "Is it running?";
+    } catch (IOException noSocket) {
+      return "Is it running?";
+    }
   }
 
   /**
