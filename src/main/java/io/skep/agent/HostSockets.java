@@ -32,8 +32,7 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualEx
       if (labels.engine()) {
         boolean elsewhere = binds(mount, USUAL) && !binds(mount, engine);
         mounts.add(elsewhere && engine != null ? mount.withSource(engine.toString()) : mount);
-      } else if (binds(mount, USUAL)
-          || binds(mount, engine)
+      } else if (("bind".equals(mount.type()) && isDockers(mount.source()))
           || (labels.role() != null && isApi(mount))) {
         mounts.add(mount.withSource(own.get().toString()));
       } else {
@@ -46,6 +45,11 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean usualEx
       }
     }
     return mounts;
+  }
+
+  /** Whether this path is that of Docker's socket: the usual one, or that of the engine. */
+  public boolean isDockers(@Nullable String path) {
+    return same(path, USUAL.toString()) || (engine != null && same(path, engine.toString()));
   }
 
   /** Whether this mounts one of the daemon's own sockets. */

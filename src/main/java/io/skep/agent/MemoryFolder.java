@@ -54,7 +54,7 @@ public final class MemoryFolder {
   /**
    * Creates a folder that only its owner can access; empty if no in-memory file system was found.
    */
-  Optional<Path> make(String name) {
+  public Optional<Path> make(String name) {
     return root.map(
         place -> {
           try {
@@ -75,7 +75,7 @@ public final class MemoryFolder {
   }
 
   /** Deletes a folder and its contents; does nothing if it does not exist. */
-  void delete(String name) {
+  public void delete(String name) {
     root.map(place -> place.resolve(name)).filter(Files::exists).ifPresent(MemoryFolder::deleteAll);
   }
 

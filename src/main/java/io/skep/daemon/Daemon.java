@@ -174,12 +174,12 @@ public final class Daemon implements AutoCloseable {
         observers(metrics)
             .andThen(automation(engineProxy, clients.engines()))
             .andThen(manager -> clients.follow(manager.system().view())));
-    routes = metrics.timed(routes(host, engineProxy, metrics, clients));
+    MountedSockets sockets = new MountedSockets(options.hosts(), engineProxy, clients.identities());
+    routes = metrics.timed(routes(host, engineProxy, metrics, clients, sockets));
     host.answerBy(
         new ForwardedApi(
             passedOn(host, engineProxy, options.settings().keyMemory()), engineProxy, system));
     options.metrics().ifPresent(at -> started.push(publish(system, at, metrics)));
-    MountedSockets sockets = new MountedSockets(options.hosts(), engineProxy, clients.identities());
     started.push(sockets);
     if (options.engineIsLocal()) {
       host.serveTasksBy(sockets);
@@ -247,7 +247,11 @@ public final class Daemon implements AutoCloseable {
   }
 
   private Router routes(
-      SwarmHost host, EngineProxy engineProxy, Metrics metrics, ClientAccess clients) {
+      SwarmHost host,
+      EngineProxy engineProxy,
+      Metrics metrics,
+      ClientAccess clients,
+      MountedSockets sockets) {
     Duration keyMemory = options.settings().keyMemory();
     Router.Builder routes = Router.builder();
     Health health =
@@ -262,11 +266,12 @@ public final class Daemon implements AutoCloseable {
     NetworkRoutes.add(routes, engineProxy, host);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
     ids.addTo(routes);
+    AttachableContainers attachable = new AttachableContainers(engineProxy, host);
     DowngradedRoutes.add(
         routes,
         engineProxy,
         ids::translating,
-        new AttachableContainers(engineProxy, host)::attaching);
+        creation -> sockets.passingOn(attachable.attaching(creation)));
     SwarmApi.addTo(routes, engineProxy, host, keyMemory);
     new HealthRoutes(health, metrics).addTo(routes);
     Executor readers = Executors.newVirtualThreadPerTaskExecutor();

@@ -7,8 +7,12 @@ import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -131,6 +135,41 @@ final class MountedSocketTest {
   }
 
   @Test
+  void aContainerToWhichATaskPassesTheSocketActsInItsNameAndOutlivesIt() {
+    SocketClient runner = create("runner", MOUNT);
+    String task = runner.task();
+    String run = "docker run " + SocketClient.programs() + " ";
+    String bind = "-v /var/run/docker.sock:/var/run/docker.sock";
+    assertThat(runner.run(run + "--rm " + MOUNT + " busybox " + NODES).orThrow())
+        .contains("Leader");
+    assertThat(
+            runner.run(run + "--rm -l io.skep.socket=engine " + bind + " busybox " + NODES).err())
+        .contains("not a swarm manager");
+    runner.run(run + "-d --name job " + bind + " busybox /bin/sleep 10000").orThrow();
+    daemon.docker().ok("service", "rm", "runner");
+    soon(() -> !onHost("ls /run/skep/*.sockets").contains(task.substring("runner.1.".length())));
+    assertThat(inPlain("job", NODES).out()).contains("Leader");
+
+    daemon.kill9();
+    daemon.restart();
+    soon(() -> inPlain("job", "echo x | docker config create by-job -").exit() == 0);
+    assertThat(daemon.skep("log", "--json").orThrow()).contains("task:" + task);
+
+    host.docker().ok("rm", "-f", "job");
+    create("next", MOUNT).task();
+    daemon.docker().ok("service", "rm", "next");
+    soon(() -> onHost("ls /run/skep/passed").isEmpty());
+  }
+
+  private static Ran inPlain(String container, String script) {
+    return host.docker().run("exec", container, "/bin/sh", "-c", script);
+  }
+
+  private static void soon(Callable<Boolean> condition) {
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(condition);
+  }
+
+  @Test
   @Tag("exhaustive")
   void socketsWorkAgainInTheSameContainersAfterEachStop() {
     surviveRestart(
@@ -166,5 +205,24 @@ final class MountedSocketTest {
     daemon.restart();
     proxy.soonSays(NODES, "Leader");
     viewer.soonSays("docker service rm proxy", "lacks delete:service");
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void plainContainersThatMountASocketStartAgainAfterAReboot() throws IOException {
+    String run = "docker run -d --restart always " + SocketClient.programs() + " --name ";
+    String sleep = " busybox /bin/sleep 10000";
+    String own = daemon.uri().getPath();
+    proxy.run(run + "child -v /run/docker.sock:/run/docker.sock" + sleep).orThrow();
+    proxy.run(run + "short -v " + own + ":/run/docker.sock" + sleep).orThrow();
+    proxy.run(run + "long --mount type=bind,dst=/run/docker.sock,src=" + own + sleep).orThrow();
+    host.powerOff();
+    Files.delete(Path.of(own)); // Usually it is in /run, which is in memory.
+    host.powerOn();
+    daemon.restart();
+    for (String name : List.of("child", "short", "long")) {
+      soon(() -> inPlain(name, "docker -H unix:///run/docker.sock node ls").exit() == 0);
+      host.docker().ok("rm", "-f", name);
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.skep.testbed.SkepDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -21,12 +22,17 @@ record SocketClient(EngineHost host, String service) {
     StringBuilder line = new StringBuilder("service create -d --no-resolve-image --name " + name);
     line.append(" --stop-signal KILL --restart-delay 0s --constraint node.hostname==")
         .append(host.name());
-    Stream.of("/usr", "/lib", "/lib64")
-        .filter(folder -> Files.exists(Path.of(folder)))
-        .forEach(
-            folder -> line.append(" --mount type=bind,ro,src=%s,dst=%s".formatted(folder, folder)));
+    line.append(" ").append(programs());
     manager.docker().ok((line + " " + options + " busybox /bin/sleep 10000").split(" +"));
     return new SocketClient(host, name);
+  }
+
+  /** The options that give a container this machine's programs. */
+  static String programs() {
+    return Stream.of("/usr", "/lib", "/lib64")
+        .filter(folder -> Files.exists(Path.of(folder)))
+        .map(folder -> "--mount type=bind,ro,src=%s,dst=%s".formatted(folder, folder))
+        .collect(Collectors.joining(" "));
   }
 
   /** Waits for the running container, and returns its name, which is the task's. */

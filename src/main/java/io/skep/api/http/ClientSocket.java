@@ -15,11 +15,6 @@ public final class ClientSocket implements AutoCloseable {
     this.client = client;
   }
 
-  /** Who is at its other end. */
-  public Principal client() {
-    return client;
-  }
-
   /** Passes all connections to this server. */
   public void serveBy(ApiServer server) {
     listener.start(accepted -> server.serve(new Listener.Accepted(accepted.duplex(), client)));

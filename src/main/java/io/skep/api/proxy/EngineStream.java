@@ -49,6 +49,11 @@ public final class EngineStream implements AutoCloseable {
             });
   }
 
+  /** Blocks until the body ends, and discards it. */
+  public void awaitEnd() throws IOException {
+    input.decodeBody(framing, piece -> {});
+  }
+
   private void pump(SourceQueueWithComplete<ByteString> queue) {
     try {
       input.decodeBody(

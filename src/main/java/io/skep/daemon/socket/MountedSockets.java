@@ -4,42 +4,38 @@ import io.skep.agent.ApiSockets;
 import io.skep.agent.HostSockets;
 import io.skep.api.access.Identities;
 import io.skep.api.http.ApiServer;
-import io.skep.api.http.ClientSocket;
+import io.skep.api.http.Handler;
 import io.skep.api.http.ListenAddress;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.model.Principal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the API at the sockets of tasks, for as long as the daemon runs. Thread-safe. */
 public final class MountedSockets implements ApiSockets, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(MountedSockets.class);
-
   private final @Nullable Path engine;
   private final List<Path> own;
-  private final Identities identities;
-  private final Remounts remounts;
-  private final Map<Path, ClientSocket> sockets = new TreeMap<>();
   private final CompletableFuture<ApiServer> server = new CompletableFuture<>();
+  private final ServedSockets served;
+  private final LocalEngine local;
+  private final Remounts remounts;
+  private final PassedSockets passed;
 
   /** Creates it for a daemon whose API will listen on these addresses. */
   public MountedSockets(List<ListenAddress> hosts, EngineProxy engine, Identities identities) {
     this.engine = file(engine.client().address()).orElse(null);
     this.own = hosts.stream().flatMap(host -> file(host).stream()).toList();
-    this.identities = identities;
-    this.remounts = new Remounts(engine);
+    this.served = new ServedSockets(this.engine, identities, server);
+    this.local = new LocalEngine(engine.client(), this::engineRestarted);
+    this.remounts = new Remounts(local);
+    this.passed = new PassedSockets(served, local);
   }
 
   private static Optional<Path> file(ListenAddress address) {
@@ -52,6 +48,17 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   public void serveBy(ApiServer started) {
     server.complete(started);
     remounts.start(Set.copyOf(own), Remounts.OnFailure.WARN);
+    passed.resume(remounts);
+  }
+
+  /** Wraps the handler that creates containers, so that tasks can pass their sockets on. */
+  public Handler passingOn(Handler creation) {
+    return request -> creation.handle(passed.passOn(request, this::host));
+  }
+
+  /** Where a task mounts the whole directory, a new file of the engine takes its socket's place. */
+  private void engineRestarted() {
+    remount(served.paths());
   }
 
   @Override
@@ -74,32 +81,9 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   }
 
   @Override
-  public synchronized void open(Path path, Principal task, @Nullable String role)
-      throws IOException {
-    if (sockets.containsKey(path)) {
-      return;
-    }
-    ClientSocket socket = new ClientSocket(path, task);
-    sockets.put(path, socket);
-    identities.admit(task, role);
-    var _ = server.thenAccept(socket::serveBy);
-    if (role != null) {
-      // The role is the limit. On the host, the directory keeps others out.
-      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
-    } else if (engine != null) {
-      copyAccess(engine, path);
-    }
-  }
-
-  /** Lets in those users of a container who could use the engine's socket. */
-  private static void copyAccess(Path from, Path to) {
-    try {
-      for (String attribute : List.of("posix:permissions", "unix:gid", "unix:uid")) {
-        Files.setAttribute(to, attribute, Files.getAttribute(from, attribute));
-      }
-    } catch (IOException engineStoppedOrNotRoot) {
-      LOG.debug("{} keeps its default owner", to, engineStoppedOrNotRoot);
-    }
+  public void open(Path path, Principal task, @Nullable String role) throws IOException {
+    served.open(path, new ServedSockets.Holder(task, role));
+    local.watch();
   }
 
   @Override
@@ -108,17 +92,14 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   }
 
   @Override
-  public synchronized void close(Path path) {
-    ClientSocket socket = sockets.remove(path);
-    if (socket != null) {
-      identities.dismiss(socket.client());
-      socket.close();
-    }
+  public void close(Path path) {
+    served.close(path);
+    passed.closeUnused();
   }
 
   @Override
-  public synchronized void close() {
-    remounts.close();
-    sockets.values().forEach(ClientSocket::close);
+  public void close() {
+    local.close();
+    served.close();
   }
 }

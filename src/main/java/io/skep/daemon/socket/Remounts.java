@@ -3,29 +3,21 @@ package io.skep.daemon.socket;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.HostSockets;
 import io.skep.agent.engine.TaskLabels;
-import io.skep.api.http.Json;
-import io.skep.api.http.message.Headers;
-import io.skep.api.proxy.EngineClient;
-import io.skep.api.proxy.EngineProxy;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews the mounts of sockets in running containers. A bind mount holds on to the file of the
- * daemon that has ended, and no process can listen on that file again.
+ * Gives containers the sockets of this daemon. A bind mount holds on to the file of the daemon that
+ * has ended, and no process can listen on that file again. After a reboot there is no file until
+ * the daemon runs, so the engine fails to start the containers that mount it.
  */
-final class Remounts implements AutoCloseable {
+record Remounts(LocalEngine engine) {
   private static final Logger LOG = LoggerFactory.getLogger(Remounts.class);
-  private static final Duration RETRY = Duration.ofSeconds(2);
 
   /** What happens to a container whose mount cannot be renewed. */
   enum OnFailure {
@@ -33,65 +25,58 @@ final class Remounts implements AutoCloseable {
     REPLACE_TASK
   }
 
-  private final EngineProxy engine;
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(Thread.ofVirtual().name("remounts").factory());
-
-  Remounts(EngineProxy engine) {
-    this.engine = engine;
-  }
-
-  /** Returns at once. Waits for an engine that is away, as its containers may run on. */
-  synchronized void start(Set<Path> sockets, OnFailure onFailure) {
-    if (sockets.isEmpty() || thread.isShutdown()) {
-      return;
+  /** Returns at once. */
+  void start(Set<Path> sockets, OnFailure onFailure) {
+    if (!sockets.isEmpty()) {
+      engine.later(() -> renewAll(sockets, onFailure));
     }
-    thread.execute(
-        () -> {
-          try {
-            while (!renewAll(sockets, onFailure)) {
-              Thread.sleep(RETRY);
-            }
-          } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-          }
-        });
   }
 
-  /** Returns whether the engine has answered. */
-  private boolean renewAll(Set<Path> sockets, OnFailure onFailure) throws InterruptedException {
-    try {
-      for (JsonNode container : ask("GET", "/containers/json")) {
-        for (Path socket : sockets) {
-          List<JsonNode> mounts =
-              container
-                  .path("Mounts")
-                  .valueStream()
-                  .filter(
-                      mount -> HostSockets.same(mount.path("Source").asText(), socket.toString()))
-                  .toList();
-          if (!mounts.isEmpty()) {
-            renew(container.path("Id").asText(), socket, mounts, onFailure);
-          }
+  /** Returns the mounts of a socket in an element of the engine's list of containers. */
+  private static List<JsonNode> mountsOf(Path socket, JsonNode container) {
+    return container
+        .path("Mounts")
+        .valueStream()
+        .filter(mount -> HostSockets.same(mount.path("Source").asText(), socket.toString()))
+        .toList();
+  }
+
+  private void renewAll(Set<Path> sockets, OnFailure onFailure)
+      throws IOException, ExecutionException, InterruptedException {
+    for (JsonNode listed : engine.containers()) {
+      for (Path socket : sockets) {
+        List<JsonNode> mounts = mountsOf(socket, listed);
+        if (mounts.isEmpty()) {
+          continue;
+        }
+        JsonNode container = engine.inspect(listed.path("Id").asText());
+        if (container.at("/State/Pid").asLong() > 0) {
+          renew(container, socket, mounts, onFailure);
+        } else if (failedWithout(socket, container)) {
+          LOG.info(
+              "container {} could not start without {}; {}",
+              container.path("Name").asText(),
+              socket,
+              engine.tell(container.path("Id").asText(), "start")
+                  ? "it runs now"
+                  : "it still fails");
         }
       }
-      return true;
-    } catch (IOException | ExecutionException away) {
-      LOG.debug("cannot look for mounted sockets yet: {}", away.toString());
-      return false;
     }
   }
 
-  private void renew(String id, Path socket, List<JsonNode> mounts, OnFailure onFailure)
-      throws IOException, ExecutionException, InterruptedException {
-    JsonNode container = ask("GET", "/containers/" + id + "/json");
-    long pid = container.at("/State/Pid").asLong();
-    if (pid == 0) {
-      return;
-    }
+  /** Whether the engine has tried to start it by its restart policy, and missed the socket. */
+  private static boolean failedWithout(Path socket, JsonNode container) {
+    return !Set.of("", "no").contains(container.at("/HostConfig/RestartPolicy/Name").asText())
+        && container.at("/State/Error").asText().contains(socket.toString());
+  }
+
+  private void renew(JsonNode container, Path socket, List<JsonNode> mounts, OnFailure onFailure)
+      throws ExecutionException, InterruptedException {
+    String id = container.path("Id").asText();
     String name = container.path("Name").asText();
     try {
-      ContainerMounts inside = new ContainerMounts(id, pid);
+      ContainerMounts inside = new ContainerMounts(id, container.at("/State/Pid").asLong());
       if (inside.liveMountsOf(socket) < mounts.size()) {
         for (JsonNode mount : mounts) {
           inside.replace(socket, mount.path("Destination").asText(), !mount.path("RW").asBoolean());
@@ -108,30 +93,9 @@ final class Remounts implements AutoCloseable {
           name,
           e.getMessage(),
           replace ? "stopping it, so that its task is replaced" : "restart it to reach the API");
-      if (replace) {
-        ask("POST", "/containers/" + id + "/stop");
+      if (replace && !engine.tell(id, "stop")) {
+        LOG.warn("the engine did not stop container {}", name);
       }
     }
-  }
-
-  /** Returns the engine's answer; an empty object if it has no body, or the container is gone. */
-  private JsonNode ask(String method, String path)
-      throws IOException, ExecutionException, InterruptedException {
-    EngineClient.Answer answer =
-        engine
-            .client()
-            .send(method, path, Headers.NONE, ByteString.emptyByteString())
-            .toCompletableFuture()
-            .get();
-    int status = answer.head().status();
-    if (status >= 500) {
-      throw new IOException(method + " " + path + ": status " + status);
-    }
-    return status == 200 ? Json.tree(answer.body()) : Json.object();
-  }
-
-  @Override
-  public synchronized void close() {
-    thread.shutdownNow();
   }
 }

@@ -1,0 +1,107 @@
+package io.skep.daemon.socket;
+
+import io.skep.api.access.Identities;
+import io.skep.api.http.ApiServer;
+import io.skep.api.http.ClientSocket;
+import io.skep.model.Principal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The open sockets at which clients count as a task. Thread-safe. */
+final class ServedSockets implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServedSockets.class);
+
+  /**
+   * Who is at the other end of a socket.
+   *
+   * @param role null for all rights
+   */
+  record Holder(Principal task, @Nullable String role) {}
+
+  private record Served(ClientSocket socket, Holder holder) {}
+
+  private final @Nullable Path engine;
+  private final Identities identities;
+  private final CompletableFuture<ApiServer> server;
+  private final Map<Path, Served> served = new TreeMap<>();
+
+  ServedSockets(@Nullable Path engine, Identities identities, CompletableFuture<ApiServer> server) {
+    this.engine = engine;
+    this.identities = identities;
+    this.server = server;
+  }
+
+  /** Does nothing if the path is served already. */
+  synchronized void open(Path path, Holder holder) throws IOException {
+    if (served.containsKey(path)) {
+      return;
+    }
+    ClientSocket socket = new ClientSocket(path, holder.task());
+    served.put(path, new Served(socket, holder));
+    identities.admit(holder.task(), holder.role());
+    var _ = server.thenAccept(socket::serveBy);
+    if (holder.role() != null) {
+      // The role is the limit. On the host, the directory keeps others out.
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
+    } else if (engine != null) {
+      copyAccess(engine, path);
+    }
+  }
+
+  /** Lets in those users of a container who could use the engine's socket. */
+  private static void copyAccess(Path from, Path to) {
+    try {
+      for (String attribute : List.of("posix:permissions", "unix:gid", "unix:uid")) {
+        Files.setAttribute(to, attribute, Files.getAttribute(from, attribute));
+      }
+    } catch (IOException engineStoppedOrNotRoot) {
+      LOG.debug("{} keeps its default owner", to, engineStoppedOrNotRoot);
+    }
+  }
+
+  synchronized Set<Path> paths() {
+    return Set.copyOf(served.keySet());
+  }
+
+  synchronized Set<Path> pathsOf(Principal task) {
+    return served.entrySet().stream()
+        .filter(each -> each.getValue().holder().task().equals(task))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  synchronized Optional<Holder> holder(Principal client) {
+    return served.values().stream()
+        .map(Served::holder)
+        .filter(holder -> holder.task().equals(client))
+        .findAny();
+  }
+
+  /** A task loses its rights with its last socket. */
+  synchronized void close(Path path) {
+    Served gone = served.remove(path);
+    if (gone != null) {
+      if (holder(gone.holder().task()).isEmpty()) {
+        identities.dismiss(gone.holder().task());
+      }
+      gone.socket().close();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    served.values().forEach(each -> each.socket().close());
+  }
+}
