@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param homes one for each volume, the last used first
  * @param move the last time that the slot left data behind; null if it never did
+ * @param used the index of the last event at which the slot is known to have had a task
  */
-public record SlotData(List<Home> homes, @Nullable Move move) {
+public record SlotData(List<Home> homes, @Nullable Move move, long used) {
   /** That of a slot which has written nothing. */
-  public static final SlotData NONE = new SlotData(List.of(), null);
+  public static final SlotData NONE = new SlotData(List.of(), null, 0);
 
   /** Copies the list. */
   public SlotData {
@@ -85,11 +86,22 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
     return homes.stream().filter(home -> sources.contains(home.source())).toList();
   }
 
+  /** Returns these data with another last move. */
+  public SlotData with(@Nullable Move last) {
+    return new SlotData(homes, last, used);
+  }
+
+  /** Returns these data of a slot that had a task at this index. */
+  public SlotData usedAt(long index) {
+    return new SlotData(homes, move, Math.max(used, index));
+  }
+
   /** Returns these data with a move that no rollback takes back any more. */
   public SlotData settled() {
     return new SlotData(
         homes.stream().map(home -> home.with(home.writer(), false)).toList(),
-        move == null ? null : new Move(move.index(), move.to(), List.of()));
+        move == null ? null : new Move(move.index(), move.to(), List.of()),
+        used);
   }
 
   /** Returns these data after the rollback with this index. */
@@ -103,6 +115,7 @@ public record SlotData(List<Home> homes, @Nullable Move move) {
                 move.undo().stream().map(home -> home.with(index, true)),
                 homes.stream().filter(home -> !sources.contains(home.source())))
             .toList(),
-        null);
+        null,
+        used);
   }
 }

@@ -74,7 +74,9 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
               before
                   .task(new TaskId(logged.id()))
                   .flatMap(task -> homes.reported(before, task, changed.status()));
-          case ServiceEvent.ServiceRemoved removed -> Optional.of(homes.bounded(after));
+          case ServiceEvent.ServiceRemoved removed ->
+              Optional.of(
+                  homes.inAllSlots(before, logged, slot -> slot).orElse(homes).bounded(after));
           case ServiceEvent.ServiceRolledBack back ->
               homes.inAllSlots(after, logged, slot -> slot.rolledBack(logged.index()));
           case ServiceEvent.ServiceUpdated updated ->
@@ -88,6 +90,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         .orElse(after);
   }
 
+  /** Also notes which slots have tasks, as the event may scale the service down. */
   private Optional<DataHomes> inAllSlots(
       SwarmView view, LoggedEvent ofService, UnaryOperator<SlotData> change) {
     return view.service(new ServiceId(ofService.id()))
@@ -97,6 +100,14 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             name -> {
               Map<Long, SlotData> slots = new HashMap<>(of(name));
               slots.replaceAll((slot, data) -> change.apply(data));
+              view.tasksOf(new ServiceId(ofService.id())).stream()
+                  .flatMap(id -> view.task(id).stream())
+                  .map(Versioned::value)
+                  .filter(task -> task.desired() != TaskState.REMOVE)
+                  .forEach(
+                      task ->
+                          slots.computeIfPresent(
+                              task.slot(), (slot, data) -> data.usedAt(ofService.index())));
               return new DataHomes(services.plus(name, HashTreePMap.from(slots)));
             });
   }
@@ -121,12 +132,11 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
               .map(SlotData.Move::undo)
               .filter(earlier -> !earlier.isEmpty())
               .orElse(byUpdate ? data.of(LocalVolumes.of(task.spec())) : List.of());
-      return Optional.of(
-          with(task, new SlotData(data.homes(), new SlotData.Move(index, event.nodeId(), undo))));
+      return Optional.of(with(task, data.with(new SlotData.Move(index, event.nodeId(), undo))));
     }
     return Optional.ofNullable(data.move())
         .filter(move -> !move.to().equals(event.nodeId()))
-        .map(move -> with(task, new SlotData(data.homes(), null)));
+        .map(move -> with(task, data.with(null)));
   }
 
   /**
@@ -163,7 +173,8 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             .sorted(Comparator.comparingLong(SlotData.Home::writer).reversed())
             .limit((long) sources.size() + MOST_UNUSED)
             .toList();
-    return Optional.of(with(task, new SlotData(kept, of(task).move())));
+    SlotData data = of(task).usedAt(entry.createdIndex());
+    return Optional.of(with(task, new SlotData(kept, data.move(), data.used())));
   }
 
   /** Whether the task is a replica or of a replicated job; a global one never changes its node. */

@@ -1,16 +1,21 @@
 package io.skep.simulation;
 
 import io.skep.entity.node.Node;
+import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.PlannedCommand;
 import io.skep.scheduler.NaiveScheduler;
 import io.skep.scheduler.Placements;
 import io.skep.state.LoggedEvent;
@@ -19,9 +24,11 @@ import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Checks that slots stay with their volumes, by its own record of where their tasks ran. */
 final class DataLaws {
@@ -34,6 +41,10 @@ final class DataLaws {
 
   private static String slot(Task task) {
     return task.serviceName() + "." + task.slot();
+  }
+
+  private static long number(String slot) {
+    return Long.parseLong(slot.substring(slot.lastIndexOf('.') + 1));
   }
 
   private static boolean hasVolume(Task task) {
@@ -86,6 +97,60 @@ final class DataLaws {
     } else if (task.state() == TaskState.STARTING && container != null && container.pid() > 0) {
       writers.putIfAbsent(slot(task), writer);
     }
+  }
+
+  /** Checks that scaling prefers the slots with data, in both directions. */
+  void planned(SwarmView view, ServiceId id, Plan plan) {
+    Service service = view.service(id).map(Versioned::value).orElse(null);
+    if (service == null
+        || service.spec().replicas().isEmpty()
+        || service.spec().label("io.skep.data.move").filter("freely"::equals).isPresent()) {
+      return;
+    }
+    Set<String> before = new HashSet<>();
+    for (TaskId task : view.tasksOf(id)) {
+      Task each = view.tasks().get(task).value();
+      if (each.isRunnable()) {
+        before.add(slot(each));
+      }
+    }
+    Set<String> dropped = new HashSet<>();
+    Set<String> filled = new HashSet<>();
+    for (PlannedCommand order : plan.orders()) {
+      if (order instanceof PlannedCommand.ToTask to) {
+        if (to.command() instanceof TaskCommand.CreateTask create) {
+          filled.add(service.name() + "." + create.task().slot());
+        } else if (to.command() instanceof TaskCommand.DesireTaskState desire
+            && desire.desired() == TaskState.REMOVE) {
+          dropped.add(slot(view.tasks().get(to.id()).value()));
+        }
+      }
+    }
+    dropped.retainAll(before);
+    Set<String> after = new HashSet<>(before);
+    after.removeAll(dropped);
+    after.addAll(filled);
+    Laws.hold(
+        "scaling down drops a slot with data only after all without",
+        dropped.stream().noneMatch(writers::containsKey) || writers.keySet().containsAll(after),
+        dropped,
+        after);
+    Laws.hold(
+        "scaling down drops the slots with data from the highest number",
+        dropped.stream()
+            .filter(writers::containsKey)
+            .allMatch(gone -> after.stream().allMatch(kept -> number(kept) < number(gone))),
+        dropped,
+        after);
+    view.tasksOf(id).forEach(task -> before.add(slot(view.tasks().get(task).value())));
+    filled.removeAll(before);
+    Laws.hold(
+        "scaling up fills a slot without data only after all with",
+        writers.keySet().containsAll(filled)
+            || writers.keySet().stream()
+                .filter(slot -> slot.startsWith(service.name() + "."))
+                .allMatch(slot -> before.contains(slot) || filled.contains(slot)),
+        filled);
   }
 
   /** Checks a placement against the view in which it was decided. */

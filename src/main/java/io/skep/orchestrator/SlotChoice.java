@@ -1,0 +1,89 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.service.Service;
+import io.skep.model.NodeId;
+import io.skep.model.SlotData;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Chooses the slots that a replicated service keeps or fills when it is scaled. Those with data in
+ * local volumes come first, whether they run or not.
+ *
+ * @param withData those slots by number; empty if the service may move freely
+ */
+record SlotChoice(Map<Long, SlotData> withData) {
+  static SlotChoice of(SwarmView view, Service service) {
+    Map<Long, SlotData> slots = new HashMap<>(view.shared().homes().of(service.name()));
+    if (!slots.isEmpty()) {
+      List<String> sources = LocalVolumes.of(ServiceContext.template(service));
+      boolean free = DataPolicy.of(service.spec()) instanceof DataPolicy.Freely;
+      slots
+          .entrySet()
+          .removeIf(slot -> free || slot.getKey() == 0 || slot.getValue().of(sources).isEmpty());
+    }
+    return new SlotChoice(slots);
+  }
+
+  /**
+   * Selects the slots to keep when scaling down: those with data by number; of the others first
+   * those that run, then those that keep the nodes evenly loaded, then those with lower numbers.
+   */
+  List<SlotTasks> keep(List<SlotTasks> occupied, long wanted) {
+    if (occupied.size() <= wanted) {
+      return occupied;
+    }
+    List<SlotTasks> order = new ArrayList<>(occupied);
+    order.sort(
+        Comparator.comparing((SlotTasks slot) -> !slot.isRunning())
+            .thenComparingLong(SlotChoice::number));
+    Map<Long, Integer> rankOnNode = new HashMap<>();
+    Map<NodeId, Integer> onNode = new HashMap<>();
+    for (SlotTasks slot : order) {
+      List<SlotTask> tasks = slot.wanted();
+      NodeId node = tasks.size() == 1 ? tasks.getFirst().task().nodeId() : null;
+      rankOnNode.put(
+          number(slot), node == null ? Integer.MAX_VALUE : onNode.merge(node, 1, Integer::sum));
+    }
+    order.sort(
+        Comparator.comparingLong(
+                (SlotTasks slot) ->
+                    withData.containsKey(number(slot)) ? number(slot) : Long.MAX_VALUE)
+            .thenComparing(slot -> !slot.isRunning())
+            .thenComparingInt(slot -> rankOnNode.getOrDefault(number(slot), 0)));
+    List<SlotTasks> kept = new ArrayList<>(order.subList(0, (int) wanted));
+    kept.sort(Comparator.comparingLong(SlotChoice::number));
+    return kept;
+  }
+
+  /** Selects the free slots to fill: those with data that were used last, then the lowest. */
+  SortedSet<Long> fill(Set<Long> taken, long wanted) {
+    SortedSet<Long> added = new TreeSet<>();
+    withData.entrySet().stream()
+        .filter(slot -> !taken.contains(slot.getKey()))
+        .sorted(
+            Comparator.comparingLong((Map.Entry<Long, SlotData> slot) -> -slot.getValue().used())
+                .thenComparing(Map.Entry::getKey))
+        .limit(wanted - taken.size())
+        .forEach(slot -> added.add(slot.getKey()));
+    for (long number = 1; taken.size() + added.size() < wanted; number++) {
+      if (!taken.contains(number)) {
+        added.add(number);
+      }
+    }
+    return added;
+  }
+
+  private static long number(SlotTasks slot) {
+    return slot.slot().number();
+  }
+}
