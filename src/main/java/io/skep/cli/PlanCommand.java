@@ -1,6 +1,7 @@
 package io.skep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
@@ -9,6 +10,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +23,8 @@ import picocli.CommandLine.Spec;
 /** {@code skep plan}: shows what a change would do, without making it. */
 @Command(
     name = "plan",
-    description = "Show what a change to a service would do, and where each task would go.")
+    description =
+        "Show what a change to a service, or a drain, would do, and where each task would go.")
 final class PlanCommand {
   @Option(
       names = {"-h", "--help"},
@@ -52,6 +55,10 @@ final class PlanCommand {
           @Nullable String image,
       @Option(names = "--replicas", paramLabel = "N", description = "another number of replicas")
           @Nullable Long replicas,
+      @Option(names = "--constraint-add", paramLabel = "CONSTRAINT", description = "one more")
+          @Nullable List<String> added,
+      @Option(names = "--constraint-rm", paramLabel = "CONSTRAINT", description = "one fewer")
+          @Nullable List<String> removed,
       @Option(names = "--force", description = "replace all tasks") boolean force) {
     try (ApiClient apiClient = api(apiClientOptions)) {
       JsonNode now = apiClient.get("/services/" + Paths.part(service));
@@ -61,6 +68,12 @@ final class PlanCommand {
       }
       if (replicas != null) {
         scale(wanted, replicas);
+      }
+      if (added != null || removed != null) {
+        constrain(
+            wanted,
+            Objects.requireNonNullElse(added, List.of()),
+            Objects.requireNonNullElse(removed, List.of()));
       }
       if (force) {
         ObjectNode task = wanted.withObject("/TaskTemplate");
@@ -106,6 +119,24 @@ final class PlanCommand {
       String path = "/skep/v1/services/" + Paths.part(service) + "/rollback?dryRun=true&revision=";
       return answer(apiClient, apiClientOptions, path + revision, null);
     }
+  }
+
+  @Command(name = "drain", description = "Plan a drain of a node, for each of its services.")
+  int drain(
+      @Mixin ApiClientOptions apiClientOptions,
+      @Parameters(paramLabel = "NODE", description = "a node by host name or id") String node) {
+    try (ApiClient apiClient = api(apiClientOptions)) {
+      JsonNode plan = apiClient.get("/skep/v1/nodes/" + Paths.part(node) + "/drain-plan");
+      apiClientOptions.print(spec, plan, out -> PlanText.printDrain(out, plan));
+      return 0;
+    }
+  }
+
+  /** As in {@code docker service update}, a constraint is removed only as it was written. */
+  private static void constrain(ObjectNode wanted, List<String> added, List<String> removed) {
+    ArrayNode constraints = wanted.withArray("/TaskTemplate/Placement/Constraints");
+    constraints.removeIf(each -> removed.contains(each.asText()) || added.contains(each.asText()));
+    added.forEach(constraints::add);
   }
 
   private static ApiClient api(ApiClientOptions apiClientOptions) {

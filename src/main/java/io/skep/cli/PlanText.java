@@ -20,6 +20,31 @@ final class PlanText {
                     plan.at("/revision/from").asText(),
                     plan.at("/revision/to").asText())
             : name + ": a new service");
+    long kept = effects(out, plan);
+    out.printf(
+        "%d tasks stay; %s after %ss, if %s%n",
+        kept,
+        plan.path("whole").asBoolean()
+            ? plan.path("updateStatus").asText("settled")
+            : "not settled",
+        plan.path("seconds").asText(),
+        plan.path("assumes").asText());
+    out.println("nothing was changed");
+  }
+
+  static void printDrain(PrintWriter out, JsonNode plan) {
+    if (plan.path("services").isEmpty()) {
+      out.println(plan.path("name").asText() + " has no tasks");
+    }
+    for (JsonNode service : plan.path("services")) {
+      out.println(service.at("/service/name").asText() + ":");
+      effects(out, service);
+    }
+    out.println("nothing was changed");
+  }
+
+  /** Prints what happens to the tasks of a service, and returns how many stay. */
+  private static int effects(PrintWriter out, JsonNode plan) {
     if (!plan.path("moves").isEmpty()) {
       out.printf(ROW, "AFTER", "DO", "SLOT", "NODE");
     }
@@ -43,14 +68,6 @@ final class PlanText {
       }
       kept += task.path("action").asText().equals("keep") ? 1 : 0;
     }
-    out.printf(
-        "%d tasks stay; %s after %ss, if %s%n",
-        kept,
-        plan.path("whole").asBoolean()
-            ? plan.path("updateStatus").asText("settled")
-            : "not settled",
-        plan.path("seconds").asText(),
-        plan.path("assumes").asText());
-    out.println("nothing was changed");
+    return kept;
   }
 }

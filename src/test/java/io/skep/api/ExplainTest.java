@@ -59,6 +59,19 @@ final class ExplainTest extends ApiBench {
     assertThat(node.path("ranking").path("tasksOfService").asInt()).isZero();
   }
 
+  @Test
+  void thePlanOfADrainListsTheServicesOfTheNodeAndChangesNothing() throws IOException {
+    String node = explained(Specs.replicated("web", 1)).at("/decision/node").asText();
+    long index = world.manager().orElseThrow().view().current().index();
+    JsonNode plan =
+        new ObjectMapper().readTree(client.get("/skep/v1/nodes/" + node + "/drain-plan").body());
+    assertThat(plan.at("/services/0/service/name").asText()).isEqualTo("web");
+    assertThat(plan.at("/services/0/moves/0/action").asText()).isEqualTo("stop");
+    assertThat(plan.at("/services/0/tasks/0/action").asText()).isEqualTo("wait");
+    assertThat(world.manager().orElseThrow().view().current().index()).isEqualTo(index);
+    assertThat(client.get("/skep/v1/nodes/nowhere/drain-plan").status()).isEqualTo(404);
+  }
+
   /** Users often know the slot of a task, but not its id. */
   @Test
   void aTaskIsFoundByItsSlot() throws IOException {

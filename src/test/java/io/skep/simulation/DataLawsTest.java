@@ -303,6 +303,72 @@ final class DataLawsTest extends LawBench {
     assertThat(runningSlots(db)).containsExactly(slot);
   }
 
+  /** At 0/1, people scale up and down. That kept the new, empty slot and dropped the data. */
+  @Test
+  void scalingDownKeepsASlotThatWaitsForItsData() {
+    start(DB.mounting(DATA));
+    swarm.up(home, false);
+    swarm.update(db, DB.replicas(2).mounting(DATA));
+    runsOn(other);
+    swarm.update(db, DB.mounting(DATA));
+    swarm.settle(Duration.ofSeconds(20));
+    swarm.up(home, true);
+    runsOn(home);
+    assertThat(runningSlots(db)).containsExactly(1L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theSlotsThatRanLastComeBackWhateverTheirNumbers(boolean removed) {
+    ServiceSpec free = DB.mounting(DATA).withLabel(DataPolicy.LABEL, "freely");
+    start(DB.mounting(DATA));
+    update(DB.replicas(2).mounting(DATA));
+    swarm.up(home, false);
+    swarm.settle(Duration.ofSeconds(20));
+    update(free);
+    swarm.up(home, true);
+    update(DB.mounting(DATA));
+    assertThat(runningSlots(db)).containsExactly(2L);
+    List<String> before = warnings();
+    if (removed) {
+      swarm.remove(db);
+      swarm.settle(LONG);
+      db = swarm.create(DB.mounting(DATA));
+    } else {
+      update(DB.replicas(0).mounting(DATA));
+      update(DB.mounting(DATA));
+    }
+    runsOn(other);
+    assertThat(runningSlots(db)).containsExactly(2L);
+    update(DB.replicas(3).mounting(DATA));
+    assertThat(runningSlots(db)).containsExactlyInAnyOrder(1L, 2L, 3L);
+    assertThat(warnings()).isEqualTo(before);
+  }
+
+  @Test
+  void thePlanOfADrainSaysWhatTheDrainThenDoes() {
+    start(DB.mounting(DATA));
+    ServiceId tied =
+        swarm.create(
+            Specs.replicated("tied", 1)
+                .constraints("node.hostname==n1")
+                .mounting(DATA)
+                .withLabel(DataPolicy.LABEL, "never"));
+    swarm.settle(LONG);
+    IdSource ids = new IdSource(Seeds.generator(1));
+    Map<ServiceId, Forecast.Outcome> plan =
+        Forecast.ofDrain(swarm.view(), home, swarm.user(), () -> new TaskId(ids.next()));
+    assertThat(plan).hasSize(3);
+    assertThat(plan.get(tied).moves())
+        .extracting(Forecast.Move::kind)
+        .containsExactly(Forecast.Move.Kind.STOP);
+    swarm.availability(home, "drain");
+    runsOn(other);
+    assertThat(warnings())
+        .containsExactly("starts without its data: volume data is on n1 (drained)")
+        .containsExactly(LeftData.words(plan.get(db).moves().getLast().leftBehind()));
+  }
+
   @Test
   void aPlanAndARebalancingSayWhatStaysBehind() {
     start(DB.mounting(DATA));

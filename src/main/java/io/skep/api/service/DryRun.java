@@ -80,6 +80,14 @@ public final class DryRun {
         Thread::startVirtualThread);
   }
 
+  /** Describes what a change to something else would do to the tasks of a service. */
+  public static ObjectNode effects(SwarmView view, ServiceId id, Forecast.Outcome outcome) {
+    Service service = view.service(id).orElseThrow().value();
+    return new DryRun(view, id, service, outcome)
+        .json()
+        .retain("service", "moves", "tasks", "seconds", "whole");
+  }
+
   private static List<ServiceEvent> events(
       SwarmView view, ServiceId id, @Nullable Service before, ServiceCommand command) {
     ServiceRules.of(view, id, command)

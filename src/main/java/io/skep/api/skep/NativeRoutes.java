@@ -34,6 +34,7 @@ public final class NativeRoutes {
     new UpgradeRoutes(gate).addTo(routes);
     new AccessRoutes(gate).addChanges(routes);
     new RebalanceRoutes(gate, reader).addTo(routes);
+    new DrainPlanRoutes(gate, reader).addTo(routes);
     new TokenRoutes(gate).addTo(routes);
     new SubscriptionRoutes(gate).addTo(routes);
     new NetworkRoutes(gate).addTo(routes);

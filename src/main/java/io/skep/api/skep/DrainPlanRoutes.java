@@ -1,0 +1,44 @@
+package io.skep.api.skep;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.ActiveSwarm;
+import io.skep.api.ErrorResponses;
+import io.skep.api.Gate;
+import io.skep.api.ObjectLookup;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.service.DryRun;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.orchestrator.Forecast;
+import io.skep.state.SwarmView;
+import io.skep.state.history.DisplayNames;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** {@code GET /skep/v1/nodes/{id}/drain-plan}; see {@link Forecast#ofDrain}. */
+record DrainPlanRoutes(Gate gate, Executor threads) {
+  void addTo(Router.Builder routes) {
+    routes.get(
+        "/skep/v1/nodes/{id}/drain-plan",
+        gate.reading(request -> CompletableFuture.supplyAsync(() -> plan(request), threads)));
+  }
+
+  private ApiResponse plan(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView view = swarm.view().current();
+    NodeId node = ObjectLookup.node(view, request.variable("id")).id();
+    ObjectNode json =
+        Json.object()
+            .put("node", node.value())
+            .put("name", new DisplayNames(view).node(node))
+            .put("viewIndex", view.index());
+    ArrayNode services = json.putArray("services");
+    Forecast.ofDrain(view, node, ErrorResponses.meta(request), () -> new TaskId(swarm.ids().next()))
+        .forEach((id, outcome) -> services.add(DryRun.effects(view, id, outcome)));
+    return ApiResponse.json(200, json);
+  }
+}
