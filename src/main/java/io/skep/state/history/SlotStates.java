@@ -66,7 +66,9 @@ record SlotStates(long running, List<TaskId> missing) {
     return switch (task.state()) {
       case COMPLETE, SHUTDOWN -> false;
       case FAILED, REJECTED, ORPHANED -> task.desired() != TaskState.REMOVE;
-      default -> task.isRunnable() || lostNode(view, task).isPresent();
+      default ->
+          task.isRunnable()
+              || (task.desired() != TaskState.REMOVE && lostNode(view, task).isPresent());
     };
   }
 
