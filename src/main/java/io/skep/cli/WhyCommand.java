@@ -31,6 +31,7 @@ final class WhyCommand implements Callable<Integer> {
 
   private static final List<String> KINDS = List.of("task", "service", "node", "container");
   private static final int NOT_FOUND = 404;
+  private static final int UNAVAILABLE = 503;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
@@ -42,7 +43,8 @@ final class WhyCommand implements Callable<Integer> {
   @Option(
       names = "--kind",
       paramLabel = "KIND",
-      description = "task, service, node or container (default: the first that has the id)")
+      description =
+          "task, service, node or container (default: by the whole name, else the first with such an id)")
   @Nullable String kind;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -81,7 +83,7 @@ final class WhyCommand implements Callable<Integer> {
 
   private JsonNode chain(ApiClient apiClient) {
     String encoded = URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20");
-    List<String> kinds = kind == null ? KINDS : List.of(kind);
+    List<String> kinds = kind == null ? kinds(apiClient, encoded) : List.of(kind);
     for (String candidate : kinds) {
       try {
         String path = "/skep/v1/why/" + candidate + "/" + encoded;
@@ -93,5 +95,26 @@ final class WhyCommand implements Callable<Integer> {
       }
     }
     throw new CommandFailed("no task, service, node or container is called " + id, NOT_FOUND);
+  }
+
+  /** A short name, such as db, may also be the start of some task's id. */
+  private List<String> kinds(ApiClient apiClient, String encoded) {
+    if (isNamed(apiClient, "/services/" + encoded, "/Spec/Name")) {
+      return List.of("service");
+    }
+    return isNamed(apiClient, "/nodes/" + encoded, "/Description/Hostname")
+        ? List.of("node")
+        : KINDS;
+  }
+
+  private boolean isNamed(ApiClient apiClient, String path, String field) {
+    try {
+      return apiClient.get(path).at(field).asText().equals(id);
+    } catch (CommandFailed e) {
+      if (e.status() == UNAVAILABLE) {
+        throw e; // Each further question would wait for a leader again.
+      }
+      return false;
+    }
   }
 }

@@ -61,9 +61,19 @@ final class CommandLineTest {
     assertThat(run("why", "abc")).isEqualTo(new Said(0, "node m1\n", ""));
     assertThat(asked)
         .containsExactly(
+            "/services/abc",
+            "/nodes/abc",
             "/skep/v1/why/task/abc?told=true",
             "/skep/v1/why/service/abc?told=true",
             "/skep/v1/why/node/abc?told=true");
+  }
+
+  @Test
+  void whyPrefersAWholeNameToTheStartOfATasksId() {
+    answers.put("/skep/v1/why/task/db", new Answer(200, "{\"subject\":\"web.1 (db7k2ab)\"}"));
+    answers.put("/skep/v1/why/service/db", new Answer(200, "{\"subject\":\"service db\"}"));
+    answers.put("/services/db", new Answer(200, "{\"Spec\":{\"Name\":\"db\"}}"));
+    assertThat(run("why", "db").out()).isEqualTo("service db\n");
   }
 
   /** The output must contain names and reasons, and not only status changes between ids. */
