@@ -1,10 +1,12 @@
 package io.skep.daemon.swarm;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import io.skep.agent.session.LinkSettings;
 import io.skep.dispatcher.FailureDetectorSettings;
 import io.skep.dispatcher.SessionSettings;
 import io.skep.membership.GossipSettings;
+import java.time.Duration;
 
 /**
  * Settings for failure detection and for the sessions between agents and managers.
@@ -31,8 +33,8 @@ public record MembershipSettings(
             gossip.getDuration("patience"),
             gossip.getDuration("forget")),
         new FailureDetectorSettings(
-            nodes.getDuration("silent"),
-            nodes.getDuration("slow-interval"),
+            noneOrAtLeast(nodes, "silent", Duration.ofSeconds(1)),
+            noneOrAtLeast(nodes, "slow-interval", Duration.ofSeconds(1)),
             nodes.getString("quiet").equals("off") ? null : nodes.getDuration("quiet"),
             nodes.getDuration("takeover"),
             nodes.getDuration("flap-window"),
@@ -47,5 +49,18 @@ public record MembershipSettings(
             session.getDuration("manager-silence"),
             session.getDuration("retry-first"),
             session.getDuration("retry-most")));
+  }
+
+  /** A number without a unit means milliseconds, so one that was meant as seconds is refused. */
+  private static Duration noneOrAtLeast(Config nodes, String key, Duration least) {
+    Duration given = nodes.getDuration(key);
+    if (!given.isZero() && given.compareTo(least) < 0) {
+      throw new ConfigException.BadValue(
+          nodes.getValue(key).origin(),
+          "skep.nodes." + key,
+          "%s (expected: at least %dms, with a unit, such as 5s)"
+              .formatted(nodes.getString(key), least.toMillis()));
+    }
+    return given;
   }
 }

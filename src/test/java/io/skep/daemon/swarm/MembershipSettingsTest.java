@@ -1,7 +1,9 @@
 package io.skep.daemon.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.skep.agent.session.LinkSettings;
 import io.skep.dispatcher.FailureDetectorSettings;
@@ -9,6 +11,8 @@ import io.skep.dispatcher.SessionSettings;
 import io.skep.membership.GossipSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class MembershipSettingsTest {
   @Test
@@ -20,6 +24,16 @@ final class MembershipSettingsTest {
                 FailureDetectorSettings.defaults(),
                 SessionSettings.defaults(),
                 LinkSettings.defaults()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"silent, 5", "slow-interval, 30", "slow-interval, -1s"})
+  void aTimeThatCannotBeMeantIsRefused(String key, String value) {
+    Config skep =
+        ConfigFactory.parseString("nodes." + key + " = " + value)
+            .withFallback(ConfigFactory.defaultReference().getConfig("skep"));
+    assertThatThrownBy(() -> MembershipSettings.read(skep))
+        .hasMessageContainingAll("skep.nodes." + key, value + " (expected: at least 1000ms");
   }
 
   @Test
