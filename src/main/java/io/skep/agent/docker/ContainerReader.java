@@ -59,12 +59,15 @@ final class ContainerReader {
   /** Parses the response of {@code /containers/ID/json}. */
   static Details details(JsonNode json) {
     Map<String, String> links = new TreeMap<>();
-    for (JsonNode network : json.at("/NetworkSettings/Networks")) {
-      for (JsonNode link : network.path("Links")) {
+    for (Map.Entry<String, JsonNode> network : json.at("/NetworkSettings/Networks").properties()) {
+      for (JsonNode link : network.getValue().path("Links")) {
         // NAME, NAME:ALIAS, or /NAME:/CONTAINER/ALIAS
         String text = link.asText().replaceFirst("^/", "");
-        String alias = text.replaceFirst(".*[:/]", "").toLowerCase(Locale.ROOT);
-        links.put(alias, text.replaceFirst(":.*", ""));
+        for (String suffix : List.of("", "." + network.getKey())) {
+          links.put(
+              (text.replaceFirst(".*[:/]", "") + suffix).toLowerCase(Locale.ROOT),
+              text.replaceFirst(":.*", "") + suffix);
+        }
       }
     }
     return new Details(inspected(json).pid(), links);
