@@ -15,8 +15,9 @@ final class ContainerReaderLinksTest {
     String json =
         """
         {"NetworkSettings":{"Networks":{"back":{"Links":["%s"]},"front":{"Links":null}}}}
-        """;
-    assertThat(ContainerReader.details(EngineApi.JSON.readTree(json.formatted(link))).links())
+        """
+            .formatted(link);
+    assertThat(ContainerReader.details(EngineApi.JSON.readTree(json)).links())
         .isEqualTo(Map.of(alias, "db", alias + ".back", "db.back"));
   }
 }
