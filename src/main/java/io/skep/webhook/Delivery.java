@@ -200,6 +200,10 @@ final class Delivery implements Runnable {
   }
 
   private Attempt send(Endpoint endpoint, LoggedEvent event) throws InterruptedException {
+    // Waiting for an event that is there already takes no notice of the end.
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
     String body = CloudEvents.of(context.view().current()).wrap(event).toString();
     return endpoint.send(id + "-" + event.index(), body.getBytes(StandardCharsets.UTF_8));
   }
