@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Framing;
 import org.apache.pekko.stream.javadsl.FramingTruncation;
@@ -152,9 +153,23 @@ public final class EventsHandler implements Handler {
     Source<SwarmEvent, NotUsed> events =
         (part.refusal() == null ? swarm.following(since) : followingLater(since, part.asked()))
             .filter(filter::includes);
-    return span.until()
-        .map(until -> events.takeWithin(Duration.between(now, until)))
-        .orElse(events);
+    if (span.until().isEmpty()) {
+      return events;
+    }
+    Source<SwarmEvent, NotUsed> inTime =
+        events.takeWithin(Duration.between(now, span.until().get()));
+    if (part.refusal() != null) {
+      return inTime;
+    }
+    // The end may come while the log is still being read. What it has cut off follows.
+    AtomicLong sent = new AtomicLong();
+    return inTime
+        .map(
+            event -> {
+              sent.incrementAndGet();
+              return event;
+            })
+        .concatLazy(Source.lazySource(() -> past(span, filter).drop(sent.get())));
   }
 
   /**

@@ -80,6 +80,9 @@ final class SystemRoutesTest {
         }
       };
 
+  /** From this time on, the log is read so slowly that only its first event comes. */
+  private static final Instant SLOW = Instant.ofEpochSecond(999);
+
   private static final SwarmEvents EVENTS =
       new SwarmEvents() {
         @Override
@@ -92,6 +95,9 @@ final class SystemRoutesTest {
 
         @Override
         public Source<SwarmEvent, NotUsed> following(Optional<Instant> since) {
+          if (since.equals(Optional.of(SLOW))) {
+            return Source.single(CREATED).concat(Source.never());
+          }
           Source<SwarmEvent, NotUsed> past =
               since.map(from -> past(from, NOW)).orElse(Source.empty());
           return past.concat(Source.single(event("update", 2001))).concat(Source.never());
@@ -294,6 +300,14 @@ final class SystemRoutesTest {
     RawClient.Answer answer = client.get("/events?filters=bad");
     assertThat(answer.status()).isEqualTo(500);
     assertThat(answer.body()).isEqualTo("{\"message\":\"its words\"}\n");
+  }
+
+  @Test
+  void anEndThatIsJustAheadCutsOffNoPastEvents() throws IOException {
+    engine.close();
+    String swarm = "filters=%7B%22scope%22:%7B%22swarm%22:true%7D%7D&since=999&until=";
+    assertThat(actions(client.get("/events?" + swarm + NOW.getEpochSecond() + ".1").body()))
+        .containsExactly("create", "remove");
   }
 
   @Test
