@@ -91,6 +91,20 @@ on systemctl restart docker
 soon serves
 [ "$(on systemctl show -P MainPID skep)" = "$daemon" ]
 
+step "one command admits a user of the group docker"
+on 'useradd -m -G docker deploy; { su - deploy -c "skep health" 2>&1 || true; } | grep "skep context --user deploy"
+  skep context --user deploy; su - deploy -c "docker node ls" | grep Leader'
+
+step "a task that mounts /run gets its socket back after a live restore"
+on 'echo "{\"live-restore\": true}" >/etc/docker/daemon.json; systemctl reload docker'
+swarm 'timeout 90 docker service create -q --name agent --no-resolve-image --stop-signal KILL \
+  --mount type=bind,src=/run,dst=/host skep-sample sleep 9999'
+agent=$(on docker ps -qf name=agent)
+on 'systemctl stop docker.socket docker; systemctl start docker'
+soon on "docker exec $agent grep 'task.sock /host/docker.sock' /proc/1/mountinfo"
+swarm 'docker service rm agent'
+soon on "! docker inspect $agent"
+
 step "backup, by hand and by the timer's unit"
 on 'skep backup /shared/first.age >/shared/key; grep -o "age1.*" /shared/key >/etc/skep/backup-recipients
   systemctl enable --now skep-backup.timer; systemctl start skep-backup
