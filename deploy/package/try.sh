@@ -96,7 +96,7 @@ on 'useradd -m -G docker deploy; { su - deploy -c "skep health" 2>&1 || true; } 
   skep context --user deploy; su - deploy -c "docker node ls" | grep Leader'
 
 step "a task that mounts /run gets its socket back after a live restore"
-on 'echo "{\"live-restore\": true}" >/etc/docker/daemon.json; systemctl reload docker'
+on 'echo "{\"live-restore\": true}" >/etc/docker/daemon.json; systemctl kill --kill-whom=main -s HUP docker'
 swarm 'timeout 90 docker service create -q --name agent --no-resolve-image --stop-signal KILL \
   --mount type=bind,src=/run,dst=/host skep-sample sleep 9999'
 agent=$(on docker ps -qf name=agent)
