@@ -38,6 +38,11 @@ final class MutatedProduct extends ClassLoader {
 
   /** Applies the defect; throws {@link IllegalStateException} if its text is not in the source. */
   static MutatedProduct of(Mutation mutation) {
+    return new MutatedProduct(compile(sources(mutation)));
+  }
+
+  /** Returns the text of each file that the defect changes. */
+  static Map<String, String> sources(Mutation mutation) {
     Map<String, String> sources = new LinkedHashMap<>();
     for (Mutation.Patch patch : mutation.patches()) {
       String text = sources.computeIfAbsent(patch.file(), MutatedProduct::read);
@@ -52,7 +57,7 @@ final class MutatedProduct extends ClassLoader {
       }
       sources.put(patch.file(), text.replace(patch.text(), patch.by()));
     }
-    return new MutatedProduct(compile(sources));
+    return sources;
   }
 
   private static String read(String file) {

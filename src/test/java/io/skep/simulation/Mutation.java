@@ -118,7 +118,7 @@ record Mutation(String name, List<Patch> patches) {
             "return sameButForTime"),
         of(
             "a first task goes to a slot that has one",
-            "orchestrator/ReplicatedPlan",
+            "orchestrator/SlotChoice",
             "if (!taken.contains(number)) {",
             "if (true) {"),
         of(

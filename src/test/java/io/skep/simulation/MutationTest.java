@@ -14,16 +14,23 @@ import org.junit.jupiter.api.Timeout;
  * Checks that the simulation detects defects: each of these must violate at least one condition.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES) // some defects need hundreds of seeds
-@Tag("exhaustive")
 final class MutationTest {
   private static final int SEEDS = Integer.getInteger("skep.simulation.mutation.seeds", 400);
 
   @Test
+  void everyDefectHasItsPlaceInTheSource() {
+    assertThat(Stream.concat(Mutation.all().stream(), Mutation.ofRules().stream()))
+        .allSatisfy(mutation -> assertThat(MutatedProduct.sources(mutation)).isNotEmpty());
+  }
+
+  @Test
+  @Tag("exhaustive")
   void everyPlantedDefectIsCaught() {
     assertThat(uncaught(Mutation.all())).isEmpty();
   }
 
   @Test
+  @Tag("exhaustive")
   void everyDefectPlantedBetweenObjectsIsCaught() {
     assertThat(uncaught(Mutation.ofRules())).isEmpty();
   }
