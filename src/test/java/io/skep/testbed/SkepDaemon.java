@@ -69,6 +69,10 @@ public final class SkepDaemon implements AutoCloseable {
   /** Uses the launcher of another version from the next start on; null for this version. */
   public void install(@Nullable Path other) {
     launcher = other;
+    if (other == null) {
+      // Making the start-up caches takes about as long as a node may be away.
+      var _ = DaemonCommand.get();
+    }
   }
 
   /** Adds an environment variable for later starts. */
