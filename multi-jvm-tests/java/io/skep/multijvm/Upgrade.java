@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
+import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,20 +19,27 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code skep try-upgrade LAUNCHER}: three managers of the version with this launcher are upgraded,
- * go back, and are upgraded for good, while a client writes.
+ * {@code skep try-upgrade LAUNCHER}: three managers and a worker of the version with this launcher
+ * are upgraded, go back, and are upgraded for good, while a client writes. The managers of 0.1.0
+ * are first upgraded together, the only way in which they keep their containers.
  */
 public final class Upgrade {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private static final Duration SOON = Duration.ofMinutes(2);
+  private static final int WORKER = 3;
 
   private final HostSwarm swarm;
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
   private final AtomicInteger sent = new AtomicInteger();
+
+  /** The containers that must keep running; null while they may be replaced. */
+  private @Nullable List<String> kept;
+
   private volatile int away;
 
   private Upgrade(HostSwarm swarm) {
@@ -43,7 +51,7 @@ public final class Upgrade {
     assertThat(arguments).as("the launcher of the previous version").hasSize(1);
     Lan lan = Lan.start();
     List<EngineHost> hosts =
-        Stream.of("m0", "m1", "m2").map(name -> EngineHost.start(name, lan, "", 0)).toList();
+        Stream.of("m0", "m1", "m2", "w").map(name -> EngineHost.start(name, lan, "", 0)).toList();
     try (HostSwarm swarm =
         new HostSwarm(
             lan,
@@ -64,48 +72,104 @@ public final class Upgrade {
     swarm.docker(0).ok("swarm", "init", "--advertise-addr", swarm.host(0).address());
     swarm.join(1);
     swarm.join(2);
+    swarm.join(WORKER);
     swarm.docker(0).ok("node", "promote", "m1", "m2");
     awaitWell();
     swarm.docker(0).ok("service create -q --name web --mode global busybox sleep 10000".split(" "));
-    List<String> containers = containers();
+    kept = containers();
+    // 0.1.0 has no --version, and as leader it replaces the tasks of a daemon that restarts.
+    boolean isFirst = Ran.of(SOON, List.of(previous.toString(), "--version")).exit() != 0;
+    if (isFirst) {
+      upgradeTogether();
+      roll("upgraded", null, WORKER);
+      OUT.println("no container was replaced");
+      kept = null;
+    }
     try (ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor()) {
       var _ = client.scheduleWithFixedDelay(this::write, 0, 200, TimeUnit.MILLISECONDS);
-      roll("upgraded", null, 0, 1, 2);
-      roll("back", previous, 0, 1, 2);
-      roll("upgraded", null, 0, 1);
-      assertThat(swarm.daemon(0).skep("upgrade", "finish").err())
-          .containsPattern("not upgraded yet: .*m2");
+      if (!isFirst) {
+        roll("upgraded", null, WORKER, 0, 1, 2);
+      }
+      roll("back", previous, WORKER, 0, 1, 2);
+      roll("upgraded", null, WORKER, 0, 1);
+      assertThat(whyNotFinished()).contains("not upgraded yet: ");
+      // A leader of 0.1.0 records no versions, so an upgraded manager has to lead.
+      if (swarm.docker(0).ok("node", "inspect", "m2").contains("\"Leader\": true")) {
+        roll("restarted", previous, 2);
+      }
+      await()
+          .atMost(SOON)
+          .untilAsserted(() -> assertThat(whyNotFinished()).contains("not upgraded yet: m2 ("));
       roll("upgraded", null, 2);
       OUT.print(swarm.daemon(2).skep("upgrade", "finish").orThrow());
     }
-    for (SkepDaemon daemon : swarm.daemons()) {
+    for (SkepDaemon daemon : managers()) {
       assertThat(daemon.docker().lines("config", "ls", "--format", "{{.Name}}"))
           .containsAll(acknowledged);
     }
-    assertThat(containers()).isEqualTo(containers);
+    requireSameContainers();
     OUT.print(swarm.daemon(1).skep("doctor").orThrow());
     OUT.printf(
-        "%d of %d writes were acknowledged; none is lost, no container was replaced%n",
-        acknowledged.size(), sent.get());
+        "%d of %d writes were acknowledged; none is lost%s%n",
+        acknowledged.size(), sent.get(), isFirst ? "" : ", no container was replaced");
+  }
+
+  private void upgradeTogether() {
+    managers().forEach(daemon -> daemon.install(null));
+    managers().stream()
+        .map(daemon -> Thread.ofPlatform().start(daemon::stop))
+        .toList()
+        .forEach(stopping -> await().atMost(SOON).until(() -> !stopping.isAlive()));
+    managers().forEach(SkepDaemon::restart);
+    awaitWell();
+    requireSameContainers();
+    OUT.println("all managers are upgraded together");
+  }
+
+  private List<SkepDaemon> managers() {
+    return swarm.daemons().subList(0, WORKER);
+  }
+
+  private String whyNotFinished() {
+    return swarm.daemon(0).skep("upgrade", "finish").err();
   }
 
   private List<String> containers() {
     return swarm.hosts().stream().map(host -> host.docker().ok("ps", "-q")).toList();
   }
 
-  private void roll(String words, @Nullable Path launcher, int... managers) {
-    for (int manager : managers) {
-      away = manager;
-      swarm.daemon(manager).stop();
-      swarm.daemon(manager).install(launcher);
-      swarm.daemon(manager).restart();
+  private void roll(String words, @Nullable Path launcher, int... nodes) {
+    for (int node : nodes) {
+      away = node;
+      swarm.daemon(node).install(launcher);
+      swarm.daemon(node).stop();
+      swarm.daemon(node).restart();
       awaitWell();
-      OUT.printf("m%d is %s; %d writes so far%n", manager, words, acknowledged.size());
+      OUT.printf(
+          "%s is %s; %d writes so far%n", swarm.host(node).name(), words, acknowledged.size());
+      requireSameContainers();
     }
   }
 
+  private void requireSameContainers() {
+    if (kept == null) {
+      return;
+    }
+    assertThat(containers())
+        .as(
+            () ->
+                swarm
+                    .daemon(0)
+                    .skep("log", "--since", "1h")
+                    .out()
+                    .lines()
+                    .filter(line -> !line.contains("config"))
+                    .collect(Collectors.joining("\n")))
+        .isEqualTo(kept);
+  }
+
   private void awaitWell() {
-    for (SkepDaemon daemon : swarm.daemons()) {
+    for (SkepDaemon daemon : managers()) {
       await()
           .atMost(SOON)
           .pollInterval(Duration.ofSeconds(1))
@@ -115,8 +179,9 @@ public final class Upgrade {
                   assertThat(
                           daemon
                               .docker()
-                              .lines("node", "ls", "--format", "{{.Status}} {{.ManagerStatus}}"))
-                      .containsOnly("Ready Leader", "Ready Reachable"));
+                              .lines("node", "ls", "--format", "{{.Status}}/{{.ManagerStatus}}"))
+                      .containsExactlyInAnyOrder(
+                          "Ready/Leader", "Ready/Reachable", "Ready/Reachable", "Ready/"));
     }
   }
 
