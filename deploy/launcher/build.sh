@@ -21,7 +21,7 @@ ensure_built() {
       if command -v flock >/dev/null 2>&1; then flock 9; fi
       if is_stale; then
         say "building (takes a minute, or longer if Maven has to download libraries)"
-        maven -q -DskipTests -Dquick package >&2
+        maven -q -DskipTests -Dquick package >&2 || exit 1
         touch "$jar"
       fi
     ) 9>"$home/target/.build-lock" || die "the build failed; its output is above"
