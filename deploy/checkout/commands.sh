@@ -1,0 +1,152 @@
+# shellcheck shell=sh
+# The commands for developers. The launcher includes this file only in a checkout; packages lack it.
+: "${home:?}"
+
+checkout_usage() {
+  cat <<'USAGE'
+
+In this checkout (see CONTRIBUTING.md):
+  test          Run the fast tests; 'test integration' and 'test all' run more.
+  test-again    Run test classes again, without a build.
+  package       Build the packages.
+  simulate      Simulate swarms under a virtual clock, one for each seed.
+  compare       Run the same stacks on Skep and on Docker Swarm.
+  chaos, chaos-maintenance, chaos-networks
+                Inject faults into a swarm of simulated hosts.
+  try-example, try-package, try-tutorial, try-upgrade
+                Try the example stack, the packages, the tutorial or an upgrade.
+  bench, bench-console, bench-daemon, bench-failover, bench-gossip,
+  bench-history, bench-journal, bench-many-services, bench-network,
+  bench-proof, bench-scale
+                Run a benchmark; see docs/benchmarks.md.
+USAGE
+}
+
+# Prints the main class of the command $1, if it is a program among the tests.
+program_of() {
+  case $1 in
+    bench) echo org.openjdk.jmh.Main ;;
+    bench-console) echo io.skep.bench.ConsoleBench ;;
+    bench-daemon) echo io.skep.bench.DaemonBench ;;
+    bench-failover) echo io.skep.multijvm.FailoverBench ;;
+    bench-gossip) echo io.skep.membership.GossipBench ;;
+    bench-history) echo io.skep.bench.HistoryBench ;;
+    bench-journal) echo io.skep.journal.bench.JournalBenchmark ;;
+    bench-many-services) echo io.skep.agent.network.ManyServicesBench ;;
+    bench-network) echo io.skep.multijvm.NetworkBench ;;
+    bench-proof) echo io.skep.bench.ProofBench ;;
+    bench-scale) echo io.skep.bench.ScaleBench ;;
+    chaos) echo io.skep.multijvm.Chaos ;;
+    chaos-maintenance) echo io.skep.multijvm.Maintenance ;;
+    chaos-networks) echo io.skep.multijvm.NetworkChaos ;;
+    compare) echo io.skep.multijvm.stacks.Compare ;;
+    simulate) echo io.skep.simulation.Simulate ;;
+    try-example) echo io.skep.multijvm.ExampleStack ;;
+    try-tutorial) echo io.skep.multijvm.stacks.Tutorial ;;
+    try-upgrade) echo io.skep.multijvm.Upgrade ;;
+  esac
+}
+
+is_checkout_command() {
+  case $1 in
+    test | test-again | package | try-package) ;;
+    *) [ -n "$(program_of "$1")" ] ;;
+  esac
+}
+
+# Answers a request for help on the command $1, or on all, unless the built program has to.
+checkout_help() {
+  case ${1:-} in
+    test | package | compare | bench | chaos* | try-example) ;; # these have help of their own
+    '')
+      ! must_build || {
+        cat <<'USAGE'
+Usage: skep COMMAND
+
+Skep is not built yet; the first command builds it. docs/reference/commands.md
+describes all commands, and 'skep help' lists them after the build.
+
+  quickstart    Create a swarm of one node with a sample service.
+  daemon        Run the daemon in the foreground.
+USAGE
+        checkout_usage
+        exit
+      }
+      ;;
+    *) ! is_checkout_command "$1" || { checkout_usage && exit; } ;;
+  esac
+}
+
+run_checkout_command() {
+  name=$1
+  shift
+  case $name in
+    test)
+      # shellcheck source=/dev/null
+      . "$home/.ci/tiers.sh"
+      run_tests "$@"
+      ;;
+    test-again)
+      # The second argument may be "modern-engine", for the Docker Engine that "test" has downloaded.
+      [ $# -ge 1 ] || die "usage: skep test-again CLASS[,CLASS...] [modern-engine]"
+      find_java
+      maven "-Djava.io.tmpdir=${TMPDIR:-/tmp}" "-Dskep.modern.engine=$home/target/modern-engine" \
+        "surefire:test@${2:-many-hosts}" "-Dtest=$1" "-Dsurefire.failIfNoSpecifiedTests=true"
+      ;;
+    package)
+      # shellcheck source=/dev/null
+      . "$home/deploy/package/package.sh"
+      package "$@"
+      ;;
+    try-package)
+      want_fresh_machines
+      install_missing
+      exec "$home/deploy/package/try.sh" "$@"
+      ;;
+    *) run_program "$name" "$@" ;;
+  esac
+}
+
+want_fresh_machines() {
+  want mmdebstrap mmdebstrap
+  want systemd-nspawn systemd-container
+}
+
+run_program() {
+  name=$1 program=$(program_of "$1")
+  shift
+  case $name in
+    compare | try-tutorial)
+      want_build
+      want_engine
+      want busybox busybox
+      want curl curl
+      case "$name $*" in *--package* | try-*) want_fresh_machines ;; esac
+      install_missing
+      ;;
+  esac
+  find_java
+  : "${java:?}"
+  case $program in io.skep.multijvm.*) phase='-Dquick package' ;; *) phase=test-compile ;; esac
+  # shellcheck disable=SC2086 # several words
+  maven -q -DskipTests $phase dependency:build-classpath \
+    -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=test
+  set -- -cp "$home/target/classes:$home/target/test-classes:$(cat "$home/target/bench.classpath")" "$program" "$@"
+  native='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
+  # shellcheck disable=SC2016,SC2046,SC2086 # lists of options, and a script for the inner shell
+  case $program in
+    *.jmh.*) exec "$java" $(daemon_flags) "$@" ;;
+    *.Simulate) exec "$java" -Xmx2g -XX:+UseParallelGC -XX:+UseCompactObjectHeaders "$@" ;;
+    *.DaemonBench) exec "$java" -Xmx512m "$@" ;;
+    *.JournalBenchmark) exec "$java" $native "$@" ;;
+    io.skep.multijvm.*)
+      touch "$home/target/skep.jar" # daemons use the jar only if it is newer than all classes
+      cd "$home" || exit 1
+      exec "$java" --enable-native-access=ALL-UNNAMED -Xmx512m -XX:+UseSerialGC "$@"
+      ;;
+    *) # in a network namespace of its own
+      exec unshare --net sh -c 'ip link set lo up && exec "$@"' bench \
+        "$java" $native -XX:+UseCompactObjectHeaders -XX:+UseParallelGC -Xmx4g -Xss512k "$@"
+      ;;
+  esac
+}
