@@ -4,7 +4,7 @@
 # with these lines in try.conf:
 #     skep.journal = cassandra
 #     skep.cassandra { create-schema = on, replication-factor = 1 }
-# In production, use at least three nodes, authentication and TLS (see docs/operating.md).
+# In production, use at least three nodes, authentication and TLS (see docs/cassandra.md).
 services:
   cassandra:
     image: cassandra:5.0

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The procedures of {@code docs/operating.md}, command by command: who follows them is in trouble
+ * The procedures of {@code docs/backup.md}, command by command: who follows them is in trouble
  * already. That of the upgrade is in {@link FollowersTest}.
  */
 @EngineTest

@@ -120,7 +120,7 @@ final class Upkeep {
     };
   }
 
-  /** As docs/operating.md says it: demote, leave, remove. */
+  /** As docs/nodes.md says it: demote, leave, remove. */
   void leave(Member host) {
     Standing before = Standing.of(host);
     if (before.manages() && !order("node", "demote", before.node())) {

@@ -18,7 +18,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code skep compare}; see {@code docs/compatibility.md}. */
+/** {@code skep compare}; see {@code docs/compatibility-tests.md}. */
 @Command(
     name = "skep compare",
     sortOptions = false,

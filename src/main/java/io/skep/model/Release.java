@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * A version of Skep. The rules for formats are in {@code docs/upgrading.md}.
+ * A version of Skep. The rules for formats are in {@code docs/storage-format.md}.
  *
  * @param format the newest format of a swarm's events that it can read, from 1
  */
