@@ -42,7 +42,7 @@ program_of() {
     compare) echo io.skep.multijvm.stacks.Compare ;;
     simulate) echo io.skep.simulation.Simulate ;;
     try-example) echo io.skep.multijvm.ExampleStack ;;
-    try-tutorial) echo io.skep.multijvm.stacks.Tutorial ;;
+    try-tutorial) echo io.skep.multijvm.tutorial.TryTutorial ;;
     try-upgrade) echo io.skep.multijvm.Upgrade ;;
   esac
 }

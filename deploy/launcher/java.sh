@@ -1,5 +1,8 @@
 # Finds a JDK and Maven. Sets java, java_home and java_version.
 
+# Where a checkout keeps the JDK and Maven that it has downloaded.
+toolchain=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/skep/toolchain
+
 # Prints the major version of the Java in the folder $1, or nothing.
 major_of() {
   [ -x "$1/bin/java" ] || return 0
@@ -18,7 +21,7 @@ java_folders() {
   fi
   for folder in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* /opt/java/* /opt/*jdk* /opt/*java* \
     /usr/local/*jdk* "${HOME:-/nonexistent}"/.sdkman/candidates/java/* \
-    "${HOME:-/nonexistent}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    "${HOME:-/nonexistent}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home "$toolchain/jdk"; do
     [ ! -d "$folder" ] || printf '%s\n' "$folder"
   done
 }
@@ -47,8 +50,10 @@ find_java() {
   # A source tree needs a JDK for building; an installed Skep also runs on a JRE.
   if [ -x "$home/runtime/bin/java" ]; then
     java_home=$home/runtime
-  elif [ -f "$home/skep.jar" ] || ! look_for_java javac; then
+  elif ! is_checkout; then
     look_for_java java || no_java
+  elif ! look_for_java javac && { must_build || ! look_for_java java; }; then
+    get_jdk
   fi
   java=$java_home/bin/java
   java_version=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$java_home/release" 2>/dev/null || echo unknown)
@@ -63,9 +68,8 @@ no_java() {
 
 # Runs Maven with the JDK that was found, in the project's folder.
 maven() {
-  [ -x "$java_home/bin/javac" ] || die "$java_home has no compiler: the build needs a JDK, not a JRE"
-  command -v mvn >/dev/null 2>&1 ||
-    die "Maven is needed for the build: install the package maven, or run '$0 quickstart' as root"
+  [ -x "$java_home/bin/javac" ] || get_jdk
+  command -v mvn >/dev/null 2>&1 || get_maven
   # Maven's libraries use methods that newer JDKs warn about; the two options allow them.
   (cd "$home" && JAVA_HOME=$java_home \
     MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED" \

@@ -22,7 +22,9 @@ want_engine() {
   want wg wireguard-tools # for encrypted networks
 }
 
+# Adds the JDK and Maven if they can be installed. Otherwise the build downloads them.
 want_build() {
+  is_root && command -v apt-get >/dev/null 2>&1 || return 0
   look_for_java javac || missing="$missing openjdk-$need-jdk-headless"
   want mvn maven
 }
@@ -65,12 +67,15 @@ install_missing() {
       found="$found $package"
     elif [ "$package" = docker-cli ]; then
       found="$found docker.io" # contains the docker command in older releases
+    elif [ "$package" = "openjdk-$need-jdk-headless" ]; then
+      continue # the build downloads one
     elif [ "$package" = openjdk-17-jre-headless ]; then
       say "$(system) has no $package: the tests against Cassandra are skipped"
     else
       die "$(system) has no package $package.$(java_by_hand)"
     fi
   done
+  missing=
   [ -n "$found" ] || return 0
   say "installing missing packages:$found (takes a few minutes)"
   # --no-remove keeps packages that conflict, such as a Docker from another source. The lock timeout
@@ -79,7 +84,6 @@ install_missing() {
   # shellcheck disable=SC2086
   RUNLEVEL=1 apt-get install -y -qq --no-install-recommends --no-remove -o DPkg::Lock::Timeout=300 $found >/dev/null ||
     die "apt-get could not install the packages; its messages are above"
-  missing=
 }
 
 # Prints the name of this system.
