@@ -1,12 +1,14 @@
-# "skep package": builds the packages for this machine's architecture, in target/dist.
+# "skep package": builds the packages in target/dist.
 
 package_usage() {
   cat <<'EOF'
-Usage: skep package [--no-caches] [tar] [deb] [image]
+Usage: skep package [--arch amd64|arm64] [--no-caches] [tar] [deb] [image]
 
 Builds packages with a Java runtime of their own in target/dist; by default tar and deb. The image
 is made of Debian's packages, and needs root but neither an engine nor a registry.
 
+  --arch ARCH   the architecture, by default this machine's. Packages for another one have the
+                runtime of Debian 13 and no start-up caches
   --no-caches   leave out the start-up caches, the only files that differ from build to build
 EOF
 }
@@ -18,19 +20,26 @@ modules=$modules,jdk.naming.dns,jdk.net,jdk.unsupported
 
 package() {
   kinds='' with_caches=1
-  for argument; do
+  host_arch=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
+  arch=$host_arch
+  while [ $# -gt 0 ]; do
+    argument=$1 && shift
     case $argument in
+      --arch) arch=${1:-} && shift $(($# > 0)) ;;
+      --arch=*) arch=${argument#*=} ;;
       tar | deb | image) kinds="$kinds $argument" ;;
       --no-caches) with_caches= ;;
       -h | --help) package_usage && exit 0 ;;
       *) die "unknown argument: $argument (see 'skep package --help')" ;;
     esac
   done
-  case $(uname -m) in
-    x86_64) arch=amd64 rocksdb=linux64 ;;
-    aarch64) arch=arm64 rocksdb=linux-aarch64 ;;
-    *) die "architecture: $(uname -m) (expected: x86_64 or aarch64)" ;;
+  case $arch in
+    amd64) rocksdb=linux64 ;;
+    arm64) rocksdb=linux-aarch64 ;;
+    *) die "architecture: '$arch' (expected: amd64 or arm64)" ;;
   esac
+  case "$kinds $arch" in *image*" $host_arch") ;; *image*) die "an image for $arch can only be built on $arch" ;; esac
+  . "$home/deploy/package/runtime.sh"
   want_build
   want asciidoctor asciidoctor
   want zip zip
@@ -38,6 +47,7 @@ package() {
   case $kinds in *image*) want mmdebstrap mmdebstrap ;; esac
   install_missing
   find_java
+  choose_runtime
 
   umask 022
   SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$home" log -1 --format=%ct)} ||
@@ -56,13 +66,14 @@ package() {
   add_program
   add_documents
   settle "$tree" # before the caches, which fit only jars of the same time
-  [ -z "$with_caches" ] || add_caches
+  [ -z "$with_caches" ] || ! runtime_runs_here || add_caches
   for kind in ${kinds:-tar deb}; do
     say "packing: $kind"
     "pack_$kind"
   done
   cp "$home/target/bom.json" "$dist/skep-$release.cdx.json"
   (cd "$dist" && sha256sum skep* >SHA256SUMS && du -h "$dist"/*)
+  say "these packages need $arch and glibc $(runtime_glibc) or newer"
 }
 
 # Gives all files in the folder $1 the same time and usual modes.
@@ -76,7 +87,7 @@ archive() { tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURC
 add_program() {
   cp -R "$home/skep" "$jar" "$home/target/lib" "$tree"
   cp -R "$sources" "$tree/deploy"
-  "$java_home/bin/jlink" --add-modules "$modules" --no-header-files --no-man-pages --output "$tree/runtime" >&2
+  link_runtime
   # RocksDB's jar has a library for every system, and would unpack one to /tmp at each start.
   unzip -p "$tree"/lib/rocksdbjni-*.jar "librocksdbjni-$rocksdb.so" >"$tree/runtime/lib/librocksdbjni.so"
   zip -qd "$tree"/lib/rocksdbjni-*.jar 'librocksdbjni*'
@@ -129,6 +140,7 @@ pack_deb() {
   size=$(find "$root" -type f -printf '%s\n' | awk '{sum += $1} END {print int(sum / 1024)}')
   cp -R "$home/deploy/package/debian" "$root/DEBIAN"
   sed -i "s/@VERSION@/$(echo "$release" | tr - '~')/; s/@ARCH@/$arch/; s/@SIZE@/$size/" "$root/DEBIAN/control"
+  sed -i "s/^Depends: libc6/& (>= $(runtime_glibc))/" "$root/DEBIAN/control"
   (cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
   settle "$root"
   dpkg-deb --root-owner-group -Zzstd -z9 --build "$root" "$dist/skep_${release}_$arch.deb" >/dev/null
@@ -139,9 +151,11 @@ pack_image() {
   lay_out "$work/layer"
   mkdir "$work/image"
   needed=$(sed -n 's/^Depends: //p' "$home/deploy/package/debian/control")
+  suite=bookworm
+  dpkg --compare-versions "$(runtime_glibc)" le 2.36 || suite=$jdk_suite
   # shellcheck disable=SC2016
   mmdebstrap --quiet --variant=essential --include="$needed" \
-    --customize-hook='rm -f "$1/etc/hostname" "$1/etc/resolv.conf"' bookworm "$work/image/debian.tar"
+    --customize-hook='rm -f "$1/etc/hostname" "$1/etc/resolv.conf"' "$suite" "$work/image/debian.tar"
   archive -C "$work/layer" etc usr >"$work/image/skep.tar"
   layers=$(sha256sum "$work"/image/*.tar | sed -E 's/([0-9a-f]*).*/"sha256:\1"/' | paste -sd ,)
   cat >"$work/image/config.json" <<EOF
