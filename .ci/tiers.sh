@@ -86,5 +86,6 @@ try_releases() {
   done
   "$home/skep" package tar deb image
   "$home/skep" try-package
+  "$home/skep" try-tutorial
   "$home/skep" compare --package
 }

@@ -1,0 +1,60 @@
+package io.skep.multijvm.tutorial;
+
+import io.skep.testbed.Lan;
+import io.skep.testbed.Ran;
+import io.skep.testbed.SystemdHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * {@code skep try-tutorial}: follows the whole tutorial on three fresh Debian machines with
+ * systemd, with the package in {@code target/dist}. The machines reach no mirror and no registry,
+ * so they have Debian's packages and the image already.
+ */
+public final class TryTutorial {
+  private static final Duration LIMIT = Duration.ofMinutes(30);
+
+  private TryTutorial() {}
+
+  public static void main(String[] arguments) throws IOException {
+    Path deb = deb();
+    String debian = Objects.requireNonNullElse(System.getenv("SKEP_DEBIAN"), "target/debian");
+    Ran.of(LIMIT, List.of("deploy/package/try-debian.sh", debian)).orThrow();
+    String image = Files.readString(Path.of("deploy/launcher/busybox-image.sh"));
+
+    Map<String, SystemdHost> hosts = new HashMap<>();
+    try (Lan lan = Lan.start()) {
+      for (String name : Reader.HOSTS) {
+        SystemdHost host = SystemdHost.boot(name, lan, Path.of(debian));
+        hosts.put(name, host);
+        Files.copy(deb, host.root().resolve("root").resolve(deb.getFileName()));
+        host.run("(" + image + ") | docker import - busybox:latest").orThrow();
+      }
+      Reader reader =
+          new Reader(
+              lan, (name, script) -> Objects.requireNonNull(hosts.get(name)).run("cd\n" + script));
+      Reader.tutorial().forEach(reader::follow);
+    } finally {
+      hosts.values().forEach(SystemdHost::close);
+    }
+    System.out.println("passed: each command printed what docs/tutorial.md shows");
+  }
+
+  private static Path deb() throws IOException {
+    Path dist = Files.createDirectories(Path.of("target/dist"));
+    try (Stream<Path> files = Files.list(dist)) {
+      return files
+          .filter(file -> file.toString().endsWith(".deb"))
+          .findFirst()
+          .orElseThrow(
+              () -> new IOException(dist + " has no .deb; './skep package deb' builds one"));
+    }
+  }
+}
