@@ -27,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rules of {@code docs/storage-format.md}, with the data directories that released versions wrote.
+ * The rules of {@code docs/storage-format.md}, with the data directories that released versions
+ * wrote.
  */
 final class ReleasesTest {
   private static final Path KEPT = Path.of("src/test/resources/releases");
