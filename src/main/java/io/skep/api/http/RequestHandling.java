@@ -138,7 +138,8 @@ final class RequestHandling {
     if (match.isEmpty()) {
       return CompletableFuture.completedFuture(ApiResponse.error(404, "page not found"));
     }
-    Optional<ApiResponse> malformed = QueryValidation.refusal(method, target);
+    Optional<ApiResponse> malformed =
+        QueryValidation.refusal(method, target).or(() -> DryRunRoutes.refusal(method, target));
     if (malformed.isPresent()) {
       return CompletableFuture.completedFuture(malformed.get());
     }

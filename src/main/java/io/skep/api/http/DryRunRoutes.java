@@ -1,0 +1,36 @@
+package io.skep.api.http;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Refuses {@code dryRun=true} for a change that has no dry run, and would be carried out. */
+final class DryRunRoutes {
+  private static final List<String> PATHS =
+      List.of(
+          "/services/create",
+          "/services/{id}/update",
+          "/skep/v1/services/{id}/rollback",
+          "/skep/v1/rebalance");
+
+  private DryRunRoutes() {}
+
+  /** The error response; empty if the request may go on. */
+  static Optional<ApiResponse> refusal(String method, RequestTarget target) {
+    if (method.equals("GET")
+        || method.equals("HEAD")
+        || !Query.parse(target.rawQuery()).flag("dryRun")
+        || (method.equals("POST") && hasDryRun(target))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ApiResponse.error(
+            400,
+            "dryRun: %s %s has no dry run, and nothing was done (expected: POST %s)"
+                .formatted(method, target.path(), String.join(", ", PATHS))));
+  }
+
+  private static boolean hasDryRun(RequestTarget target) {
+    return PATHS.stream()
+        .anyMatch(path -> RoutePattern.of(path).match(target.segments()).isPresent());
+  }
+}
