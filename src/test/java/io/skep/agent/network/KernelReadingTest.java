@@ -1,9 +1,11 @@
 package io.skep.agent.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skep.agent.network.KernelReading.TablePlace;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The script that reads the kernel's settings says what is there, and no more. */
@@ -26,7 +28,9 @@ final class KernelReadingTest {
   }
 
   @Test
+  @Tag("integration")
   void aMissingTableHasAChecksumOfItsOwn() throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"), "entering a namespace needs root");
     TablePlace host = new TablePlace(0, "inet skep-of-nobody");
     TablePlace running = new TablePlace(ProcessHandle.current().pid(), "inet skep-of-nobody");
     KernelReading reading = read(host, running);
