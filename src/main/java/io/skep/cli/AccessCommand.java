@@ -25,10 +25,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "access",
     description = {
-      "Decide who may use the API, and for what. The root user of a manager is always admin.",
+      "Manage access control. The root user of a manager is always admin.",
       "A RULE is VERBS:KINDS[:LABELS], such as read,update:service:team=a.",
-      "Verbs: read logs create update delete use exec privileged approve, or *.",
-      "Kinds: service node network secret config swarm history access container image volume host, or *."
+      "Verbs: read, logs, create, update, delete, use, exec, privileged, approve, or *.",
+      "Kinds: service, node, network, secret, config, swarm, history, access,"
+          + " container, image, volume, host, or *."
     })
 final class AccessCommand {
   private static final String PATH = "/skep/v1/access";
@@ -42,7 +43,9 @@ final class AccessCommand {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Command(
-      description = "Deny all that no role allows from now on, also to other users of the socket.")
+      description =
+          "Turn access control on, permanently. Requests that no role allows are then"
+              + " denied, also for users of the socket other than root.")
   void enable(@Mixin ApiClientOptions options) {
     change(
         options,
@@ -51,7 +54,7 @@ final class AccessCommand {
         "Access control is on. Next: skep access grant NAME viewer|operator|admin");
   }
 
-  @Command(description = "Show roles, who has them, tokens and certificates.")
+  @Command(description = "List roles, grants, access tokens and client certificates.")
   void ls(@Mixin ApiClientOptions options) {
     JsonNode policy = get(options, "");
     options.print(
@@ -73,7 +76,7 @@ final class AccessCommand {
         });
   }
 
-  @Command(description = "Show who you are, and what you may do.")
+  @Command(description = "Show your identity and your permissions.")
   void whoami(@Mixin ApiClientOptions options) {
     JsonNode self = get(options, "/self");
     options.print(
@@ -82,31 +85,41 @@ final class AccessCommand {
         out -> out.println(self.path("subject").asText() + ": " + words(self.path("rules"))));
   }
 
-  @Command(description = "Set all rules of a role; with none, remove it.")
+  @Command(description = "Create a role or replace its rules. Without rules, remove the role.")
   void role(
       @Mixin ApiClientOptions options,
-      @Parameters(index = "0", paramLabel = "ROLE") String role,
-      @Parameters(index = "1..*", arity = "0..*", paramLabel = "RULE")
+      @Parameters(index = "0", paramLabel = "ROLE", description = "the name of the role")
+          String role,
+      @Parameters(
+              index = "1..*",
+              arity = "0..*",
+              paramLabel = "RULE",
+              description = "the rules, each VERBS:KINDS[:LABELS]")
           @Nullable List<String> rules) {
     change(options, "/roles", Map.of("role", role, "rules", orNone(rules)), role);
   }
 
-  @Command(description = "Set all roles of a subject; with none, take them away.")
+  @Command(description = "Replace the roles of a user or group. Without roles, revoke them all.")
   void grant(
       @Mixin ApiClientOptions options,
       @Parameters(
               index = "0",
               paramLabel = "SUBJECT",
-              description = "NAME, unix:USER, oidc:NAME or group:NAME")
+              description = "the user or group: NAME, unix:USER, oidc:NAME or group:NAME")
           String subject,
-      @Parameters(index = "1..*", arity = "0..*", paramLabel = "ROLE")
+      @Parameters(
+              index = "1..*",
+              arity = "0..*",
+              paramLabel = "ROLE",
+              description = "the roles, such as viewer, operator or admin")
           @Nullable List<String> roles) {
     change(options, "/grants", Map.of("subject", subject, "roles", orNone(roles)), subject);
   }
 
   @Command(
       description =
-          "Print a new token, for SKEP_TOKEN or 'Authorization: Bearer'. It is shown once.")
+          "Create an access token for SKEP_TOKEN or 'Authorization: Bearer'. It is shown"
+              + " only once.")
   void token(@Mixin ApiClientOptions options, @Mixin Holder holder) {
     JsonNode issued =
         post(
@@ -118,14 +131,16 @@ final class AccessCommand {
 
   @Command(
       description =
-          "Write a client certificate to a folder, for DOCKER_CERT_PATH. A key there is kept.")
+          "Write a client certificate to a directory for DOCKER_CERT_PATH. An existing"
+              + " private key in the directory is reused.")
   void certificate(
       @Mixin ApiClientOptions options,
       @Mixin Holder holder,
       @Option(
               names = {"-o", "--out"},
               required = true,
-              paramLabel = "DIR")
+              paramLabel = "DIR",
+              description = "the directory for ca.pem, cert.pem and key.pem")
           Path folder) {
     try {
       // Kept, so that the same request can be repeated after its approval.
@@ -159,7 +174,7 @@ final class AccessCommand {
     }
   }
 
-  @Command(description = "Print the certificate by which clients verify the managers.")
+  @Command(description = "Print the CA certificate with which clients verify the managers.")
   void ca(@Mixin ApiClientOptions options) {
     JsonNode ca = get(options, "").path("ca");
     if (ca.isNull()) {
@@ -168,8 +183,12 @@ final class AccessCommand {
     options.print(spec, ca, out -> out.print(ca.asText()));
   }
 
-  @Command(description = "Revoke a token or certificate; its open streams end.")
-  void revoke(@Mixin ApiClientOptions options, @Parameters(paramLabel = "ID") String id) {
+  @Command(
+      description = "Revoke an access token or client certificate, and close its open streams.")
+  void revoke(
+      @Mixin ApiClientOptions options,
+      @Parameters(paramLabel = "ID", description = "the ID that 'skep access ls' shows")
+          String id) {
     try (ApiClient api = options.connect()) {
       options.print(
           spec,
@@ -178,21 +197,29 @@ final class AccessCommand {
     }
   }
 
-  @Command(description = "Set all rules for what needs a second person, such as delete:node.")
+  @Command(
+      description = "Replace the rules that say which requests need a second person's approval.")
   void protect(
       @Mixin ApiClientOptions options,
-      @Parameters(arity = "0..*", paramLabel = "RULE") @Nullable List<String> rules) {
+      @Parameters(
+              arity = "0..*",
+              paramLabel = "RULE",
+              description = "the rules, such as delete:node; none removes all rules")
+          @Nullable List<String> rules) {
     change(options, "/protection", Map.of("rules", orNone(rules)), "Protected: " + orNone(rules));
   }
 
-  @Command(description = "List the requests that need a second person.")
+  @Command(description = "List the requests that need a second person's approval.")
   void approvals(@Mixin ApiClientOptions options) {
     JsonNode all = get(options, "/approvals");
     options.print(spec, all, Table.of(all, "id", "subject", "approver", "request")::print);
   }
 
-  @Command(description = "Let the request of another person pass, for an hour.")
-  void approve(@Mixin ApiClientOptions options, @Parameters(paramLabel = "ID") String id) {
+  @Command(description = "Approve another person's request. The approval is valid for an hour.")
+  void approve(
+      @Mixin ApiClientOptions options,
+      @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
+          String id) {
     JsonNode approved = post(options, "/approvals/" + Paths.part(id), Map.of());
     options.print(
         spec,
@@ -206,14 +233,14 @@ final class AccessCommand {
 
   /** Who gets a credential, and for how long. */
   static final class Holder {
-    @Parameters(paramLabel = "NAME")
+    @Parameters(paramLabel = "NAME", description = "the user to whom the credential is issued")
     String name = "";
 
     @Option(
         names = "--ttl",
         paramLabel = "TIME",
         defaultValue = "90d",
-        description = "how long it is valid (default: 90d)")
+        description = "how long the credential is valid (default: 90d)")
     String ttl = "";
 
     long seconds() {

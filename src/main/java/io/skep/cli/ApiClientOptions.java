@@ -18,7 +18,9 @@ final class ApiClientOptions {
       names = {"-H", "--host"},
       paramLabel = "URI",
       description =
-          "the daemon's API (default: SKEP_HOST, else DOCKER_HOST, else " + DEFAULT_HOST + ")")
+          "the address of the daemon's API (default: SKEP_HOST, else DOCKER_HOST, else "
+              + DEFAULT_HOST
+              + ")")
   @Nullable String host;
 
   @Option(names = "--json", description = "print JSON")

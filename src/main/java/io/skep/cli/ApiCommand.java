@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /**
  * {@code skep api}: sends a single HTTP request, for scripts on hosts without another HTTP client.
  */
-@Command(name = "api", description = "Send one request to the API and print the answer.")
+@Command(name = "api", description = "Send one request to the API and print the response.")
 final class ApiCommand implements Callable<Integer> {
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
@@ -28,14 +28,17 @@ final class ApiCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "METHOD", description = "GET, POST, PUT or DELETE")
   String method = "";
 
-  @Parameters(index = "1", paramLabel = "PATH", description = "such as /skep/v1/health")
+  @Parameters(
+      index = "1",
+      paramLabel = "PATH",
+      description = "the path and query, such as /skep/v1/health")
   String path = "";
 
   @Option(
       names = {"-d", "--data"},
       paramLabel = "JSON",
       defaultValue = "",
-      description = "the request's body")
+      description = "the body of the request")
   String data = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

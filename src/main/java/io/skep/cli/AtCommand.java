@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "at",
     description = {
-      "Run a docker or skep command that sees the swarm as it was:",
+      "Run a docker or skep command against a past state of the swarm.",
       "  skep at '10 minutes ago' docker service ps web"
     })
 final class AtCommand implements Callable<Integer> {
@@ -44,10 +44,14 @@ final class AtCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "WHEN",
       description =
-          "10m, '2 hours ago', 2026-01-31T10:00:00Z, or the index of an event (see skep log)")
+          "a duration ago (10m, '2 hours ago'), a time (2026-01-31T10:00:00Z) or an event's index")
   String when = "";
 
-  @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND", description = "and its words")
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "COMMAND",
+      description = "the command to run, with its arguments")
   List<String> command = List.of();
 
   private final Clock clock = Clock.system(ZoneId.systemDefault());

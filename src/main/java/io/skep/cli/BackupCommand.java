@@ -37,8 +37,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Save events, secrets and keys of the swarm in an encrypted file, for 'skep restore'.",
-      "Without a recipient, a new key is made and printed once: keep it, away from this host."
+      "Save the swarm's events, secrets and keys in an encrypted file for 'skep restore'.",
+      "Without a recipient, a new secret key is created and printed once. Store it on"
+          + " another host."
     })
 final class BackupCommand implements Callable<Integer> {
   private static final DateTimeFormatter NAME =
@@ -50,19 +51,21 @@ final class BackupCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "FILE",
-      description = "or a directory, for a file that is named by the time")
+      description =
+          "the file to write, or a directory in which a file with a timestamp in its name"
+              + " is created")
   Path place = Path.of("");
 
   @Option(
       names = {"-r", "--recipient"},
       paramLabel = "KEY",
-      description = "a public key, age1...; may be repeated")
+      description = "encrypt for this age public key (age1...); may be repeated")
   List<String> recipients = new ArrayList<>();
 
   @Option(
       names = {"-R", "--recipients-file"},
       paramLabel = "FILE",
-      description = "has public keys, one in a line")
+      description = "encrypt for the public keys in this file, one per line")
   @Nullable Path recipientsFile;
 
   @Option(

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "context",
     description = {
-      "Point this user's docker command at Skep, also for ssh:// clients.",
-      "The way back: docker context use default"
+      "Point this user's docker command at Skep, including clients that connect by ssh://.",
+      "To switch back, run 'docker context use default'."
     })
 final class ContextCommand implements Callable<Integer> {
   private static final String NAME = "skep";
@@ -30,7 +30,7 @@ final class ContextCommand implements Callable<Integer> {
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "do so for this user, and add the user to the socket's group; needs root")
+      description = "set up this user instead, and add the user to the socket's group; needs root")
   @Nullable String user;
 
   @Override

@@ -15,16 +15,21 @@ import picocli.CommandLine.Spec;
 /** {@code skep diff}: shows what differs between two moments of the swarm. */
 @Command(
     name = "diff",
-    description = "Show what differs between two moments: nodes, services, tasks and all others.")
+    description = "Show how nodes, services, tasks and other objects differ between two moments.")
 final class DiffCommand implements Callable<Integer> {
-  private static final String WHEN = "10m (ago), 2026-01-31T10:00:00Z, or the index of an event";
+  private static final String WHEN =
+      "the first moment: a duration ago (10m, '2 hours ago'), a time"
+          + " (2026-01-31T10:00:00Z) or an event's index";
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
   @Option(names = "--from", paramLabel = "WHEN", required = true, description = WHEN)
   String from = "";
 
-  @Option(names = "--to", paramLabel = "WHEN", description = "the same; default: now")
+  @Option(
+      names = "--to",
+      paramLabel = "WHEN",
+      description = "the second moment, in the same forms (default: now)")
   @Nullable String to;
 
   @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
     name = "doctor",
     description = {
       "Check engine, kernel, ports, clocks, disks, certificates, quorum and versions.",
-      "Says what is wrong and what to type. Exit code 1 if there is an error."
+      "Each finding says how to fix it. The exit code is 1 if a check reports an error."
     })
 final class DoctorCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
@@ -26,7 +26,7 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--bundle",
       paramLabel = "FILE",
-      description = "also write a zip file for those who help you; it has no secrets")
+      description = "also write a support bundle, a zip file that contains no secrets")
   @Nullable Path bundle;
 
   @Override

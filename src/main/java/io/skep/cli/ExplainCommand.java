@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** {@code skep explain}: shows why a task is on its node, or why it is not placed. */
 @Command(
     name = "explain",
-    description = "Show why each node was or wasn't chosen for a task, and how it is in networks.",
+    description = "Show why each node was or was not chosen for a task, and the task's networks.",
     subcommands = {ExplainNetworkCommand.class})
 final class ExplainCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
@@ -23,7 +23,7 @@ final class ExplainCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "TASK",
       arity = "0..1",
-      description = "a task: web.1, or the start of its id; or a service, for its newest task")
+      description = "a task (web.1 or an ID prefix), or a service for its newest task")
   String task = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -12,11 +12,11 @@ import picocli.CommandLine.Spec;
 /** {@code skep explain network}: shows who uses the addresses of a network. */
 @Command(
     name = "network",
-    description = "Show the free addresses of a network, and who has others.")
+    description = "Show the free addresses of a network and what uses the others.")
 final class ExplainNetworkCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-  @Parameters(paramLabel = "NETWORK", description = "its name, or the start of its id")
+  @Parameters(paramLabel = "NETWORK", description = "the network's name or an ID prefix")
   String network = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

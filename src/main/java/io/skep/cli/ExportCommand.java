@@ -25,8 +25,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "export",
     description = {
-      "Save all events of the swarm in a file, with a signature and what is needed to verify them.",
-      "It has what docker inspect shows, such as environment variables, but no content of secrets."
+      "Save all events of the swarm in a signed file that 'skep verify' can check.",
+      "The file contains what 'docker inspect' shows, such as environment variables,"
+          + " but not the content of secrets."
     })
 final class ExportCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
@@ -34,12 +35,14 @@ final class ExportCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--out"},
       paramLabel = "FILE",
-      description = "is replaced once the new file is complete and verified")
+      description =
+          "the file to write; an existing file is replaced only when the new one is"
+              + " complete and verified")
   @Nullable Path file;
 
   @Option(
       names = "--compose",
-      description = "export the present services instead, as a file for 'docker stack deploy'")
+      description = "export the current services instead, as a file for 'docker stack deploy'")
   boolean compose;
 
   @Option(names = "--stack", paramLabel = "NAME", description = "with --compose: only this stack")

@@ -12,8 +12,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "health",
     description = {
-      "Check each part that this node needs, and show what to do about one that is not well.",
-      "Exit code 0 if all is well, else 1."
+      "Check the components that this node needs, and show how to fix unhealthy ones.",
+      "The exit code is 1 if a component is unhealthy."
     })
 final class HealthCommand implements Callable<Integer> {
   private static final String OK = "ok";

@@ -16,14 +16,14 @@ import picocli.CommandLine.Spec;
 final class HistoryCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-  @Parameters(index = "0", paramLabel = "KIND", description = "such as service")
+  @Parameters(index = "0", paramLabel = "KIND", description = "the kind of object, such as service")
   String kind = "";
 
   @Parameters(
       index = "1",
       paramLabel = "NAME",
       defaultValue = "swarm",
-      description = "its name or id; of a removed object the full id")
+      description = "the object's name or ID; a removed object needs its full ID")
   String name = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

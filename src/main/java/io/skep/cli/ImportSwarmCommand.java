@@ -18,8 +18,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import-swarm",
     description = {
-      "Copy services, networks, configs and node labels from a Docker Swarm, which is only read.",
-      "Shows the plan, unless --yes is given. Run it again after each host that you move."
+      "Copy services, networks, configs and node labels from Docker Swarm, without"
+          + " changing it.",
+      "Without --yes, only the plan is shown. Run the command again after each host"
+          + " that you move."
     })
 final class ImportSwarmCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
@@ -35,20 +37,22 @@ final class ImportSwarmCommand implements Callable<Integer> {
   @Option(
       names = "--secrets",
       paramLabel = "DIR",
-      description = "has a file for each secret, by its name; Docker does not give their content")
+      description =
+          "a directory with one file per secret, named like the secret; Docker does not"
+              + " reveal the content of secrets")
   @Nullable Path secrets;
 
   @Option(
       names = "--service",
       paramLabel = "NAME",
       description =
-          "copy only this service; may be repeated. Jobs, and services with volumes or bind mounts"
-              + " that they write to, are copied only if they are named")
+          "copy only this service; may be repeated. Jobs and services that write to"
+              + " volumes or bind mounts are copied only if named here")
   Set<String> services = new TreeSet<>();
 
   @Option(
       names = {"-y", "--yes"},
-      description = "carry the plan out")
+      description = "carry out the plan")
   boolean yes;
 
   @Override

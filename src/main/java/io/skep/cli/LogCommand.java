@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** {@code skep log}: shows the events of the swarm in order, and new ones as they happen. */
 @Command(
     name = "log",
-    description = "Show what happened in the swarm, in order: when, who did it, what changed.")
+    description = "Show the swarm's events in order: when, who, and what changed.")
 final class LogCommand implements Callable<Integer> {
 
   /**
@@ -38,19 +38,23 @@ final class LogCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "only from this time on: 10m (ago), or 2026-01-31T10:00:00Z")
+      description =
+          "only events from this time on: a duration ago (10m) or a time (2026-01-31T10:00:00Z)")
   @Nullable String since;
 
-  @Option(names = "--until", paramLabel = "TIME", description = "only up to this time")
+  @Option(names = "--until", paramLabel = "TIME", description = "only events up to this time")
   @Nullable String until;
 
   @Option(
       names = "--request",
       paramLabel = "ID",
-      description = "only what this request did and what followed; its id is in 'cause' of --json")
+      description =
+          "only the events of this request and their consequences; --json shows the ID in 'cause'")
   @Nullable String request;
 
-  @Option(names = "--commands", description = "only what users did themselves")
+  @Option(
+      names = "--commands",
+      description = "only the commands of users, without their consequences")
   boolean commands;
 
   @Option(names = "--refused", description = "only commands that were refused")
@@ -62,25 +66,25 @@ final class LogCommand implements Callable<Integer> {
   @Option(
       names = "--object",
       paramLabel = "NAME",
-      description = "only the service, task, node, network, secret or config with this name or id")
+      description = "only the service, task, node, network, secret or config with this name or ID")
   @Nullable String object;
 
   @Option(
       names = "--principal",
       paramLabel = "WHO",
-      description = "only what this user, node or part of Skep did")
+      description = "only the events of this user, node or component of Skep")
   @Nullable String principal;
 
   @Option(
       names = "--after",
       paramLabel = "INDEX",
       defaultValue = "0",
-      description = "only events after this number (the first column)")
+      description = "only events after this index (the first column)")
   long after;
 
   @Option(
       names = {"-f", "--follow"},
-      description = "keep running, and show new events as they come")
+      description = "keep running and show new events")
   boolean follow;
 
   @Spec private CommandSpec spec = CommandSpec.create();

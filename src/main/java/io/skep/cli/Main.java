@@ -13,8 +13,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
     name = "skep",
     description = {
-      "Ask a Skep daemon what the docker command cannot tell.",
-      "Services, nodes, secrets and all else: use docker as ever."
+      "Inspect and operate a Skep swarm.",
+      "Use the docker command to manage services, nodes, networks, secrets and configs."
     },
     versionProvider = OwnVersion.class,
     subcommands = {
@@ -53,16 +53,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
     },
     footer = {
       "",
-      "Also, by the launcher:",
-      "  quickstart  From nothing to a swarm of one node with a service that runs.",
+      "More commands:",
+      "  quickstart  Start a swarm of one node with a sample service.",
       "  stop        Stop the daemon that quickstart started.",
       "  daemon      Run the daemon in the foreground.",
-      "  journal     Move the events of a stopped swarm to another journal.",
-      "  restore     Create a swarm from a backup, or from a past moment of this one.",
-      "  config      Check a file with settings.",
-      "  package     Build the packages.",
-      "  test        Run every test.",
-      "  bench       Run the benchmarks.",
+      "  journal     Copy the events of a stopped swarm to another journal.",
+      "  restore     Create a swarm from a backup or from a past moment.",
+      "  config      Check a configuration file.",
+      "  help        Show the help of a command.",
     })
 public final class Main {
 

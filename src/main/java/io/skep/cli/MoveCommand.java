@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "move",
     description = {
-      "Change the address at which the other nodes find this one. Run it on the node itself.",
-      "Its containers run on."
+      "Change the address that this node advertises to the other nodes.",
+      "Run the command on the node itself. Its containers keep running."
     })
 final class MoveCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();

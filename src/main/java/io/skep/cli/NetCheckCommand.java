@@ -12,8 +12,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "check",
     description = {
-      "Send packets between all nodes, as their containers do, and show what does not arrive.",
-      "Exit code 0 if all is well, else 1."
+      "Send test packets between all nodes, as containers do, and show which are lost.",
+      "The exit code is 1 if a fault is found."
     })
 final class NetCheckCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();

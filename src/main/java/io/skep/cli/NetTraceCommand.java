@@ -15,8 +15,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "trace",
     description = {
-      "Follow a connection hop by hop, through what managers decided and what kernels hold.",
-      "Exit code 0 if it arrives, else 1."
+      "Follow a connection hop by hop, checking the managers' state and each node's kernel.",
+      "The exit code is 1 if the connection would not arrive."
     })
 final class NetTraceCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "plan",
     description =
-        "Show what a change to a service, or a drain, would do, and where each task would go.")
+        "Preview a change to a service or the drain of a node, and where each task would go.")
 final class PlanCommand {
   @Option(
       names = {"-h", "--help"},
@@ -44,20 +44,27 @@ final class PlanCommand {
     }
   }
 
-  private static final String SPEC = "the service's spec as JSON, as the API takes it";
+  private static final String SPEC =
+      "a file with the service's spec, in the JSON format of Docker's API";
 
   @Command(name = "update", description = "Plan an update of a service.")
   int update(
       @Mixin ApiClientOptions apiClientOptions,
-      @Parameters(paramLabel = "SERVICE", description = "a service by name or id") String service,
+      @Parameters(paramLabel = "SERVICE", description = "the service's name or ID") String service,
       @Option(names = "--spec", paramLabel = "FILE", description = SPEC) @Nullable Path file,
-      @Option(names = "--image", paramLabel = "IMAGE", description = "another image")
+      @Option(names = "--image", paramLabel = "IMAGE", description = "the new image")
           @Nullable String image,
-      @Option(names = "--replicas", paramLabel = "N", description = "another number of replicas")
+      @Option(names = "--replicas", paramLabel = "N", description = "the new number of replicas")
           @Nullable Long replicas,
-      @Option(names = "--constraint-add", paramLabel = "CONSTRAINT", description = "one more")
+      @Option(
+              names = "--constraint-add",
+              paramLabel = "CONSTRAINT",
+              description = "add a placement constraint")
           @Nullable List<String> added,
-      @Option(names = "--constraint-rm", paramLabel = "CONSTRAINT", description = "one fewer")
+      @Option(
+              names = "--constraint-rm",
+              paramLabel = "CONSTRAINT",
+              description = "remove a placement constraint")
           @Nullable List<String> removed,
       @Option(names = "--force", description = "replace all tasks") boolean force) {
     try (ApiClient apiClient = api(apiClientOptions)) {
@@ -83,10 +90,13 @@ final class PlanCommand {
     }
   }
 
-  @Command(name = "scale", description = "Plan another number of replicas.")
+  @Command(name = "scale", description = "Plan a change in the number of replicas.")
   int scale(
       @Mixin ApiClientOptions apiClientOptions,
-      @Parameters(paramLabel = "SERVICE=N", arity = "1..*", description = "services and replicas")
+      @Parameters(
+              paramLabel = "SERVICE=N",
+              arity = "1..*",
+              description = "a service and its new number of replicas")
           List<String> targets) {
     try (ApiClient apiClient = api(apiClientOptions)) {
       int worst = 0;
@@ -108,7 +118,7 @@ final class PlanCommand {
   @Command(name = "rollback", description = "Plan a rollback to an earlier revision.")
   int rollback(
       @Mixin ApiClientOptions apiClientOptions,
-      @Parameters(paramLabel = "SERVICE", description = "a service by name or id") String service,
+      @Parameters(paramLabel = "SERVICE", description = "the service's name or ID") String service,
       @Option(
               names = "--revision",
               required = true,
@@ -121,10 +131,12 @@ final class PlanCommand {
     }
   }
 
-  @Command(name = "drain", description = "Plan a drain of a node, for each of its services.")
+  @Command(
+      name = "drain",
+      description = "Plan the drain of a node, for each service that has tasks on it.")
   int drain(
       @Mixin ApiClientOptions apiClientOptions,
-      @Parameters(paramLabel = "NODE", description = "a node by host name or id") String node) {
+      @Parameters(paramLabel = "NODE", description = "the node's host name or ID") String node) {
     try (ApiClient apiClient = api(apiClientOptions)) {
       JsonNode plan = apiClient.get("/skep/v1/nodes/" + Paths.part(node) + "/drain-plan");
       apiClientOptions.print(spec, plan, out -> PlanText.printDrain(out, plan));

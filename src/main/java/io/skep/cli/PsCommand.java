@@ -21,7 +21,7 @@ final class PsCommand implements Runnable {
 
   @Option(
       names = {"-a", "--all"},
-      description = "also those that do not run")
+      description = "include containers that are not running")
   boolean all;
 
   @Override

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 /** {@code skep rebalance}. */
 @Command(
     name = "rebalance",
-    description = "Move tasks to nodes that have fewer, at the pace of each service's updates.")
+    description = "Move tasks to nodes that have fewer, using each service's update settings.")
 final class RebalanceCommand implements Runnable {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
 
@@ -21,7 +21,8 @@ final class RebalanceCommand implements Runnable {
 
   @Parameters(
       paramLabel = "SERVICE",
-      description = "default: all that write to no volume or bind mount")
+      description =
+          "the services to rebalance (default: all that write to no volume or bind mount)")
   List<String> services = new ArrayList<>();
 
   @Option(names = "--plan", description = "only show what would move")

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
     name = "retention",
     description = {
       "Show how far back the history is complete.",
-      "How long it is kept is a setting of the managers: skep.retention."
+      "The managers' settings under skep.retention decide how long it is kept."
     })
 final class RetentionCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();

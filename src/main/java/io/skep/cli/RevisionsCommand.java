@@ -12,13 +12,13 @@ import picocli.CommandLine.Spec;
 /** {@code skep revisions}: lists all specs that a service has had. */
 @Command(
     name = "revisions",
-    description = "List all revisions of a service: who changed what, when, and how it went.")
+    description = "List the revisions of a service: who changed what and when, and the outcome.")
 final class RevisionsCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
   @Parameters(
       paramLabel = "SERVICE",
-      description = "a service by name or id (if it was removed: its full id)")
+      description = "the service's name or ID; a removed service needs its full ID")
   String service = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();

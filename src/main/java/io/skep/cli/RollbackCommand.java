@@ -15,11 +15,11 @@ import picocli.CommandLine.Spec;
 /** {@code skep rollback}: returns a service to any of its revisions. */
 @Command(
     name = "rollback",
-    description = "Go back to any earlier revision of a service; 'skep revisions' lists them.")
+    description = "Roll a service back to any earlier revision; 'skep revisions' lists them.")
 final class RollbackCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-  @Parameters(paramLabel = "SERVICE", description = "a service by name or id")
+  @Parameters(paramLabel = "SERVICE", description = "the service's name or ID")
   String service = "";
 
   @Option(

@@ -21,22 +21,23 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "stats",
     description = {
-      "Show how well services ran, by week.",
-      "Default: this week and the three before it."
+      "Show the availability, restarts and updates of services, by week.",
+      "By default, this week and the three before it are shown."
     },
     footer = {
       "",
-      "AVAILABLE  The share of the time in which at least one task ran, of the time in which",
-      "           at least one should have. A task runs if 'docker service ls' counts it: not",
-      "           while its node is down. A service that is scaled to 0 is not missed.",
-      "COMPLETE   The share of the same time in which all tasks ran that should have.",
-      "RESTARTS   Tasks that replaced one that had failed or ended, was rejected or had lost",
-      "           its node; not those of updates, drained nodes or changed constraints.",
-      "UPDATES    Rolling updates that ended. Those that were paused or rolled back failed.",
-      "RECOVERY   How long it took from a failure that left too few tasks until all ran:",
-      "           the median and the longest, in the week of the failure.",
+      "AVAILABLE  The share of time with at least one running task, counted while",
+      "           the service should have had one. A task runs if 'docker service ls'",
+      "           counts it, so not while its node is down.",
+      "COMPLETE   The share of the same time in which all desired tasks ran.",
+      "RESTARTS   Tasks that replaced one that failed, ended, was rejected or lost its",
+      "           node. Updates, drains and changed constraints do not count.",
+      "UPDATES    Finished rolling updates. Paused or rolled-back ones count as failed.",
+      "RECOVERY   The median and the longest time from a failure that left too few",
+      "           tasks until all ran again, counted in the week of the failure.",
       "",
-      "Jobs only have restarts. Weeks begin on Monday, 00:00 UTC.",
+      "Time during which a service is scaled to 0 does not count. For jobs, only",
+      "restarts are shown. Weeks begin on Monday, 00:00 UTC.",
     })
 final class StatsCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
@@ -47,10 +48,10 @@ final class StatsCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "from the week of this time on: 60d (ago), or 2026-01-31")
+      description = "begin with the week of this time: a duration ago (60d) or a date (2026-01-31)")
   @Nullable String since;
 
-  @Option(names = "--until", paramLabel = "TIME", description = "up to the week of this time")
+  @Option(names = "--until", paramLabel = "TIME", description = "end with the week of this time")
   @Nullable String until;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -15,8 +15,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "subscription",
     description = {
-      "Receive events under a name: the swarm remembers which ones you have.",
-      "Read them with 'skep subscription read', or have them sent to a webhook."
+      "Manage subscriptions to events. The swarm remembers the position of each one.",
+      "Read the events with 'skep subscription read', or have them sent to a webhook."
     },
     subcommands = {
       SubscriptionCreateCommand.class,
@@ -75,7 +75,7 @@ final class SubscriptionCommand {
   static final class Inspect implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-    @Parameters(paramLabel = "NAME", description = "the name or id of the subscription")
+    @Parameters(paramLabel = "NAME", description = "the name or ID of the subscription")
     String name = "";
 
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -100,7 +100,10 @@ final class SubscriptionCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "the name of the subscription")
     String name = "";
 
-    @Parameters(index = "1", paramLabel = "INDEX", description = "the number of the last event")
+    @Parameters(
+        index = "1",
+        paramLabel = "INDEX",
+        description = "the index of the last event to acknowledge")
     long index;
 
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -116,7 +119,7 @@ final class SubscriptionCommand {
   @Command(
       name = "redeliver",
       description =
-          "Send the undelivered events to the webhook again, and go on if it was stopped.")
+          "Send undelivered events to the webhook again, and resume delivery if it was stopped.")
   static final class Redeliver implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
@@ -136,7 +139,7 @@ final class SubscriptionCommand {
   static final class Rm implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-    @Parameters(paramLabel = "NAME", description = "the name or id of the subscription")
+    @Parameters(paramLabel = "NAME", description = "the name or ID of the subscription")
     String name = "";
 
     @Spec private CommandSpec spec = CommandSpec.create();

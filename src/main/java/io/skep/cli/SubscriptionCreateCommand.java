@@ -23,13 +23,16 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "create",
     description = {
-      "Subscribe to events under a name.",
-      "With --webhook, prints the secret that signs the events. It cannot be shown again."
+      "Create a subscription.",
+      "With --webhook, the secret that signs the events is printed. It cannot be shown again."
     })
 final class SubscriptionCreateCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-  @Parameters(paramLabel = "NAME", description = "1 to 64 of a-z, A-Z, 0-9, _, . and -")
+  @Parameters(
+      paramLabel = "NAME",
+      description =
+          "the name of the subscription: 1 to 64 letters, digits, underscores, dots or hyphens")
   String name = "";
 
   @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")
@@ -38,16 +41,19 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
   @Option(
       names = "--principal",
       paramLabel = "WHO",
-      description = "only what this user, node or part of Skep did")
+      description = "only the events of this user, node or component of Skep")
   @Nullable String principal;
 
   @Option(
       names = "--type",
       paramLabel = "TYPE",
-      description = "only this kind of object, such as node, or event, such as service-created")
+      description =
+          "only this kind of object (node) or type of event (service-created); may be repeated")
   List<String> types = List.of();
 
-  @Option(names = "--commands", description = "only what users did themselves")
+  @Option(
+      names = "--commands",
+      description = "only the commands of users, without their consequences")
   boolean commands;
 
   @Option(
@@ -56,19 +62,20 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
       description = "begin after this event; 0 for the whole log (default: new events only)")
   @Nullable Long after;
 
-  @Option(names = "--webhook", paramLabel = "URL", description = "have the events sent to this URL")
+  @Option(names = "--webhook", paramLabel = "URL", description = "send the events to this URL")
   @Nullable String webhook;
 
   @Option(
       names = "--retry",
       paramLabel = "TIME",
-      description = "how long an event is sent again if it is not taken (default: 1h)")
+      description = "how long a failed delivery is retried (default: 1h)")
   @Nullable String retry;
 
   @Option(
       names = "--secret-file",
       paramLabel = "FILE",
-      description = "a file with the secret: whsec_ and base64 (default: a new one)")
+      description =
+          "a file with the signing secret: whsec_ followed by base64 (default: a new secret)")
   @Nullable Path secret;
 
   @Spec private CommandSpec spec = CommandSpec.create();

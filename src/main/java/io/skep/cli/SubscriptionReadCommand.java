@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code skep subscription read}: prints events, and acknowledges those that were printed. */
 @Command(
     name = "read",
-    description = "Print the events that you do not have yet, and acknowledge them.")
+    description = "Print the unacknowledged events of a subscription, and acknowledge them.")
 final class SubscriptionReadCommand implements Callable<Integer> {
   /** After how many events the printed ones are acknowledged. */
   private static final int TOGETHER = 100;
@@ -28,12 +28,12 @@ final class SubscriptionReadCommand implements Callable<Integer> {
 
   @Option(
       names = {"-f", "--follow"},
-      description = "keep running, and print new events as they come")
+      description = "keep running and print new events")
   boolean follow;
 
   @Option(
       names = "--peek",
-      description = "do not acknowledge them: they are printed again next time")
+      description = "do not acknowledge the events, so that they are printed again next time")
   boolean peek;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     name = "timeline",
     description = {
       "Show what happened around a moment, each event below the one that caused it.",
-      "Default: the last failure of a task or node within a day."
+      "By default, the moment is the last failure of a task or node in the past day."
     })
 final class TimelineCommand implements Callable<Integer> {
   private static final Duration DAY = Duration.ofDays(1);
@@ -44,7 +44,10 @@ final class TimelineCommand implements Callable<Integer> {
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-  @Option(names = "--at", paramLabel = "TIME", description = "10m (ago), or 2026-01-31T10:00:00Z")
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = "the moment: a duration ago (10m) or a time (2026-01-31T10:00:00Z)")
   @Nullable String at;
 
   @Option(

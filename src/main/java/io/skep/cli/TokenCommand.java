@@ -19,8 +19,7 @@ import picocli.CommandLine.Spec;
 /** {@code skep token}: manages join tokens that expire. */
 @Command(
     name = "token",
-    description =
-        "Create, list and remove join tokens that expire, or work for a limited number of hosts.",
+    description = "Manage join tokens that expire and admit a limited number of hosts.",
     subcommands = {TokenCommand.Create.class, TokenCommand.Ls.class, TokenCommand.Rm.class})
 final class TokenCommand {
   private static final String PATH = "/skep/v1/tokens";
@@ -77,7 +76,7 @@ final class TokenCommand {
   /** {@code skep token ls}. */
   @Command(
       name = "ls",
-      description = "List the join tokens created here, without the tokens themselves.")
+      description = "List the tokens from 'skep token create', without their secret values.")
   static final class Ls implements Callable<Integer> {
     private static final String ROW = "%-26s %-8s %-6s %-21s %s%n";
 
@@ -119,7 +118,7 @@ final class TokenCommand {
   static final class Rm implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-    @Parameters(paramLabel = "ID", description = "the id that 'skep token ls' shows")
+    @Parameters(paramLabel = "ID", description = "the ID that 'skep token ls' shows")
     String id = "";
 
     @Spec private CommandSpec spec = CommandSpec.create();

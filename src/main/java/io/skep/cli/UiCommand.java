@@ -11,7 +11,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ui",
     description =
-        "Print a link to the dashboard on this host's loopback. It works once, within five minutes.")
+        "Print a sign-in link to the dashboard on this host's loopback address. The"
+            + " link works once, within five minutes.")
 final class UiCommand implements Runnable {
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
 
@@ -20,7 +21,9 @@ final class UiCommand implements Runnable {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "as for ssh -L; the daemon keeps the first one (default: any)")
+      description =
+          "the port to listen on, such as one forwarded by ssh -L; the daemon keeps the"
+              + " first port that it opened (default: any free port)")
   int port;
 
   @Override

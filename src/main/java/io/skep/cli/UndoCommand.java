@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "undo",
     description = {
-      "Take back what earlier requests changed; what else has changed since is kept.",
-      "Without a request: list those of the last day."
+      "Revert the changes of earlier requests, and keep all other changes.",
+      "Without a REQUEST, list the requests of the past day."
     })
 final class UndoCommand implements Callable<Integer> {
   private static final String COMMAND = "command:";
@@ -33,12 +33,13 @@ final class UndoCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "REQUEST",
       arity = "0..*",
-      description = "the ids of requests; a 'docker stack deploy' sends one for each object")
+      description =
+          "the IDs of the requests; 'docker stack deploy' sends one request for each object")
   List<String> requests = List.of();
 
   @Option(
       names = {"-y", "--yes"},
-      description = "do it; otherwise only show what would be done")
+      description = "make the changes; without it, they are only shown")
   boolean yes;
 
   @Spec private CommandSpec spec = CommandSpec.create();

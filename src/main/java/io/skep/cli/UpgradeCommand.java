@@ -20,7 +20,9 @@ final class UpgradeCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "status|finish",
-      description = "finish turns new features on; no node can go back to an older version then")
+      description =
+          "status (the default) shows the versions; finish turns new features on, after"
+              + " which no node can be downgraded")
   String step = "status";
 
   @Override

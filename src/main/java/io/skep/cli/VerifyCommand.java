@@ -30,27 +30,27 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     description = {
-      "Check every event of an export, without the swarm: that none was changed, added or removed.",
-      "Exit code 0 only if all is right."
+      "Check offline that no event of an export was changed, added or removed.",
+      "The exit code is 1 if the check fails."
     })
 final class VerifyCommand implements Callable<Integer> {
   private static final int GZIP = 0x1f;
 
-  @Parameters(paramLabel = "FILE", description = "written by skep export")
+  @Parameters(paramLabel = "FILE", description = "a file from 'skep export'")
   Path file = Path.of("");
 
   @Option(
       names = "--key",
       paramLabel = "KEY",
       description =
-          "a key that you trust, as skep export printed it on a manager; can be repeated. Without"
-              + " it, the key in FILE is taken, and whoever made FILE could have made that too")
+          "a trusted key, as 'skep export' printed it on a manager; may be repeated."
+              + " Without it, the key in FILE is used, which a forger could have replaced")
   List<String> keys = List.of();
 
   @Option(
       names = "--against",
       paramLabel = "OLD",
-      description = "an earlier export or checkpoint, with which the history must begin")
+      description = "an earlier export or signed checkpoint with which the history must begin")
   @Nullable Path old;
 
   @Option(names = "--json", description = "print JSON")

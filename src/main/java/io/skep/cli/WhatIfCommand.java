@@ -27,38 +27,45 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "what-if",
     description = {
-      "Replay recorded time with other nodes or specs, and show what would have been different.",
-      "Nothing is written. Without changes, show where a replay differs from the record."
+      "Replay a past period with other nodes or specs, and show what would have been"
+          + " different.",
+      "The swarm is not changed. With no other nodes or specs, show where the replay"
+          + " differs from what happened."
     })
 final class WhatIfCommand implements Callable<Integer> {
-  private static final String WHEN = "10m (ago), 2026-01-31T10:00:00Z, or the index of an event";
+  private static final String WHEN =
+      "the start: a duration ago (10m, '2 hours ago'), a time (2026-01-31T10:00:00Z)"
+          + " or an event's index";
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
   @Option(names = "--from", paramLabel = "WHEN", required = true, description = WHEN)
   String from = "";
 
-  @Option(names = "--to", paramLabel = "WHEN", description = "the same; default: now")
+  @Option(
+      names = "--to",
+      paramLabel = "WHEN",
+      description = "the end, in the same forms (default: now)")
   @Nullable String to;
 
   @Option(
       names = "--without-node",
       paramLabel = "NODE",
       split = ",",
-      description = "without these nodes, by name or id")
+      description = "leave out these nodes, by name or ID")
   List<String> without = List.of();
 
   @Option(
       names = "--add-nodes",
       paramLabel = "SIZE",
       split = ",",
-      description = "with more nodes, such as 3:4cpu:8g: three with 4 CPUs and 8 GiB each")
+      description = "add nodes; 3:4cpu:8g adds three with 4 CPUs and 8 GiB each")
   List<String> added = List.of();
 
   @Option(
       names = "--spec",
       paramLabel = "SERVICE=FILE",
-      description = "with another spec of a service, as JSON, as the API takes it")
+      description = "replace the spec of a service by a file in the JSON format of Docker's API")
   Map<String, Path> specs = Map.of();
 
   @Spec private CommandSpec spec = CommandSpec.create();

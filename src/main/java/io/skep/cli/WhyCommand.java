@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "why",
     description = {
-      "Show why something is as it is: what went wrong, what changed, who did it, what to do.",
-      "With --json: every event in between."
+      "Explain the state of an object: what went wrong, who changed what, and what to do.",
+      "With --json, print every event in the chain of causes."
     })
 final class WhyCommand implements Callable<Integer> {
 
@@ -37,14 +37,15 @@ final class WhyCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "ID",
-      description = "a task (web.1, or its id), service, node or container")
+      description = "the name or ID of a task (web.1), service, node or container")
   String id = "";
 
   @Option(
       names = "--kind",
       paramLabel = "KIND",
       description =
-          "task, service, node or container (default: by the whole name, else the first with such an id)")
+          "task, service, node or container (default: the kind with an exact name match,"
+              + " else the first with a matching ID)")
   @Nullable String kind;
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -23,9 +23,13 @@ final class ConfigCommand {
   @Command(
       name = "check",
       mixinStandardHelpOptions = true,
-      description = "Check a file with settings, and show those that differ from the defaults.")
+      description =
+          "Check a configuration file, and show the settings that differ from the defaults.")
   static final class Check implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", arity = "0..1", description = "default: ${DEFAULT-VALUE}")
+    @Parameters(
+        paramLabel = "FILE",
+        arity = "0..1",
+        description = "the configuration file (default: ${DEFAULT-VALUE})")
     private Path file = Path.of("/etc/skep/skep.conf");
 
     @Option(names = "--json", description = "print JSON")

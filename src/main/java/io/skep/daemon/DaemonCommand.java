@@ -22,7 +22,7 @@ final class DaemonCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Where all state is kept (default: ${DEFAULT-VALUE}).",
+      description = "the directory for all of the daemon's state (default: ${DEFAULT-VALUE})",
       defaultValue = "/var/lib/skep")
   private Path dataDir = Path.of("/var/lib/skep");
 
@@ -30,44 +30,44 @@ final class DaemonCommand implements Callable<Integer> {
       names = {"--host", "-H"},
       paramLabel = "URL",
       description =
-          "Where the API listens: unix:///PATH or tcp://ADDR:PORT; may be repeated"
-              + " (default: unix:///run/skep/skep.sock). TCP on loopback only.")
+          "where the API listens: unix:///PATH, or tcp://ADDR:PORT on loopback only; may"
+              + " be repeated (default: unix:///run/skep/skep.sock)")
   private List<String> hosts = new ArrayList<>();
 
   @Option(
       names = "--engine",
       paramLabel = "URL",
-      description = "The Docker Engine beside this daemon (default: ${DEFAULT-VALUE}).",
+      description =
+          "the Docker Engine that runs this node's containers (default: ${DEFAULT-VALUE})",
       defaultValue = "unix:///var/run/docker.sock")
   private String engine = "unix:///var/run/docker.sock";
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "A file with settings; config/manager.conf has every key with its default.")
+      description = "a configuration file that overrides the default settings")
   private @Nullable Path config;
 
   @Option(
       names = "--swarm-default-advertise-addr",
       paramLabel = "ADDR",
-      description =
-          "The address or interface that 'docker swarm init' advertises unless it names one.")
+      description = "the address or interface to advertise if 'docker swarm init' names none")
   private @Nullable String defaultAdvertiseAddress;
 
   @Option(
       names = "--node-generic-resource",
       paramLabel = "KIND=VALUE",
       description =
-          "A generic resource of this node, for services to reserve: KIND=NAME or KIND=COUNT; may"
-              + " be repeated (default: what the engine says it has).")
+          "a resource that services can reserve: KIND=NAME or KIND=COUNT; may be repeated"
+              + " (default: those that the engine reports)")
   private List<String> genericResources = new ArrayList<>();
 
   @Option(
       names = "--metrics-addr",
       paramLabel = "ADDR:PORT",
       description =
-          "Serve metrics for Prometheus at http://ADDR:PORT/metrics, to anybody who reaches it;"
-              + " :9323 is port 9323 of all addresses (default: only the API has them).")
+          "serve Prometheus metrics at /metrics on this address, without authentication;"
+              + " :9323 listens on all addresses (default: only through the API)")
   private @Nullable String metrics;
 
   @Override

@@ -34,35 +34,36 @@ final class JournalCommand {
       name = "copy",
       mixinStandardHelpOptions = true,
       description = {
-        "Copy all events to the other journal, compare every one, and make it the swarm's journal.",
-        "Stop the daemon first. The swarm must have one manager. The old journal is kept."
+        "Copy all events to the other journal, verify the copy, and switch the swarm to it.",
+        "Stop the daemon first. The swarm must have exactly one manager. The old"
+            + " journal is kept."
       })
   static final class CopyCommand implements Callable<Integer> {
     @Option(
         names = "--from",
         required = true,
         paramLabel = "JOURNAL",
-        description = "raft or cassandra: the journal that the swarm uses")
+        description = "the journal that the swarm uses: raft or cassandra")
     private String from = "";
 
     @Option(
         names = "--to",
         required = true,
         paramLabel = "JOURNAL",
-        description = "the other one; it must be empty")
+        description = "the other journal, which must be empty")
     private String to = "";
 
     @Option(
         names = "--data-dir",
         paramLabel = "DIR",
-        description = "the daemon's (default: ${DEFAULT-VALUE})",
+        description = "the daemon's data directory (default: ${DEFAULT-VALUE})",
         defaultValue = "/var/lib/skep")
     private Path dataDir = Path.of("/var/lib/skep");
 
     @Option(
         names = "--config",
         paramLabel = "FILE",
-        description = "the daemon's, with the settings of Cassandra")
+        description = "the daemon's configuration file, with the settings for Cassandra")
     private @Nullable Path config;
 
     @Option(names = "--json", description = "print JSON")

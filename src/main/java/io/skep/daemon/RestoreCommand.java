@@ -36,45 +36,47 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Create a swarm of one manager from a backup, or from a past moment of another swarm.",
-      "The old swarm may run on, and nodes have to join the new one; but see --take-over."
+      "Without --take-over, the old swarm can keep running, and nodes must join the" + " new swarm."
     })
 final class RestoreCommand implements Callable<Integer> {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  @Parameters(arity = "0..1", paramLabel = "FILE", description = "written by skep backup")
+  @Parameters(arity = "0..1", paramLabel = "FILE", description = "a file from 'skep backup'")
   private @Nullable Path backup;
 
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      description = "has the secret key of the backup (default: ask for it)")
+      description = "a file with the backup's secret key (default: prompt for the key)")
   private @Nullable Path keyFile;
 
   @Option(
       names = "--take-over",
       description =
-          "keep CA, join tokens and workers. Only if all old managers are gone for good; this host"
-              + " needs the address of one of them")
+          "keep the CA, join tokens and workers. Use it only if all old managers are"
+              + " permanently gone; this host needs the address of one of them")
   private boolean takeOver;
 
   @Option(
       names = "--at",
       paramLabel = "WHEN",
       description =
-          "10m, '2 hours ago', 2026-01-31T10:00:00Z, or the index of an event (see skep log)")
+          "the moment to restore: a duration ago (10m, '2 hours ago'), a time"
+              + " (2026-01-31T10:00:00Z) or an event's index")
   private String when = "";
 
   @Option(
       names = "--to",
       paramLabel = "NEWDIR",
-      description =
-          "a new directory, for 'skep daemon --data-dir NEWDIR' (default: ${DEFAULT-VALUE})")
+      description = "the data directory to create for the new manager (default: ${DEFAULT-VALUE})")
   private Path to = Path.of("/var/lib/skep");
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "that of a manager of the old swarm (default: ${DEFAULT-VALUE})",
+      description =
+          "without FILE: the data directory of a manager of the old swarm (default:"
+              + " ${DEFAULT-VALUE})",
       defaultValue = "/var/lib/skep")
   private Path from = Path.of("/var/lib/skep");
 
@@ -82,27 +84,28 @@ final class RestoreCommand implements Callable<Integer> {
       names = "--export",
       paramLabel = "FILE",
       description =
-          "read a file written by skep export instead. It has no keys, so secrets and configs have"
-              + " lost their content")
+          "read a file from 'skep export' instead. It contains no keys, so secrets and"
+              + " configs are restored without their content")
   private @Nullable Path export;
 
   @Option(
       names = "--advertise-addr",
       paramLabel = "ADDR",
-      description = "of the new manager: an address or interface, as for 'docker swarm init'")
+      description =
+          "the address or interface that the new manager advertises, as for 'docker swarm init'")
   private @Nullable String advertise;
 
   @Option(
       names = "--listen-addr",
       paramLabel = "ADDR",
-      description = "of the new manager (default: ${DEFAULT-VALUE})",
+      description = "the address on which the new manager listens (default: ${DEFAULT-VALUE})",
       defaultValue = "0.0.0.0:2377")
   private String listen = "0.0.0.0:2377";
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "that of the old manager, if its events are in Cassandra")
+      description = "the old manager's configuration file, if its events are in Cassandra")
   private @Nullable Path config;
 
   @Option(names = "--json", description = "print JSON")
