@@ -1,0 +1,99 @@
+package io.skep.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The manual's links lead somewhere, and what it names exists. */
+final class ManualTest {
+  private static final int LONGEST_LINE = 200;
+
+  /** The path of a page, unless it is part of a URL or of another project's path. */
+  private static final Pattern PAGE_PATH =
+      Pattern.compile("(?:(?<![\\w/-])|(?<=\\.\\./|\\$home/))(docs/[\\w/.-]+\\.md)\\b");
+
+  private static final List<Page> PAGES =
+      Sources.files("README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs").stream()
+          .filter(ManualTest::isPage)
+          .map(Page::read)
+          .toList();
+
+  @Test
+  void linksAndAnchorsResolve() {
+    assertNoPageHas(Links::faults);
+  }
+
+  @Test
+  void commandsAndOptionsExist() {
+    assertNoPageHas(new CommandLines()::faults);
+  }
+
+  @Test
+  void settingsLabelsAndMetricsExist() {
+    assertNoPageHas(new Names()::faults);
+  }
+
+  @Test
+  void noLineOfProseIsTooLong() {
+    assertNoPageHas(ManualTest::longLines);
+  }
+
+  @Test
+  void theReadmeLinksEveryPage() {
+    List<Path> linked = Links.targets(Page.read(Path.of("README.md")));
+    assertNone(
+        PAGES.stream()
+            .map(Page::file)
+            .filter(file -> file.toString().matches("docs/(reference/)?[^/]+"))
+            .filter(file -> !linked.contains(file))
+            .map(file -> "README.md: no link to " + file)
+            .toList());
+  }
+
+  @Test
+  void pagesThatTheSourceNamesExist() {
+    List<String> faults = new ArrayList<>();
+    for (Path file :
+        Sources.files(
+            "src", "multi-jvm-tests", "deploy", "config", "docs", ".ci", "skep", "pom.xml")) {
+      String source = isPage(file) ? "" : Sources.read(file);
+      if (source.contains("docs/")) {
+        Page.find(PAGE_PATH, source).stream()
+            .filter(path -> !Files.exists(Path.of(path.text())))
+            .forEach(path -> faults.add(file + ":" + path.line() + ": no page " + path.text()));
+      }
+    }
+    assertNone(faults);
+  }
+
+  static List<String> longLines(Page page) {
+    List<String> lines = page.prose().lines().toList();
+    List<String> faults = new ArrayList<>();
+    for (int index = 0; index < lines.size(); index++) {
+      int length = lines.get(index).length();
+      if (length > LONGEST_LINE) {
+        faults.add(page.fault(index + 1, length + " characters (at most " + LONGEST_LINE + ")"));
+      }
+    }
+    return faults;
+  }
+
+  private static boolean isPage(Path file) {
+    return file.toString().endsWith(".md");
+  }
+
+  private static void assertNoPageHas(Function<Page, List<String>> faults) {
+    assertThat(PAGES).hasSizeGreaterThan(20);
+    assertNone(PAGES.stream().flatMap(page -> faults.apply(page).stream()).toList());
+  }
+
+  private static void assertNone(List<String> faults) {
+    assertThat(faults).withFailMessage("%n%s", String.join("\n", faults)).isEmpty();
+  }
+}
