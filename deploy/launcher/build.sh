@@ -35,7 +35,13 @@ ensure_built() {
     cp -pR "$home/target/lib" "$next/lib"
     cp -p "$jar" "$next/skep.jar"
     mv -T "$next" "$run" 2>/dev/null || rm -rf "$next"
+    return_target
   fi
+}
+
+# Gives what root has built to the owner of the checkout, who could not build again otherwise.
+return_target() {
+  [ -O "$home" ] || ! is_root || chown -RhP --reference="$home" "$home/target" 2>/dev/null || true
 }
 
 must_build() { [ "${SKEP_NO_BUILD:-}" != 1 ] && is_stale; }

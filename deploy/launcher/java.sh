@@ -71,7 +71,10 @@ maven() {
   [ -x "$java_home/bin/javac" ] || get_jdk
   command -v mvn >/dev/null 2>&1 || get_maven
   # Maven's libraries use methods that newer JDKs warn about; the two options allow them.
+  maven_status=0
   (cd "$home" && JAVA_HOME=$java_home \
     MAVEN_OPTS="${MAVEN_OPTS:-} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED" \
-    mvn -B "$@")
+    mvn -B "$@") || maven_status=$?
+  return_target
+  return "$maven_status"
 }

@@ -1,6 +1,7 @@
 package io.skep.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skep.testbed.Ran;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +85,19 @@ final class LauncherTest {
       assertThat(ran.err()).contains("does not compile", "the build failed");
     }
     assertThat(home.resolve("target/skep.jar")).doesNotExist();
+  }
+
+  @Test
+  @Tag("integration")
+  void aBuildWithSudoLeavesTheCheckoutToItsOwner() throws IOException {
+    assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
+    makeCheckout();
+    Ran.of(LIMIT, List.of("chown", "nobody", home.toString())).orThrow();
+
+    skep("health").orThrow();
+
+    assertThat(Files.getOwner(home.resolve("target/skep.jar")).getName()).isEqualTo("nobody");
+    assertThat(Files.getOwner(home.resolve("target/run")).getName()).isEqualTo("nobody");
   }
 
   private void makeCheckout() throws IOException {
