@@ -41,14 +41,15 @@ public final class ManagerConnections {
   private static final String STRANDED =
       "this node knows no manager of its swarm: run \"docker swarm leave\" here, and join again";
 
-  private static final String HUNG_UP = "they close the connection without a word";
-
-  private static final String SHUT_OUT =
-      ": this node may have been removed from the swarm; then run \"docker swarm leave\" here, and"
-          + " join again";
+  private static final String HUNG_UP = "they do not answer, or close the connection";
 
   private static final String WAY =
       ": start the managers, or see to it that this host reaches them. Containers here run on";
+
+  private static final String SHUT_OUT =
+      ". This node may also have been removed from the swarm: only if \"docker node ls\" on a"
+          + " manager lacks it, run \"docker swarm leave\" here, which removes its containers,"
+          + " and join again";
 
   private final NodeContext context;
   private final NodeGossip gossip;
@@ -170,6 +171,11 @@ public final class ManagerConnections {
     return "no manager is reached at " + String.join(", ", managers) + " (" + why + ")";
   }
 
+  /** A manager that refuses this node looks like one whose host is off, so both are named. */
+  static String advice(String why) {
+    return why.contains("certificate") || why.contains(HUNG_UP) ? WAY + SHUT_OUT : WAY;
+  }
+
   /** Removes the names of exception classes from a message. */
   static String plain(String why) {
     return why.replaceFirst("(?s).*(Exception|Error): ", "").replaceFirst("\\.$", "");
@@ -245,9 +251,8 @@ public final class ManagerConnections {
     @Override
     public void notReached(String why) {
       discovery.search(found -> link.tell(new AgentLink.Discovered(found)));
-      boolean shutOut = why.contains("certificate") || why.contains(HUNG_UP);
-      String now = unreached(plain(why), managers) + (shutOut ? SHUT_OUT : WAY);
-      if (failure.isEmpty() || (shutOut && !now.equals(failure))) {
+      String now = unreached(plain(why), managers) + advice(why);
+      if (failure.isEmpty() || (now.endsWith(SHUT_OUT) && !now.equals(failure))) {
         LOG.warn("{}", now);
       }
       failure = now;

@@ -9,6 +9,14 @@ import org.junit.jupiter.api.Test;
  * failed."
  */
 final class ManagerConnectionsTest {
+  /** With all managers switched off, workers were told to leave, and so to lose their tasks. */
+  @Test
+  void managersThatDoNotAnswerAreNoReasonToLeave() {
+    assertThat(ManagerConnections.advice("they do not answer, or close the connection"))
+        .containsSubsequence("start the managers", "only if", "leave", "removes its containers");
+    assertThat(ManagerConnections.advice("Connection refused")).doesNotContain("leave");
+  }
+
   @Test
   void reasonsAreToldWithoutTheNamesOfExceptions() {
     assertThat(ManagerConnections.plain("java.lang.RuntimeException: Connection failed."))
@@ -18,7 +26,7 @@ final class ManagerConnectionsTest {
                 "Tcp command [Connect(m1:2377)] failed because of java.net.ConnectException:"
                     + " Connection refused"))
         .isEqualTo("Connection refused");
-    assertThat(ManagerConnections.plain("they close the connection without a word"))
-        .isEqualTo("they close the connection without a word");
+    assertThat(ManagerConnections.plain("they do not answer, or close the connection"))
+        .isEqualTo("they do not answer, or close the connection");
   }
 }
