@@ -46,6 +46,13 @@ final class CommandsPageTest {
   }
 
   @Test
+  void everyCommandHasHelp() {
+    assertThat(Commands.tree(skep).filter(command -> command.findOption("--help") == null))
+        .map(CommandSpec::qualifiedName)
+        .isEmpty();
+  }
+
+  @Test
   void everyCommandOfTheLauncherHasASection() {
     assertThat(Sources.find("(?m)^### skep (\\S+)$", List.of(PAGE)))
         .containsAll(Commands.OF_LAUNCHER);
