@@ -79,6 +79,12 @@ final class BackupCommand implements Callable<Integer> {
     if (keep < 1) {
       throw new CommandFailed("--keep: " + keep + " (expected: at least 1)");
     }
+    if (recipientsFile != null && !Files.isReadable(recipientsFile)) {
+      throw new CommandFailed(
+          "--recipients-file: cannot read "
+              + recipientsFile
+              + " (expected: a file with one public key, age1..., per line)");
+    }
     boolean isFolder = Files.isDirectory(place);
     Path file = (isFolder ? place.resolve(NAME.format(Instant.now())) : place).toAbsolutePath();
     ObjectNode result = ApiClient.JSON.createObjectNode().put("file", file.toString());

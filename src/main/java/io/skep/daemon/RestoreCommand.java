@@ -207,6 +207,7 @@ final class RestoreCommand implements Callable<Integer> {
                               ? " was removed since: its content is destroyed"
                               : " has no content, as the export has no keys")));
       out.println("Start it with: skep daemon --data-dir " + to);
+      out.println("With the package and its data directory: systemctl start skep");
     }
     out.flush();
   }

@@ -56,6 +56,13 @@ final class CommandLineTest {
   }
 
   @Test
+  void aBackupWithoutItsFileOfKeysSaysWhatIsExpected(@TempDir Path directory) {
+    assertThat(run("backup", directory.toString(), "-R", directory + "/keys").err())
+        .contains("cannot read " + directory + "/keys", "public key");
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
   void whyFindsTheKindThatHasTheId() {
     answers.put("/skep/v1/why/node/abc", new Answer(200, "{\"subject\":\"node m1\"}"));
     assertThat(run("why", "abc")).isEqualTo(new Said(0, "node m1\n", ""));
