@@ -56,10 +56,11 @@ on '! command -v java'
 engine() { on 'docker network ls; docker ps -aq; systemctl show -p MainPID docker; nft -s list ruleset 2>&1'; }
 before=$(engine)
 
-step "the two commands of the README"
+step "installation and quickstart"
 time on 'apt-get install -qqy /dist/skep_*.deb && systemctl is-active skep'
 [ "$(engine)" = "$before" ]
 time on 'skep quickstart >/dev/null'
+on 'skep help | grep -w why; ls /usr/share/doc/skep/deploy/monitoring/alerts.yaml; [ ! -e /usr/lib/skep/deploy/checkout ]'
 on 'stat -c %G /run/skep/skep.sock | grep -x skep; skep config check; man skep-backup | grep -m 1 recipient'
 on '. /usr/share/bash-completion/completions/skep; complete -p skep; systemd-analyze security skep | tail -n 1'
 on 'grep -m 1 daemon.aot /proc/$(systemctl show -P MainPID skep)/maps'
