@@ -35,6 +35,7 @@ public final class TryTutorial {
         SystemdHost host = SystemdHost.boot(name, lan, Path.of(debian));
         hosts.put(name, host);
         Files.copy(deb, host.root().resolve("root").resolve(deb.getFileName()));
+        host.run(": >/etc/resolv.conf").orThrow(); // so that apt does not wait for a name server
         host.run("(" + image + ") | docker import - busybox:latest").orThrow();
       }
       Reader reader =
