@@ -26,8 +26,6 @@ import java.util.function.Supplier;
  * JournalUnavailableException} if it does not respond.
  */
 final class CassandraEventLog implements EventLog {
-  private static final int PAGE = 1_000;
-
   private final Supplier<Optional<Tables>> tables;
   private final LogTail tail;
   private final Sealing sealing;
@@ -121,22 +119,17 @@ final class CassandraEventLog implements EventLog {
   }
 
   private List<StoredEvent> stored(Tables open, long from, int limit) {
-    long to = Math.min(tail.last(), from + Math.min(limit, PAGE) - 1);
+    long to = Math.min(tail.last(), from + Math.min(limit, LogTable.PAGE) - 1);
     var termHistory = tail.tenures();
     var found = new ArrayList<StoredEvent>();
-    for (long next = from; next <= to; ) {
-      long before = next;
-      for (var row : open.log().read(next, (int) (to - next + 1))) {
-        if (row.index() <= to && termHistory.counts(row.term(), row.index())) {
-          found.add(event(row));
-          next = row.index() + 1;
-        } else if (row.index() > to) {
-          break;
-        }
+    for (var row : open.log().between(from, to)) {
+      if (row.index() == from + found.size() && termHistory.counts(row.term(), row.index())) {
+        found.add(event(row));
       }
-      if (next == before) {
-        throw unreachable("event " + next + " is missing (expected: all up to " + to + ")");
-      }
+    }
+    long next = from + found.size();
+    if (next <= to) {
+      throw unreachable("event " + next + " is missing (expected: all up to " + to + ")");
     }
     return found;
   }
@@ -167,8 +160,8 @@ final class CassandraEventLog implements EventLog {
                   .toList();
           var rows = new ArrayList<LogRow>();
           for (var event : events.reversed()) {
-            open.log().read(event.index(), 1).stream()
-                .filter(row -> row.index() == event.index() && row.term() == event.term())
+            open.log().between(event.index(), event.index()).stream()
+                .filter(row -> row.term() == event.term())
                 .map(row -> row.emptied(event.digest()))
                 .forEach(rows::add);
           }

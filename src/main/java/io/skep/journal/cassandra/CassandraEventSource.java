@@ -6,11 +6,6 @@ import java.util.List;
 
 /** Reads the events of a swarm from its keyspace. No manager may write to it meanwhile. */
 final class CassandraEventSource implements EventSource {
-  private static final int PAGE = 1_000;
-
-  /** Larger than any single atomic write, which must be read completely. */
-  private static final int LARGEST_PAGE = 1_000_000;
-
   private final LogTable log;
   private final TermHistory terms;
   private final long last;
@@ -37,15 +32,7 @@ final class CassandraEventSource implements EventSource {
   }
 
   private List<LogRow> rows(long after) {
-    List<LogRow> run = List.of();
-    for (int limit = PAGE; run.isEmpty() && limit <= LARGEST_PAGE; limit *= 10) {
-      var rows = log.read(after + 1, limit);
-      run = terms.run(rows, after + 1);
-      if (rows.size() < limit) {
-        break;
-      }
-    }
-    return run;
+    return terms.run(log.page(after), after + 1);
   }
 
   /**
@@ -55,7 +42,7 @@ final class CassandraEventSource implements EventSource {
   private long lastValid(long highest) {
     long from = highest;
     while (from > 0 && rows(from).isEmpty()) {
-      from = Math.max(0, from - PAGE);
+      from = Math.max(0, from - LogTable.PAGE);
     }
     for (var rows = rows(from); !rows.isEmpty(); rows = rows(from)) {
       from = rows.getLast().index();

@@ -11,21 +11,32 @@ import com.datastax.oss.driver.api.core.data.ByteUtils;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The log's table, {@code skep_log}. Calls block until Cassandra responds and fail with the
  * driver's exceptions.
  */
 final class LogTable {
-  private static final long BUCKET = 10_000;
+  static final long BUCKET = 10_000;
+
+  /** The number of indexes that are read at once. */
+  static final int PAGE = 1_000;
+
+  /** How many empty partitions in a row mean that the log has ended. */
+  private static final int EMPTY_BUCKETS = 3;
 
   private final CqlSession session;
   private final PreparedStatement insert;
   private final PreparedStatement select;
+  private final PreparedStatement places;
   private final PreparedStatement highest;
 
   LogTable(CqlSession session, String keyspace) {
@@ -37,11 +48,16 @@ final class LogTable {
                 + ".skep_log (bucket, log_index, term, atomic_left, written_at, persistence_id,"
                 + " sequence_nr, writer, adapter_manifest, ser_id, ser_manifest, payload)"
                 + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
-    this.select =
-        session.prepare(
-            "SELECT * FROM " + keyspace + ".skep_log WHERE bucket = ? AND log_index >= ? LIMIT ?");
+    // An index may have several rows, so reads are bounded by the index and never by LIMIT.
+    var range =
+        " FROM " + keyspace + ".skep_log WHERE bucket = ? AND log_index >= ? AND log_index <= ?";
+    this.select = session.prepare("SELECT *" + range);
+    this.places = session.prepare("SELECT log_index, term" + range);
     this.highest =
-        session.prepare("SELECT max(log_index) FROM " + keyspace + ".skep_log WHERE bucket = ?");
+        session.prepare(
+            "SELECT log_index FROM "
+                + keyspace
+                + ".skep_log WHERE bucket = ? ORDER BY log_index DESC LIMIT 1");
   }
 
   /** Writes rows, atomically within each partition. Writing the same rows again has no effect. */
@@ -69,27 +85,68 @@ final class LogTable {
   }
 
   /**
-   * Reads the rows of one bucket from an index on, ordered by index and term. Includes invalid rows
-   * of deposed leaders.
+   * Reads the rows of a range of indexes, ordered by index and term. Includes invalid rows of
+   * deposed leaders. Both bounds are inclusive.
    */
-  List<LogRow> read(long from, int limit) {
+  List<LogRow> between(long from, long to) {
     var rows = new ArrayList<LogRow>();
-    for (var row : session.execute(select.bind(from / BUCKET, from, limit))) {
-      rows.add(row(row));
+    range(select, from, to, LogTable::row).forEachRemaining(rows::add);
+    return rows;
+  }
+
+  /** Reads a page of rows after an index. It ends after an atomic write, however long that is. */
+  List<LogRow> page(long after) {
+    long to = after + PAGE;
+    var rows = between(after + 1, to);
+    int left =
+        rows.stream().filter(row -> row.index() == to).mapToInt(LogRow::atomicLeft).max().orElse(0);
+    if (left > 0) {
+      rows.addAll(between(to + 1, to + left));
     }
     return rows;
   }
 
-  /** The highest index of a row, valid or not; at least {@code from}, which must have a row. */
+  /** Like {@link #between}, but reads only the keys, and only as far as they are asked for. */
+  Iterator<LogPlace> places(long from, long to) {
+    return range(places, from, to, row -> new LogPlace(row.getLong(0), row.getLong(1)));
+  }
+
+  /** The highest index of a row, valid or not; at least {@code from}. */
   long highest(long from) {
     long found = from;
-    for (long bucket = from / BUCKET; ; bucket++) {
+    for (long bucket = from / BUCKET; bucket <= found / BUCKET + EMPTY_BUCKETS; bucket++) {
       var row = session.execute(highest.bind(bucket)).one();
-      if (row == null || row.isNull(0)) {
-        return found;
+      if (row != null) {
+        found = Math.max(found, row.getLong(0));
       }
-      found = row.getLong(0);
     }
+    return found;
+  }
+
+  private <T> Iterator<T> range(
+      PreparedStatement query, long from, long to, Function<Row, T> read) {
+    return new Iterator<>() {
+      private long next = from;
+      private Iterator<Row> rows = Collections.emptyIterator();
+
+      @Override
+      public boolean hasNext() {
+        while (!rows.hasNext() && next <= to) {
+          rows =
+              session.execute(query.bind(next / BUCKET, next, to).setPageSize(PAGE + 1)).iterator();
+          next = (next / BUCKET + 1) * BUCKET;
+        }
+        return rows.hasNext();
+      }
+
+      @Override
+      public T next() {
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
+        return read.apply(rows.next());
+      }
+    };
   }
 
   private void execute(List<BatchableStatement<?>> statements) {

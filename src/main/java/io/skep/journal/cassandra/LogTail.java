@@ -10,14 +10,6 @@ import java.util.List;
  * of terms, read after the row, still has the row's term as the newest.
  */
 final class LogTail {
-  /**
-   * The initial number of rows to read. It is increased if a single atomic write has more rows,
-   * since such a write must be read completely.
-   */
-  private static final int PAGE = 1_000;
-
-  private static final int LARGEST_PAGE = 1_000_000;
-
   private volatile TermHistory termHistory = TermHistory.NONE;
   private volatile long last;
 
@@ -37,24 +29,17 @@ final class LogTail {
 
   /** Reads the events committed since the last call; empty if there are none. */
   List<LogRow> follow(Tables tables) {
-    List<LogRow> run = List.of();
-    for (int limit = PAGE; run.isEmpty() && limit <= LARGEST_PAGE; limit *= 10) {
-      var rows = tables.log().read(last + 1, limit);
-      if (rows.isEmpty()) {
-        return rows;
-      }
-      // Must be read after the rows. If no other leader has taken over by now, any later one will
-      // see at least these rows.
-      var open = tables.terms().open();
-      if (open.recorded() != termHistory.newest()) {
-        termHistory = tables.terms().since(termHistory);
-      }
-      run = finalPart(termHistory.run(rows, last + 1), open.term());
-      if (rows.size() < limit) {
-        break;
-      }
+    var rows = tables.log().page(last);
+    if (rows.isEmpty()) {
+      return rows;
     }
-    return advance(run);
+    // Must be read after the rows. If no other leader has taken over by now, any later one will see
+    // at least these rows.
+    var open = tables.terms().open();
+    if (open.recorded() != termHistory.newest()) {
+      termHistory = tables.terms().since(termHistory);
+    }
+    return advance(finalPart(termHistory.run(rows, last + 1), open.term()));
   }
 
   private List<LogRow> finalPart(List<LogRow> rows, long openTerm) {
@@ -71,15 +56,7 @@ final class LogTail {
    */
   List<LogRow> takeOver(Tables tables) {
     termHistory = tables.terms().since(termHistory);
-    List<LogRow> run = List.of();
-    for (int limit = PAGE; run.isEmpty() && limit <= LARGEST_PAGE; limit *= 10) {
-      var rows = tables.log().read(last + 1, limit);
-      run = termHistory.run(rows, last + 1);
-      if (rows.size() < limit) {
-        break;
-      }
-    }
-    return advance(run);
+    return advance(termHistory.run(tables.log().page(last), last + 1));
   }
 
   /** Records that a term of this manager starts after the last committed event. */

@@ -117,9 +117,11 @@ final class TestManager implements EventLogContract.Journal {
 
   /** Returns the whole log, as texts. */
   List<String> texts() {
-    return log().read(0, 10_000).stream()
-        .map(event -> event.index() + " " + event.payload())
-        .toList();
+    var texts = new ArrayList<String>();
+    while (texts.size() < log().lastIndex()) {
+      log().read(texts.size(), 512).forEach(one -> texts.add(one.index() + " " + one.payload()));
+    }
+    return texts;
   }
 
   void awaitIndex(long index) {

@@ -1,0 +1,62 @@
+package io.skep.journal.cassandra;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.journal.TermOpened;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Logs that are longer than the cache, a page and a partition. */
+@Tag("cassandra")
+final class LongLogTest {
+  private final TestKeyspace keyspace = new TestKeyspace();
+
+  @AfterEach
+  void close() {
+    keyspace.close();
+  }
+
+  /**
+   * The row of a deposed leader comes before the valid one of its index, and an atomic write may
+   * span two partitions. Neither may end a read.
+   */
+  @Test
+  void everyEventIsReadWhateverRowsDeposedLeadersHaveLeft() {
+    try (var leader = new TestManager(keyspace.server, keyspace.name, "m1").elected(1)) {
+      leader.write("a", 1, texts(510));
+      leader.deposed();
+      leader.elected(2);
+      leader.write("b", 1, "with a payload");
+      for (long index : List.of(512L, 513L, 1_000L, 9_999L, 10_000L)) {
+        keyspace
+            .tables()
+            .log()
+            .write(
+                List.of(LogRow.termOpened(index, new TermOpened(1, "late"), UUID.randomUUID(), 0)));
+      }
+      for (int write = 0; write < 7; write++) {
+        leader.write("c", 1 + write * 1_400L, texts(1_400));
+      }
+      assertThat(leader.log().get(512).orElseThrow().payload()).isEqualTo(new TermOpened(2, "m1"));
+      assertThat(leader.log().read(256, 256)).hasSize(256);
+      assertThat(leader.log().readEntity(TermOpened.PERSISTENCE_ID)).hasSize(2);
+      try (var follower = new TestManager(keyspace.server, keyspace.name, "m2")) {
+        follower.awaitIndex(10_313);
+        assertThat(follower.texts()).hasSize(10_313).isEqualTo(leader.texts());
+      }
+      try (var source = CassandraKeyspace.source(keyspace.settings(), new PlainCipher(1))) {
+        assertThat(source.last()).isEqualTo(10_313);
+      }
+      leader.empty("b", 513);
+      assertThat(leader.log().get(513).orElseThrow().isEmptied()).isTrue();
+    }
+  }
+
+  private static String[] texts(int count) {
+    return IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new);
+  }
+}
