@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,7 @@ final class LogTakeover {
   private final String node;
   private final Home home;
   private long taken;
+  private @Nullable Start start;
 
   /**
    * @param process identifies this process, so that it recognizes its own terms
@@ -49,6 +51,12 @@ final class LogTakeover {
   record Home(String keyspace, boolean mayBeEmpty) {}
 
   /**
+   * Where a term starts. An attempt to record it may take effect after its timeout, so all attempts
+   * must name the same index.
+   */
+  private record Start(long term, long index, Instant time) {}
+
+  /**
    * Takes over the log.
    *
    * @param elected the election that this manager has won. Its Raft term is used, or a higher one
@@ -61,25 +69,28 @@ final class LogTakeover {
    */
   long open(Election elected, Instant now, Consumer<List<LogRow>> committed) {
     long term = fence(elected);
-    for (var rows = tail.takeOver(tables); !rows.isEmpty(); rows = tail.takeOver(tables)) {
-      committed.accept(rows);
+    var begun = start;
+    if (begun == null || begun.term() != term) {
+      for (var rows = tail.takeOver(tables); !rows.isEmpty(); rows = tail.takeOver(tables)) {
+        committed.accept(rows);
+      }
+      begun = new Start(term, tail.last() + 1, now);
+      start = begun;
     }
-    if (tail.tenures().newest() != term) {
-      begin(term, now);
-    }
-    if (tail.tenures().termAt(tail.last()) != term) {
-      committed.accept(announce(term, now));
+    if (tail.last() < begun.index()) {
+      begin(begun);
+      committed.accept(announce(term, begun.time()));
     }
     taken = 0;
     LOG.info("term {} is open in Cassandra; the log ends with event {}", term, tail.last());
     return term;
   }
 
-  private void begin(long term, Instant now) {
-    if (!tables.terms().record(term, tail.last() + 1, node, now)) {
+  private void begin(Start begun) {
+    if (!tables.terms().record(begun.term(), begun.index(), node, begun.time())) {
       throw new WriteFencedException(tables.terms().agreed().term());
     }
-    tail.begin(term);
+    tail.begin(begun.term());
   }
 
   private List<LogRow> announce(long term, Instant now) {

@@ -48,7 +48,7 @@ final class TermTable {
             "UPDATE "
                 + table
                 + " SET first_index = ?, node = ?, opened_at = ? WHERE swarm = ? AND term = ?"
-                + " IF open_term = ?");
+                + " IF open_term = ? AND first_index = null");
   }
 
   /**
@@ -130,7 +130,7 @@ final class TermTable {
   }
 
   /**
-   * Records the index at which a term starts.
+   * Records the index at which a term starts. It never changes once it is recorded.
    *
    * @return false if another manager has taken over since
    */
@@ -145,11 +145,17 @@ final class TermTable {
    * @return false if another one is open
    */
   boolean record(long term, long firstIndex, String node, Instant openedAt, long openTerm) {
-    return wasApplied(
-        session
-            .execute(
-                record.bind(firstIndex, node, openedAt, SWARM, term, openTerm).setIdempotent(false))
-            .one());
+    var bound = record.bind(firstIndex, node, openedAt, SWARM, term, openTerm);
+    var row = session.execute(bound.setIdempotent(false)).one();
+    return wasApplied(row)
+        || (row != null && has(row, "open_term", openTerm) && has(row, "first_index", firstIndex));
+  }
+
+  /** Whether the answer to a refused compare-and-set shows this value. */
+  private static boolean has(Row answer, String column, long value) {
+    return answer.getColumnDefinitions().contains(column)
+        && !answer.isNull(column)
+        && answer.getLong(column) == value;
   }
 
   private static boolean wasApplied(@Nullable Row row) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.journal.WriteFencedException;
+import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +135,19 @@ final class DeposedLeaderTest {
         }
         assertThat(other.payloadsOf(entity)).as("what %s recovers", entity).hasSize(inLog ? 1 : 0);
       }
+    }
+  }
+
+  /** A compare-and-set may take effect after its timeout, beside the attempt that repeats it. */
+  @Test
+  void theStartOfATermIsRecordedOnce() {
+    try (var own = new TestKeyspace()) {
+      var terms = own.tables().terms();
+      terms.take(terms.agreed(), 1, UUID.randomUUID(), new Election("g", 1), new byte[1]);
+      assertThat(terms.record(1, 3, "m1", Instant.EPOCH)).isTrue();
+      assertThat(terms.record(1, 3, "m1", Instant.EPOCH)).isTrue();
+      assertThat(terms.record(1, 99, "m1", Instant.EPOCH)).isFalse();
+      assertThat(terms.since(TermHistory.NONE).newestBeginning()).isEqualTo(3);
     }
   }
 
