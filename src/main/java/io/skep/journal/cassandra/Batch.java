@@ -1,9 +1,7 @@
 package io.skep.journal.cassandra;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Writes that are committed together. The steps of a commit can be repeated: the indexes are
@@ -12,21 +10,15 @@ import java.util.Set;
 final class Batch {
   private final List<Append> appends;
   private final List<LogRow> rows = new ArrayList<>();
-  private final List<List<LogRow>> rowsOfAppends = new ArrayList<>();
-  private final Set<Append> stored = new HashSet<>();
-  private boolean logged;
 
   Batch(List<Append> appends, long term, long firstIndex) {
     this.appends = List.copyOf(appends);
     long index = firstIndex;
     for (var append : appends) {
       int left = append.events().size();
-      var own = new ArrayList<LogRow>();
       for (var event : append.events()) {
-        own.add(row(append, event, --left, term, index++));
+        rows.add(row(append, event, --left, term, index++));
       }
-      rowsOfAppends.add(own);
-      rows.addAll(own);
     }
   }
 
@@ -46,32 +38,6 @@ final class Batch {
   /** The rows of all events, in order. */
   List<LogRow> rows() {
     return rows;
-  }
-
-  /** The writes that are not in the entities' table yet, with their rows. */
-  List<Unstored> unstored() {
-    var left = new ArrayList<Unstored>();
-    for (int i = 0; i < appends.size(); i++) {
-      if (!stored.contains(appends.get(i))) {
-        left.add(new Unstored(appends.get(i), rowsOfAppends.get(i)));
-      }
-    }
-    return left;
-  }
-
-  /** A write and its rows. */
-  record Unstored(Append append, List<LogRow> rows) {}
-
-  void stored(Append append) {
-    stored.add(append);
-  }
-
-  boolean isLogged() {
-    return logged;
-  }
-
-  void logged() {
-    logged = true;
   }
 
   void done() {

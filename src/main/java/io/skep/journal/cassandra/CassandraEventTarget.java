@@ -1,5 +1,6 @@
 package io.skep.journal.cassandra;
 
+import com.datastax.oss.driver.api.core.DriverException;
 import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.CopyFailedException;
@@ -8,7 +9,6 @@ import io.skep.journal.copy.EventTarget;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 
 /**
  * Fills an empty keyspace with the events of another journal.
@@ -24,15 +24,12 @@ final class CassandraEventTarget implements EventTarget {
   private static final int UNCERTAIN = 1_000;
 
   private final Tables tables;
-  private final EntityRows entities;
   private final String keyspace;
   private final KeyCheck key;
   private final Runnable end;
 
-  private CassandraEventTarget(
-      Tables tables, EntityRows entities, String keyspace, KeyCheck key, Runnable end) {
+  private CassandraEventTarget(Tables tables, String keyspace, KeyCheck key, Runnable end) {
     this.tables = tables;
-    this.entities = entities;
     this.keyspace = keyspace;
     this.key = key;
     this.end = end;
@@ -44,11 +41,10 @@ final class CassandraEventTarget implements EventTarget {
    * @param end runs when the target is closed
    * @throws CopyFailedException if it has the events of a swarm
    */
-  static EventTarget reserve(
-      Tables tables, EntityRows entities, String keyspace, KeyCheck key, Runnable end) {
+  static EventTarget reserve(Tables tables, String keyspace, KeyCheck key, Runnable end) {
     var before = tables.terms().agreed();
     requireFree(before, keyspace, key);
-    var target = new CassandraEventTarget(tables, entities, keyspace, key, end);
+    var target = new CassandraEventTarget(tables, keyspace, key, end);
     target.open(before, 0);
     return target;
   }
@@ -84,13 +80,15 @@ final class CassandraEventTarget implements EventTarget {
       }
     }
     try {
-      entities.write(
-          events.stream()
-              .filter(event -> !event.opensTerm() && !event.isEmptied())
-              .map(CassandraEventTarget::row)
-              .toList());
+      tables
+          .entityRows()
+          .write(
+              events.stream()
+                  .filter(event -> !event.opensTerm() && !event.isEmptied())
+                  .map(CassandraEventTarget::row)
+                  .toList());
       tables.log().writeEach(events.stream().map(CassandraEventTarget::row).toList());
-    } catch (CompletionException e) {
+    } catch (DriverException e) {
       throw new CopyFailedException(
           "Cassandra does not take events: "
               + CassandraSessions.reason(e)

@@ -43,7 +43,6 @@ public final class CassandraJournal implements SwarmJournal {
   private final LogTail tail = new LogTail();
   private final CassandraEventLog log;
   private final LeadershipSignals leadership = new LeadershipSignals();
-  private final PluginWrites plugin;
   private final JournalLoop loop;
   private final UUID process = UUID.randomUUID();
   private final Leadership.Subscription candidate;
@@ -64,7 +63,6 @@ public final class CassandraJournal implements SwarmJournal {
     this.sealing = new Sealing(cipher, new PekkoPayloads(system));
     this.log =
         new CassandraEventLog(() -> Optional.ofNullable(tables), tail, sealing, config.place());
-    this.plugin = new PluginWrites(system);
     this.loop = new JournalLoop(this::connect, config, tail, log, leadership, clock);
     loop.start();
     this.candidate = elections.leadership().subscribe(new Candidate());
@@ -198,7 +196,7 @@ public final class CassandraJournal implements SwarmJournal {
             config.keyspace(),
             system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found"));
     var logTakeover = new LogTakeover(open, tail, sealing, process, node, home);
-    return new JournalLoop.Connection(open, logTakeover, new Committer(plugin, open, logTakeover));
+    return new JournalLoop.Connection(open, logTakeover, new Committer(open, logTakeover));
   }
 
   private CqlSession await(CompletableFuture<CqlSession> session) {

@@ -93,7 +93,6 @@ public final class CassandraKeyspace {
   private EventTarget target() {
     return CassandraEventTarget.reserve(
         Tables.on(session, config.keyspace(), partitionSize),
-        new EntityRows(session, config.keyspace(), partitionSize),
         config.keyspace(),
         key,
         session::close);

@@ -1,12 +1,6 @@
 package io.skep.journal.cassandra;
 
-import io.skep.journal.WriteFencedException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -15,66 +9,27 @@ import java.util.function.Consumer;
  * then is the batch acknowledged.
  */
 final class Committer {
-  private static final long STORE_SECONDS = 60;
-
-  private final PluginWrites plugin;
   private final Tables tables;
   private final LogTakeover leadership;
 
-  Committer(PluginWrites plugin, Tables tables, LogTakeover leadership) {
-    this.plugin = plugin;
+  Committer(Tables tables, LogTakeover leadership) {
     this.tables = tables;
     this.leadership = leadership;
   }
 
   /**
-   * Commits the batch. Can be called again with the same batch after any failure.
+   * Commits the batch. Can be called again with the same batch after any failure. All steps are
+   * then repeated, since a Cassandra that has restarted may have lost what it had acknowledged.
    *
    * @throws WriteFencedException if another manager has taken over; that manager decides whether
    *     the batch is part of the log
-   * @throws StoreRefusedException if the plugin could not store an event
    * @throws com.datastax.oss.driver.api.core.DriverException if Cassandra does not respond
    */
-  void commit(Batch batch, long term, Consumer<List<LogRow>> committed)
-      throws InterruptedException {
-    store(batch);
-    if (!batch.isLogged()) {
-      tables.log().write(batch.rows());
-      batch.logged();
-    }
+  void commit(Batch batch, long term, Consumer<List<LogRow>> committed) {
+    tables.entityRows().write(batch.rows());
+    tables.log().write(batch.rows());
     leadership.requireOpen(term);
     committed.accept(batch.rows());
     batch.done();
-  }
-
-  private void store(Batch batch) throws InterruptedException {
-    record UnderWay(Append append, CompletableFuture<Void> done) {}
-    var underWay = new ArrayList<UnderWay>();
-    for (var one : batch.unstored()) {
-      underWay.add(new UnderWay(one.append(), plugin.store(one.rows())));
-    }
-    Throwable failure = null;
-    for (var one : underWay) {
-      try {
-        one.done().get(STORE_SECONDS, TimeUnit.SECONDS);
-        batch.stored(one.append());
-      } catch (ExecutionException e) {
-        failure = e.getCause();
-      } catch (TimeoutException e) {
-        failure = e;
-      }
-    }
-    if (failure != null) {
-      throw new StoreRefusedException(failure);
-    }
-  }
-
-  /** Thrown when events could not be stored. The commit can be retried. */
-  static final class StoreRefusedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    StoreRefusedException(Throwable cause) {
-      super(String.valueOf(cause.getMessage()), cause);
-    }
   }
 }

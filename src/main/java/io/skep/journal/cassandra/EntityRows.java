@@ -1,18 +1,24 @@
 package io.skep.journal.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.BatchableStatement;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.DefaultBatchType;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes copied events to the tables of pekko-persistence-cassandra, as the plugin does for new
- * ones. Writing the same events again has no effect.
+ * Writes events to the tables of pekko-persistence-cassandra, in the plugin's format. Unlike the
+ * plugin, it writes the events of several entities with one request, and writing the same events
+ * again has no effect.
  */
 final class EntityRows {
   private static final SealedSerializer SERIALIZER = new SealedSerializer();
@@ -20,6 +26,14 @@ final class EntityRows {
 
   /** The variant of time-based UUIDs, in the highest bits of the lower half. */
   private static final long VARIANT = 1L << 63;
+
+  /** Cassandra warns of a batch with more partitions, or with more than 5 KiB. */
+  private static final int BATCH_ROWS = 10;
+
+  private static final int BATCH_BYTES = 4_800;
+
+  /** An upper bound of what a row takes besides its texts and its payload, in bytes. */
+  private static final int OVERHEAD = 200;
 
   private final CqlSession session;
   private final long partitionSize;
@@ -46,32 +60,61 @@ final class EntityRows {
 
   /** Writes events; returns when they are stored. */
   void write(List<LogRow> rows) {
-    var written = new ArrayList<CompletableFuture<?>>();
+    var requests = new Requests();
+    for (var row : rows) {
+      requests.add(
+          statement(row),
+          row.size() + row.writer().length() + row.payload().manifest().length() + OVERHEAD);
+    }
     for (var row : rows) {
       if (row.sequenceNr() == 1) {
-        written.add(session.executeAsync(entity.bind(row.persistenceId())).toCompletableFuture());
+        requests.add(entity.bind(row.persistenceId()), row.persistenceId().length() + OVERHEAD);
       }
-      written.add(write(row));
     }
-    CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)).join();
+    requests.send();
+    Replies.awaitAll(requests.sent);
   }
 
-  private CompletableFuture<?> write(LogRow row) {
+  /** Sends statements in small batches, which cost both sides less than one request for each. */
+  private final class Requests {
+    private final List<CompletionStage<?>> sent = new ArrayList<>();
+    private final List<BatchableStatement<?>> waiting = new ArrayList<>();
+    private int bytes;
+
+    void add(BoundStatement statement, int size) {
+      if (waiting.size() == BATCH_ROWS || bytes + size > BATCH_BYTES) {
+        send();
+      }
+      waiting.add(statement);
+      bytes += size;
+    }
+
+    void send() {
+      if (!waiting.isEmpty()) {
+        Statement<?> request =
+            waiting.size() == 1
+                ? waiting.getFirst()
+                : BatchStatement.newInstance(DefaultBatchType.UNLOGGED, waiting);
+        sent.add(session.executeAsync(request));
+      }
+      waiting.clear();
+      bytes = 0;
+    }
+  }
+
+  private BoundStatement statement(LogRow row) {
     var sealed = new SealedEvent(row.index(), row.term(), row.payload());
-    return session
-        .executeAsync(
-            event.bind(
-                row.persistenceId(),
-                (row.sequenceNr() - 1) / partitionSize,
-                row.sequenceNr(),
-                time(row),
-                Long.toString(row.writtenAt() / BUCKET_MILLIS * BUCKET_MILLIS),
-                row.writer(),
-                SERIALIZER.identifier(),
-                SERIALIZER.manifest(sealed),
-                row.adapterManifest(),
-                ByteBuffer.wrap(SERIALIZER.toBinary(sealed))))
-        .toCompletableFuture();
+    return event.bind(
+        row.persistenceId(),
+        (row.sequenceNr() - 1) / partitionSize,
+        row.sequenceNr(),
+        time(row),
+        Long.toString(row.writtenAt() / BUCKET_MILLIS * BUCKET_MILLIS),
+        row.writer(),
+        SERIALIZER.identifier(),
+        SERIALIZER.manifest(sealed),
+        row.adapterManifest(),
+        ByteBuffer.wrap(SERIALIZER.toBinary(sealed)));
   }
 
   /** The time as a UUID that is always the same for an event. */

@@ -133,14 +133,12 @@ final class JournalLoop implements Runnable {
         answered();
       } catch (WriteFencedException e) {
         fenced(e);
-      } catch (DriverException | Committer.StoreRefusedException | AnotherSwarmException e) {
+      } catch (DriverException | AnotherSwarmException e) {
         failed(e);
       } catch (IllegalStateException e) {
         // The driver throws this if its session is closed during a request, when the system
         // terminates.
         failed(e);
-      } catch (InterruptedException e) {
-        closed = true;
       }
     }
   }
@@ -161,7 +159,7 @@ final class JournalLoop implements Runnable {
     }
   }
 
-  private void step() throws InterruptedException {
+  private void step() {
     var open = connection;
     if (open == null) {
       connection = connect.get();
@@ -207,7 +205,7 @@ final class JournalLoop implements Runnable {
     }
   }
 
-  private void write(Connection open) throws InterruptedException {
+  private void write(Connection open) {
     if (batch == null) {
       var appends = queue.take();
       batch = appends.isEmpty() ? null : new Batch(appends, openTerm, tail.last() + 1);

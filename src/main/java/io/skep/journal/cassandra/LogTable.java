@@ -16,8 +16,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -76,12 +74,8 @@ final class LogTable {
 
   /** Writes rows concurrently and one by one, so they may be of any total size. */
   void writeEach(List<LogRow> rows) {
-    CompletableFuture.allOf(
-            rows.stream()
-                .map(row -> session.executeAsync((Statement<?>) statement(row)))
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture[]::new))
-        .join();
+    Replies.awaitAll(
+        rows.stream().map(row -> session.executeAsync((Statement<?>) statement(row))).toList());
   }
 
   /**

@@ -1,0 +1,35 @@
+package io.skep.journal.cassandra;
+
+import com.datastax.oss.driver.api.core.DriverException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+
+/** Waits for statements that run concurrently. */
+final class Replies {
+  private Replies() {}
+
+  /** Returns the result, or throws the driver's exception like a blocking call. */
+  static <T> T await(CompletionStage<T> reply) {
+    try {
+      return reply.toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof DriverException driver
+          ? driver
+          : new IllegalStateException(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    }
+  }
+
+  /** Waits until all have ended, and throws if one has failed. */
+  static void awaitAll(List<? extends CompletionStage<?>> replies) {
+    await(
+        CompletableFuture.allOf(
+            replies.stream()
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture[]::new)));
+  }
+}
