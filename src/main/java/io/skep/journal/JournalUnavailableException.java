@@ -14,7 +14,9 @@ public final class JournalUnavailableException extends RuntimeException {
     DISK_FULL,
     /** The disk has failed; writes resume after a restart with a working disk. */
     IO_ERROR,
-    /** The journal's database does not respond; writes resume when it does. */
+    /**
+     * The journal's database does not respond or has lost events; writes resume when it is well.
+     */
     DATABASE,
     /**
      * The database contains the events of another swarm; the operator must configure another

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
 final class CassandraEventLog implements EventLog {
   private final Supplier<Optional<Tables>> tables;
   private final LogTail tail;
+  private final Consumer<Loss> noticed;
   private final Sealing sealing;
   private final String place;
   private final RecentEvents recent = new RecentEvents();
@@ -35,12 +37,18 @@ final class CassandraEventLog implements EventLog {
 
   /**
    * @param tables returns the tables; empty until Cassandra has been reached once
+   * @param noticed is told of rows that a read misses
    * @param place Cassandra's addresses, for messages
    */
   CassandraEventLog(
-      Supplier<Optional<Tables>> tables, LogTail tail, Sealing sealing, String place) {
+      Supplier<Optional<Tables>> tables,
+      LogTail tail,
+      Consumer<Loss> noticed,
+      Sealing sealing,
+      String place) {
     this.tables = tables;
     this.tail = tail;
+    this.noticed = noticed;
     this.sealing = sealing;
     this.place = place;
   }
@@ -109,6 +117,9 @@ final class CassandraEventLog implements EventLog {
     }
     try {
       return question.apply(open.get());
+    } catch (EventsLostException e) {
+      noticed.accept(e.loss());
+      throw unreachable(String.valueOf(e.getMessage()));
     } catch (DriverException e) {
       throw unreachable(String.valueOf(e.getMessage()));
     }
@@ -129,20 +140,18 @@ final class CassandraEventLog implements EventLog {
     }
     long next = from + found.size();
     if (next <= to) {
-      throw unreachable("event " + next + " is missing (expected: all up to " + to + ")");
+      throw new EventsLostException(
+          termHistory
+              .firstHole(open.log().places(next, to), next, to)
+              .orElse(Loss.ofLog(next, next)));
     }
     return found;
   }
 
   private List<StoredEvent> ofEntity(EntityTable entities, String persistenceId) {
     var found = new ArrayList<StoredEvent>();
-    long from = entities.deletedTo(persistenceId) + 1;
-    entities.read(
-        persistenceId,
-        from,
-        Long.MAX_VALUE,
-        tail::counts,
-        one -> found.add(event(persistenceId, one)));
+    entities.readWhole(
+        persistenceId, 1, Long.MAX_VALUE, tail, one -> found.add(event(persistenceId, one)));
     return found;
   }
 

@@ -13,6 +13,10 @@ import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipListener;
 import io.skep.raft.LeadershipSignals;
 import io.skep.raft.Managers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,12 +39,16 @@ import org.jspecify.annotations.Nullable;
  * events except the opened terms. Thread-safe.
  */
 public final class CassandraJournal implements SwarmJournal {
+  /** Longer than the driver waits between two attempts to connect. */
+  private static final Duration HEARING = Duration.ofSeconds(5);
+
   private final ExtendedActorSystem system;
   private final CassandraConfig config;
   private final SwarmJournal elections;
   private final String node;
   private final Sealing sealing;
   private final LogTail tail = new LogTail();
+  private final LogGuard guard;
   private final CassandraEventLog log;
   private final LeadershipSignals leadership = new LeadershipSignals();
   private final JournalLoop loop;
@@ -55,15 +63,19 @@ public final class CassandraJournal implements SwarmJournal {
       SwarmJournal elections,
       String node,
       PayloadCipher cipher,
+      LocalTail local,
       InstantSource clock) {
     this.system = system;
     this.config = config;
     this.elections = elections;
     this.node = node;
     this.sealing = new Sealing(cipher, new PekkoPayloads(system));
+    this.guard = new LogGuard(tail, local, node);
     this.log =
-        new CassandraEventLog(() -> Optional.ofNullable(tables), tail, sealing, config.place());
-    this.loop = new JournalLoop(this::connect, config, tail, log, leadership, clock);
+        new CassandraEventLog(
+            () -> Optional.ofNullable(tables), tail, guard::noticed, sealing, config.place());
+    var witness = new JournalLoop.Witness(local, guard, this::hearing);
+    this.loop = new JournalLoop(this::connect, config, tail, log, witness, leadership, clock);
     loop.start();
     this.candidate = elections.leadership().subscribe(new Candidate());
   }
@@ -82,8 +94,20 @@ public final class CassandraJournal implements SwarmJournal {
       String node,
       PayloadCipher cipher,
       InstantSource clock) {
-    return new CassandraJournal(
-        system, CassandraConfig.of(system.settings().config()), elections, node, cipher, clock);
+    var all = system.settings().config();
+    var files = TailFiles.in(Path.of(all.getString("skep.raft-journal.dir")));
+    try {
+      var local = new LocalTail(files, LocalTail.Limits.of(all), clock);
+      return new CassandraJournal(
+          system, CassandraConfig.of(all), elections, node, cipher, local, clock);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** How long a new leader waits after an outage for reports of the other managers. */
+  private Duration hearing() {
+    return elections.managers().members().size() > 1 ? HEARING : Duration.ZERO;
   }
 
   @Override
@@ -195,8 +219,8 @@ public final class CassandraJournal implements SwarmJournal {
         new LogTakeover.Home(
             config.keyspace(),
             system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found"));
-    var logTakeover = new LogTakeover(open, tail, sealing, process, node, home);
-    return new JournalLoop.Connection(open, logTakeover, new Committer(open, logTakeover));
+    var logTakeover = new LogTakeover(open, tail, guard, sealing, process, node, home);
+    return new JournalLoop.Connection(open, logTakeover, new Committer(open, tail, logTakeover));
   }
 
   private CqlSession await(CompletableFuture<CqlSession> session) {

@@ -16,7 +16,7 @@ import scala.jdk.javaapi.FutureConverters;
 
 /**
  * The journal plugin {@code skep.cassandra-journal}. Assigns events their place in the swarm's log
- * and stores them with pekko-persistence-cassandra.
+ * and stores them in the tables of pekko-persistence-cassandra.
  *
  * <p>Tags are not stored. To follow events, subscribe to the log, which contains all of them.
  */
@@ -90,12 +90,7 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
   }
 
   private long highest(String persistenceId, long from) {
-    return journal.entities(
-        table ->
-            table.highest(
-                persistenceId,
-                Math.max(from, table.deletedTo(persistenceId)),
-                journal.tail()::counts));
+    return Math.max(from, journal.tail().head(persistenceId).last());
   }
 
   @Override
@@ -121,16 +116,15 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
       long to,
       long max,
       Consumer<PersistentRepr> replay) {
-    long first = Math.max(from, table.deletedTo(persistenceId) + 1);
-    if (max <= 0 || first > to) {
+    if (max <= 0) {
       return max;
     }
     long[] left = {max};
-    table.read(
+    table.readWhole(
         persistenceId,
-        first,
+        from,
         to,
-        journal.tail()::counts,
+        journal.tail(),
         stored -> {
           replay.accept(repr(persistenceId, stored));
           return --left[0] > 0;

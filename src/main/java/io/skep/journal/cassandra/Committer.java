@@ -5,14 +5,16 @@ import java.util.function.Consumer;
 
 /**
  * Commits batches on the leader, in this order: write to the entities' table, so that every event
- * in the log can be recovered; write to the log; check that this manager is still the leader. Only
- * then is the batch acknowledged.
+ * in the log can be recovered, and check meanwhile that the log still has its last event; write to
+ * the log; check that this manager is still the leader. Only then is the batch acknowledged.
  */
 final class Committer {
   private final Tables tables;
+  private final LogTail tail;
   private final LogTakeover leadership;
 
-  Committer(Tables tables, LogTakeover leadership) {
+  Committer(Tables tables, LogTail tail, LogTakeover leadership) {
+    this.tail = tail;
     this.tables = tables;
     this.leadership = leadership;
   }
@@ -23,10 +25,16 @@ final class Committer {
    *
    * @throws WriteFencedException if another manager has taken over; that manager decides whether
    *     the batch is part of the log
+   * @throws EventsLostException if the last event is gone
    * @throws com.datastax.oss.driver.api.core.DriverException if Cassandra does not respond
    */
   void commit(Batch batch, long term, Consumer<List<LogRow>> committed) {
+    var before = tail.lastPlace();
+    var continues = tables.log().has(before);
     tables.entityRows().write(batch.rows());
+    if (!Replies.await(continues)) {
+      throw new EventsLostException(Loss.upTo(before.index(), before));
+    }
     tables.log().write(batch.rows());
     leadership.requireOpen(term);
     committed.accept(batch.rows());

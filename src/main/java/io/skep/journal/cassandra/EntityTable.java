@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -17,12 +18,9 @@ import java.util.function.Predicate;
  * block until Cassandra responds and fail with the driver's exceptions.
  */
 final class EntityTable {
-  private static final int NEWEST_FIRST_PAGE = 20;
-
   private final CqlSession session;
   private final long partitionSize;
   private final PreparedStatement forward;
-  private final PreparedStatement backward;
   private final PreparedStatement deletedTo;
   private final PreparedStatement hide;
   private final PreparedStatement remove;
@@ -39,8 +37,6 @@ final class EntityTable {
             "SELECT sequence_nr, timestamp, writer_uuid, event_manifest, event"
                 + one
                 + " AND sequence_nr >= ? AND sequence_nr <= ?");
-    this.backward =
-        session.prepare("SELECT sequence_nr, event" + one + " ORDER BY sequence_nr DESC");
     this.deletedTo =
         session.prepare(
             "SELECT deleted_to FROM " + keyspace + ".metadata WHERE persistence_id = ?");
@@ -78,28 +74,35 @@ final class EntityTable {
     }
   }
 
-  /** The highest sequence number of a valid event, but at least {@code atLeast}. */
-  long highest(String persistenceId, long atLeast, BiPredicate<Long, Long> counts) {
-    long highest = atLeast;
-    for (long partition = partition(atLeast); ; partition++) {
-      var rows =
-          session.execute(backward.bind(persistenceId, partition).setPageSize(NEWEST_FIRST_PAGE));
-      boolean empty = true;
-      for (var row : rows) {
-        empty = false;
-        long number = row.getLong("sequence_nr");
-        var event = event(row);
-        if (number <= highest) {
-          break;
-        }
-        if (counts.test(event.term(), event.index())) {
-          highest = number;
-          break;
-        }
-      }
-      if (empty && partition > partition(highest)) {
-        return highest;
-      }
+  /**
+   * Passes the events that are committed and not deleted to a consumer, like {@link #read}.
+   *
+   * @throws EventsLostException if the log has an event that this table lacks
+   */
+  void readWhole(String persistenceId, long from, long to, LogTail tail, Predicate<Stored> taken) {
+    var head = tail.head(persistenceId);
+    long last = Math.min(to, head.last());
+    if (from > last) {
+      return;
+    }
+    long first = Math.max(from, deletedTo(persistenceId) + 1);
+    var run = new EntityRun(persistenceId, Math.max(first, head.first()), last);
+    boolean[] wanted = {true};
+    read(
+        persistenceId,
+        first,
+        last,
+        tail::counts,
+        stored -> {
+          if (!run.accepts(stored.sequenceNr())) {
+            return false;
+          }
+          wanted[0] = taken.test(stored);
+          return wanted[0];
+        });
+    var loss = wanted[0] ? run.missing(this) : Optional.<Loss>empty();
+    if (loss.isPresent()) {
+      throw new EventsLostException(loss.get());
     }
   }
 

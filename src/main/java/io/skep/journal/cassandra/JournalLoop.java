@@ -33,6 +33,7 @@ final class JournalLoop implements Runnable {
   private final CassandraConfig config;
   private final LogTail tail;
   private final CassandraEventLog log;
+  private final Witness witness;
   private final WriteQueue queue;
   private final LeadershipSignals leadership;
   private final Outage outage;
@@ -55,12 +56,14 @@ final class JournalLoop implements Runnable {
       CassandraConfig config,
       LogTail tail,
       CassandraEventLog log,
+      Witness witness,
       LeadershipSignals leadership,
       InstantSource clock) {
     this.connect = connect;
     this.config = config;
     this.tail = tail;
     this.log = log;
+    this.witness = witness;
     this.leadership = leadership;
     this.clock = clock;
     this.queue = new WriteQueue(config.waitingBytes(), this::wake);
@@ -70,6 +73,13 @@ final class JournalLoop implements Runnable {
 
   /** What is available after the first connection to Cassandra. */
   record Connection(Tables tables, LogTakeover takeOver, Committer committer) {}
+
+  /**
+   * What this manager knows of the log apart from Cassandra.
+   *
+   * @param hearing how long the other managers need after an outage to report a loss
+   */
+  record Witness(LocalTail local, LogGuard guard, Supplier<Duration> hearing) {}
 
   void start() {
     thread.start();
@@ -133,6 +143,8 @@ final class JournalLoop implements Runnable {
         answered();
       } catch (WriteFencedException e) {
         fenced(e);
+      } catch (EventsLostException e) {
+        lost(e);
       } catch (DriverException | AnotherSwarmException e) {
         failed(e);
       } catch (IllegalStateException e) {
@@ -156,6 +168,7 @@ final class JournalLoop implements Runnable {
       outage.end(why);
       queue.refuse(why);
       abandon(why);
+      witness.local().close();
     }
   }
 
@@ -163,37 +176,45 @@ final class JournalLoop implements Runnable {
     var open = connection;
     if (open == null) {
       connection = connect.get();
-    } else if (elected.equals(Election.NONE)) {
-      follow(open);
-    } else if (!openedFor.equals(elected)) {
-      takeOver(open);
-    } else {
-      write(open);
+      return;
     }
-  }
-
-  private void follow(Connection open) {
-    if (openTerm != 0) {
+    if (openTerm != 0 && !openedFor.equals(elected)) {
       stepDown(new WriteFencedException(openTerm));
     }
     if (!ownSwarm) {
       open.takeOver().requireOwnSwarm();
       ownSwarm = true;
     }
+    witness.guard().check(open.tables());
+    if (openTerm != 0) {
+      write(open);
+    } else if (elected.equals(Election.NONE) || othersMayReport()) {
+      follow(open);
+    } else {
+      takeOver(open);
+    }
+  }
+
+  /** A manager that has seen more of the log than this one must have time to say so. */
+  private boolean othersMayReport() {
+    return outage.sinceSilence().compareTo(witness.hearing().get()) < 0;
+  }
+
+  private void follow(Connection open) {
     var rows = tail.follow(open.tables());
     if (rows.isEmpty()) {
       LockSupport.parkNanos(this, config.poll().toNanos());
     } else {
-      log.committed(rows);
+      publish(rows);
     }
   }
 
   private void takeOver(Connection open) {
     var now = elected;
-    if (openTerm != 0) {
-      stepDown(new WriteFencedException(openTerm));
+    if (now.equals(Election.NONE)) {
+      return;
     }
-    openTerm = open.takeOver().open(now, clock.instant(), log::committed);
+    openTerm = open.takeOver().open(now, clock.instant(), this::publish);
     openedFor = now;
     lastCheck = System.nanoTime();
     // Writers of the new term start only after it has been announced, so the waiting writes are
@@ -224,12 +245,28 @@ final class JournalLoop implements Runnable {
   }
 
   private void committed(List<LogRow> rows) {
-    log.committed(tail.advance(rows));
+    publish(tail.advance(rows));
+  }
+
+  private void publish(List<LogRow> rows) {
+    witness.local().add(rows);
+    log.committed(rows);
+  }
+
+  /** A loss that a step has run into is checked before it is announced, to learn its extent. */
+  private void lost(EventsLostException why) {
+    if (why.isConfirmed()) {
+      failed(why);
+      LockSupport.parkNanos(this, CHECK_NANOS);
+    } else {
+      witness.guard().noticed(why.loss());
+      LockSupport.parkNanos(this, RETRY_NANOS / 10);
+    }
   }
 
   private void answered() {
     if (outage.isOver()) {
-      LOG.info("{} answers again", config.place());
+      LOG.info("{} takes writes again", config.place());
       queue.accept();
     }
   }
@@ -238,6 +275,7 @@ final class JournalLoop implements Runnable {
     if (closed) {
       return;
     }
+    witness.guard().doubt();
     var refusal = outage.failed(config.place(), why);
     if (refusal != null) {
       queue.refuse(refusal);
@@ -256,6 +294,7 @@ final class JournalLoop implements Runnable {
       LOG.warn("another manager has taken over the journal: {}", why.getMessage());
     }
     stepDown(why);
+    witness.guard().doubt();
     LockSupport.parkNanos(this, RETRY_NANOS);
   }
 

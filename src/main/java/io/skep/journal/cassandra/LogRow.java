@@ -53,6 +53,15 @@ record LogRow(
         left);
   }
 
+  LogPlace place() {
+    return new LogPlace(index, term);
+  }
+
+  /** Whether the retention has removed the payload. */
+  boolean isEmptied() {
+    return !isOwn() && EmptiedPayload.digestIn(payload.bytes()).isPresent();
+  }
+
   boolean isOwn() {
     return payload.serializerId() == TermOpened.SERIALIZER_ID;
   }

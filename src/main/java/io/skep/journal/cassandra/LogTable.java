@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -35,6 +36,7 @@ final class LogTable {
   private final PreparedStatement insert;
   private final PreparedStatement select;
   private final PreparedStatement places;
+  private final PreparedStatement exists;
   private final PreparedStatement highest;
 
   LogTable(CqlSession session, String keyspace) {
@@ -51,6 +53,11 @@ final class LogTable {
         " FROM " + keyspace + ".skep_log WHERE bucket = ? AND log_index >= ? AND log_index <= ?";
     this.select = session.prepare("SELECT *" + range);
     this.places = session.prepare("SELECT log_index, term" + range);
+    this.exists =
+        session.prepare(
+            "SELECT term FROM "
+                + keyspace
+                + ".skep_log WHERE bucket = ? AND log_index = ? AND term = ?");
     this.highest =
         session.prepare(
             "SELECT log_index FROM "
@@ -103,6 +110,13 @@ final class LogTable {
   /** Like {@link #between}, but reads only the keys, and only as far as they are asked for. */
   Iterator<LogPlace> places(long from, long to) {
     return range(places, from, to, row -> new LogPlace(row.getLong(0), row.getLong(1)));
+  }
+
+  /** Asks whether a row exists, without waiting for the answer. */
+  CompletionStage<Boolean> has(LogPlace place) {
+    return session
+        .executeAsync(exists.bind(place.index() / BUCKET, place.index(), place.term()))
+        .thenApply(rows -> rows.one() != null);
   }
 
   /** The highest index of a row, valid or not; at least {@code from}. */

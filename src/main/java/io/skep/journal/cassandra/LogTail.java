@@ -10,12 +10,23 @@ import java.util.List;
  * of terms, read after the row, still has the row's term as the newest.
  */
 final class LogTail {
+  private final EntityHeads heads = new EntityHeads();
   private volatile TermHistory termHistory = TermHistory.NONE;
-  private volatile long last;
+  private volatile LogPlace last = LogPlace.START;
 
   /** The index of the last committed event, 0 for none. */
   long last() {
+    return last.index();
+  }
+
+  /** The last committed event. */
+  LogPlace lastPlace() {
     return last;
+  }
+
+  /** The committed events of an entity. */
+  synchronized EntityHeads.Head head(String entity) {
+    return heads.of(entity);
   }
 
   TermHistory tenures() {
@@ -24,12 +35,12 @@ final class LogTail {
 
   /** Whether a stored event is part of the log. */
   boolean counts(long term, long index) {
-    return index <= last && termHistory.counts(term, index);
+    return index <= last() && termHistory.counts(term, index);
   }
 
   /** Reads the events committed since the last call; empty if there are none. */
   List<LogRow> follow(Tables tables) {
-    var rows = tables.log().page(last);
+    var rows = tables.log().page(last());
     if (rows.isEmpty()) {
       return rows;
     }
@@ -37,9 +48,9 @@ final class LogTail {
     // at least these rows.
     var open = tables.terms().open();
     if (open.recorded() != termHistory.newest()) {
-      termHistory = tables.terms().since(termHistory);
+      readTerms(tables);
     }
-    return advance(finalPart(termHistory.run(rows, last + 1), open.term()));
+    return advance(finalPart(termHistory.run(rows, last() + 1), open.term()));
   }
 
   private List<LogRow> finalPart(List<LogRow> rows, long openTerm) {
@@ -55,19 +66,29 @@ final class LogTail {
    * more.
    */
   List<LogRow> takeOver(Tables tables) {
-    termHistory = tables.terms().since(termHistory);
-    return advance(termHistory.run(tables.log().page(last), last + 1));
+    readTerms(tables);
+    return advance(termHistory.run(tables.log().page(last()), last() + 1));
+  }
+
+  /** Throws {@link EventsLostException} if a newer term has replaced committed events. */
+  private void readTerms(Tables tables) {
+    var terms = tables.terms().since(termHistory);
+    if (last() > 0 && !terms.counts(last.term(), last())) {
+      throw new EventsLostException(Loss.upTo(terms.endOf(last.term()) + 1, last));
+    }
+    termHistory = terms;
   }
 
   /** Records that a term of this manager starts after the last committed event. */
   void begin(long term) {
-    termHistory = termHistory.with(term, last + 1);
+    termHistory = termHistory.with(term, last() + 1);
   }
 
   /** Records that these rows are committed. */
-  List<LogRow> advance(List<LogRow> rows) {
+  synchronized List<LogRow> advance(List<LogRow> rows) {
     if (!rows.isEmpty()) {
-      last = rows.getLast().index();
+      rows.forEach(heads::add);
+      last = rows.getLast().place();
     }
     return rows;
   }

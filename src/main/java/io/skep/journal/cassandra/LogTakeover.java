@@ -22,6 +22,7 @@ final class LogTakeover {
 
   private final Tables tables;
   private final LogTail tail;
+  private final LogGuard guard;
   private final Sealing sealing;
   private final UUID process;
   private final String node;
@@ -34,9 +35,17 @@ final class LogTakeover {
    * @param node this manager's name in {@link TermOpened}
    * @param home the keyspace of this manager's swarm
    */
-  LogTakeover(Tables tables, LogTail tail, Sealing sealing, UUID process, String node, Home home) {
+  LogTakeover(
+      Tables tables,
+      LogTail tail,
+      LogGuard guard,
+      Sealing sealing,
+      UUID process,
+      String node,
+      Home home) {
     this.tables = tables;
     this.tail = tail;
+    this.guard = guard;
     this.sealing = sealing;
     this.process = process;
     this.node = node;
@@ -65,6 +74,7 @@ final class LogTakeover {
    * @return the new term
    * @throws WriteFencedException if another manager takes over at the same time, or has done so
    *     after a later election
+   * @throws EventsLostException if the log has a hole, or is shorter than a manager has seen it
    * @throws AnotherSwarmException if the keyspace belongs to another swarm
    */
   long open(Election elected, Instant now, Consumer<List<LogRow>> committed) {
@@ -74,6 +84,7 @@ final class LogTakeover {
       for (var rows = tail.takeOver(tables); !rows.isEmpty(); rows = tail.takeOver(tables)) {
         committed.accept(rows);
       }
+      guard.requireEnd(tables);
       begun = new Start(term, tail.last() + 1, now);
       start = begun;
     }

@@ -21,6 +21,7 @@ final class Outage {
   private final long holdNanos;
   private boolean reached;
   private long since;
+  private long lastSilence = System.nanoTime();
   private boolean failing;
   private volatile @Nullable JournalUnavailableException refusal;
 
@@ -43,27 +44,44 @@ final class Outage {
    *     are
    */
   @Nullable JournalUnavailableException failed(String place, RuntimeException why) {
+    boolean foreign = why instanceof AnotherSwarmException;
+    // Waiting does not help in these cases.
+    boolean lasts = foreign || why instanceof EventsLostException;
     if (!failing) {
       failing = true;
       since = System.nanoTime();
-      if (reached) {
-        LOG.warn("{} does not respond, writes are held: {}", place, why.toString());
-      } else {
-        LOG.info("waiting for {}: {}", place, why.getMessage());
+      if (!lasts) {
+        announce(place, why);
       }
     }
-    // Waiting does not help if the keyspace belongs to another swarm.
-    boolean foreign = why instanceof AnotherSwarmException;
-    if (refusal != null || (!foreign && System.nanoTime() - since < hold())) {
+    if (!lasts) {
+      lastSilence = System.nanoTime();
+    }
+    var words = "the journal takes no writes: " + place + ": " + why.getMessage();
+    var before = refusal;
+    if (lasts
+        ? before != null && words.equals(before.getMessage())
+        : before != null || System.nanoTime() - since < hold()) {
       return null;
     }
     var refused =
-        new JournalUnavailableException(
-            foreign ? Reason.ANOTHER_SWARM : Reason.DATABASE,
-            "the journal takes no writes: " + place + ": " + why.getMessage());
+        new JournalUnavailableException(foreign ? Reason.ANOTHER_SWARM : Reason.DATABASE, words);
     refusal = refused;
     LOG.error("writes are refused: {}", refused.getMessage());
     return refused;
+  }
+
+  private void announce(String place, RuntimeException why) {
+    if (reached) {
+      LOG.warn("{} does not respond, writes are held: {}", place, why.toString());
+    } else {
+      LOG.info("waiting for {}: {}", place, why.getMessage());
+    }
+  }
+
+  /** How long ago this manager has started, or has last found Cassandra silent. */
+  Duration sinceSilence() {
+    return Duration.ofNanos(System.nanoTime() - lastSilence);
   }
 
   private long hold() {

@@ -1,8 +1,10 @@
 package io.skep.journal.cassandra;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -49,6 +51,33 @@ final class TermHistory {
 
   boolean counts(long term, long index) {
     return term != 0 && termAt(index) == term;
+  }
+
+  /** The last index before a newer term starts; {@code Long.MAX_VALUE} if none does. */
+  long endOf(long term) {
+    return firstIndexByTerm.tailMap(term, false).values().stream()
+        .mapToLong(first -> first - 1)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * The first indexes of a range that have no valid row. Both bounds are inclusive.
+   *
+   * @param places the rows of the range, in order
+   */
+  Optional<Loss> firstHole(Iterator<LogPlace> places, long from, long to) {
+    long next = from;
+    while (places.hasNext()) {
+      var place = places.next();
+      if (counts(place.term(), place.index())) {
+        if (place.index() > next) {
+          return Optional.of(Loss.ofLog(next, place.index() - 1));
+        }
+        next++;
+      }
+    }
+    return next > to ? Optional.empty() : Optional.of(Loss.ofLog(next, to));
   }
 
   /** The start indexes of all terms with valid rows, in order. */

@@ -10,6 +10,7 @@ import io.skep.journal.TermOpened;
 import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipSignals;
 import io.skep.raft.Managers;
+import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,16 @@ final class FakeElections implements SwarmJournal {
 
   @Override
   public Managers managers() {
-    throw new UnsupportedOperationException("these elections have no members");
+    return (Managers)
+        Proxy.newProxyInstance(
+            Managers.class.getClassLoader(),
+            new Class<?>[] {Managers.class},
+            (self, method, arguments) -> {
+              if (method.getName().equals("members")) {
+                return List.of();
+              }
+              throw new UnsupportedOperationException("these elections have no members");
+            });
   }
 
   @Override

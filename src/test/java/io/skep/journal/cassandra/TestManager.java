@@ -6,9 +6,11 @@ import io.skep.journal.EventLog;
 import io.skep.journal.EventLogContract;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.StoredEvent;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
@@ -43,11 +45,17 @@ final class TestManager implements EventLogContract.Journal {
             CassandraConfig.over(
                 ConfigFactory.parseString("pekko.log-dead-letters = off")
                     .withFallback(further)
+                    .withFallback(in(CassandraSettings.directory()))
                     .withFallback(CassandraSettings.own(server, keyspace))
                     .withFallback(ConfigFactory.load())));
     this.journal =
         CassandraJournal.open(
             (ExtendedActorSystem) system, elections, node, cipher, InstantSource.system());
+  }
+
+  /** The settings of a manager that keeps its files in this directory. */
+  static Config in(Path folder) {
+    return ConfigFactory.parseMap(Map.of("skep.raft-journal.dir", folder.toString()));
   }
 
   CassandraJournal journal() {
@@ -122,6 +130,22 @@ final class TestManager implements EventLogContract.Journal {
       log().read(texts.size(), 512).forEach(one -> texts.add(one.index() + " " + one.payload()));
     }
     return texts;
+  }
+
+  /** Waits until this manager refuses writes because of lost events, and returns its words. */
+  String awaitLoss() {
+    return Awaitility.await()
+        .atMost(LIMIT_SECONDS, TimeUnit.SECONDS)
+        .until(
+            () -> journal.unavailable().map(Throwable::getMessage).orElse(""),
+            words -> words.contains("has lost"));
+  }
+
+  /** Waits until this manager takes writes. */
+  void awaitWell() {
+    Awaitility.await()
+        .atMost(LIMIT_SECONDS, TimeUnit.SECONDS)
+        .until(() -> journal.unavailable().isEmpty() && journal.leadership().isReady());
   }
 
   void awaitIndex(long index) {

@@ -1,0 +1,92 @@
+package io.skep.journal.cassandra;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * The format of a file of {@link LocalTail}: for each row its length, its CRC-32C and its columns.
+ * Payloads stay encrypted.
+ */
+final class RowFile {
+  private static final int FORM = 1;
+  private static final int LARGEST = 1 << 28;
+
+  private RowFile() {}
+
+  static ByteBuffer bytes(List<LogRow> rows) throws IOException {
+    var all = new ByteArrayOutputStream();
+    var out = new DataOutputStream(all);
+    for (var row : rows) {
+      byte[] columns = columns(row);
+      out.writeInt(columns.length);
+      out.writeInt(checksum(columns));
+      out.write(columns);
+    }
+    return ByteBuffer.wrap(all.toByteArray());
+  }
+
+  /** Reads a file up to the first row that a crash has left incomplete. */
+  static List<LogRow> read(Path file) throws IOException {
+    var rows = new ArrayList<LogRow>();
+    try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+      while (true) {
+        int length = in.readInt();
+        int checksum = in.readInt();
+        byte[] columns = in.readNBytes(Math.clamp(length, 0, LARGEST));
+        if (columns.length == 0 || checksum(columns) != checksum || columns[0] != FORM) {
+          return rows;
+        }
+        rows.add(row(columns));
+      }
+    } catch (EOFException | NoSuchFileException ended) {
+      return rows;
+    }
+  }
+
+  private static byte[] columns(LogRow row) throws IOException {
+    var bytes = new ByteArrayOutputStream(row.size() + 100);
+    var out = EncryptedBlob.form(bytes, FORM);
+    out.writeLong(row.index());
+    out.writeLong(row.term());
+    out.writeInt(row.atomicLeft());
+    out.writeLong(row.writtenAt());
+    out.writeUTF(row.persistenceId());
+    out.writeLong(row.sequenceNr());
+    out.writeUTF(row.writer());
+    out.writeUTF(row.adapterManifest());
+    row.payload().writeTo(out);
+    return bytes.toByteArray();
+  }
+
+  private static LogRow row(byte[] columns) throws IOException {
+    var in = new DataInputStream(new ByteArrayInputStream(columns, 1, columns.length - 1));
+    return new LogRow(
+        in.readLong(),
+        in.readLong(),
+        in.readInt(),
+        in.readLong(),
+        in.readUTF(),
+        in.readLong(),
+        in.readUTF(),
+        in.readUTF(),
+        EncryptedBlob.readFrom(in));
+  }
+
+  private static int checksum(byte[] bytes) {
+    var crc = new CRC32C();
+    crc.update(bytes);
+    return (int) crc.getValue();
+  }
+}

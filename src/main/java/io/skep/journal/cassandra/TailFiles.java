@@ -1,0 +1,79 @@
+package io.skep.journal.cassandra;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The directory of a {@link LocalTail}: files of rows, each named by its first index, and the file
+ * {@code seen}, which names the last event when the rows are gone.
+ */
+record TailFiles(Path folder) {
+  private static final String ROWS = ".rows";
+
+  /** The files within the directory of a manager's journal. */
+  static TailFiles in(Path journal) {
+    return new TailFiles(journal.resolve("cassandra-tail"));
+  }
+
+  Path startingAt(long index) {
+    return folder.resolve(String.format(Locale.ROOT, "%019d%s", index, ROWS));
+  }
+
+  /** The files of rows, the oldest first. */
+  List<Path> all() throws IOException {
+    try (var files = Files.list(folder)) {
+      return files.filter(file -> file.toString().endsWith(ROWS)).sorted().toList();
+    } catch (NoSuchFileException none) {
+      return List.of();
+    }
+  }
+
+  /** The newest event that the manager has seen. */
+  LogPlace seen() throws IOException {
+    var marked = marked();
+    for (var file : all().reversed()) {
+      var rows = RowFile.read(file);
+      if (!rows.isEmpty()) {
+        return rows.getLast().index() > marked.index() ? rows.getLast().place() : marked;
+      }
+    }
+    return marked;
+  }
+
+  private LogPlace marked() throws IOException {
+    var file = folder.resolve("seen");
+    var text =
+        Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1).strip() : "0 0";
+    if (!text.matches("[0-9]{1,18} [0-9]{1,18}")) {
+      throw new IOException(file + " is damaged (expected: an index and a term)");
+    }
+    var numbers = text.split(" ");
+    return new LogPlace(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
+  }
+
+  /** Records the newest event durably. */
+  void mark(LogPlace seen) throws IOException {
+    var next =
+        Files.writeString(folder.resolve("seen.new"), seen.index() + " " + seen.term() + "\n");
+    try (var file = FileChannel.open(next, StandardOpenOption.WRITE)) {
+      file.force(true);
+    }
+    Files.move(next, folder.resolve("seen"), StandardCopyOption.ATOMIC_MOVE);
+    syncNames();
+  }
+
+  /** Makes the creation and the renaming of files durable. */
+  void syncNames() throws IOException {
+    try (var names = FileChannel.open(folder, StandardOpenOption.READ)) {
+      names.force(true);
+    }
+  }
+}
