@@ -151,7 +151,7 @@ final class CassandraEventLog implements EventLog {
   private List<StoredEvent> ofEntity(EntityTable entities, String persistenceId) {
     var found = new ArrayList<StoredEvent>();
     entities.readWhole(
-        persistenceId, 1, Long.MAX_VALUE, tail, one -> found.add(event(persistenceId, one)));
+        persistenceId, 1, Long.MAX_VALUE, tail, one -> found.add(event(one.inLog(persistenceId))));
     return found;
   }
 
@@ -207,20 +207,5 @@ final class CassandraEventLog implements EventLog {
             row.isOwn()
                 ? TermOpened.read(encryptedBlob.bytes())
                 : sealing.decode(encryptedBlob, self.bytes()));
-  }
-
-  private StoredEvent event(String persistenceId, EntityTable.Stored stored) {
-    var event = stored.event();
-    return event(
-        new LogRow(
-            event.index(),
-            event.term(),
-            0,
-            stored.writtenAt(),
-            persistenceId,
-            stored.sequenceNr(),
-            stored.writer(),
-            stored.adapterManifest(),
-            event.payload()));
   }
 }

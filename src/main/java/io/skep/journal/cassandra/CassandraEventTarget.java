@@ -85,9 +85,9 @@ final class CassandraEventTarget implements EventTarget {
           .write(
               events.stream()
                   .filter(event -> !event.opensTerm() && !event.isEmptied())
-                  .map(CassandraEventTarget::row)
+                  .map(LogRow::of)
                   .toList());
-      tables.log().writeEach(events.stream().map(CassandraEventTarget::row).toList());
+      tables.log().writeEach(events.stream().map(LogRow::of).toList());
     } catch (DriverException e) {
       throw new CopyFailedException(
           "Cassandra does not take events: "
@@ -102,19 +102,6 @@ final class CassandraEventTarget implements EventTarget {
     if (!tables.terms().record(event.term(), event.index(), opened.node(), at, 0)) {
       throw new CopyFailedException("keyspace " + keyspace + " was taken by another process");
     }
-  }
-
-  private static LogRow row(CopiedEvent event) {
-    return new LogRow(
-        event.index(),
-        event.term(),
-        0,
-        event.writtenAt(),
-        event.persistenceId(),
-        event.sequenceNr(),
-        event.writer(),
-        event.adapterManifest(),
-        new EncryptedBlob(event.serializerId(), event.manifest(), event.sealed()));
   }
 
   @Override

@@ -8,12 +8,13 @@ import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
- * Opens the keyspace of a stopped swarm, to copy its events from there or to there. The session
- * ends when the source or target is closed.
+ * Opens the keyspace of a swarm without a manager, to copy or repair its events. The session ends
+ * when the result is closed.
  */
 public final class CassandraKeyspace {
   private static final String PARTITION_SIZE =
@@ -55,6 +56,18 @@ public final class CassandraKeyspace {
     return open(all, cipher, true, CassandraKeyspace::target);
   }
 
+  /**
+   * The keyspace for a check or a repair.
+   *
+   * @param all the complete configuration
+   * @param journal the directory of this manager's journal
+   * @throws CopyFailedException if it belongs to another swarm, and if Cassandra does not respond
+   *     or refuses the connection
+   */
+  public static JournalRepair repair(Config all, PayloadCipher cipher, Path journal) {
+    return open(all, cipher, false, keyspace -> keyspace.repair(cipher, TailFiles.in(journal)));
+  }
+
   private static <T> T open(
       Config all, PayloadCipher cipher, boolean isNew, Function<CassandraKeyspace, T> use) {
     var config = CassandraConfig.of(all).patient();
@@ -83,11 +96,24 @@ public final class CassandraKeyspace {
     if (open.term() == 0) {
       throw new CopyFailedException("keyspace " + config.keyspace() + " has no events");
     }
+    requireOwn(open);
+    return new CassandraEventSource(tables, session::close);
+  }
+
+  private JournalRepair repair(PayloadCipher cipher, TailFiles files) {
+    var tables = Tables.on(session, config.keyspace(), partitionSize);
+    var open = tables.terms().agreed();
+    if (open.keyCheck().isPresent()) {
+      requireOwn(open);
+    }
+    return new JournalRepair(tables, new KeyspaceScans(session, config.keyspace()), cipher, files);
+  }
+
+  private void requireOwn(TermTable.Open open) {
     if (open.keyCheck().filter(key::isOfThisKey).isEmpty()) {
       throw new CopyFailedException(
           "keyspace " + config.keyspace() + " belongs to another swarm (expected: this one's)");
     }
-    return new CassandraEventSource(tables, session::close);
   }
 
   private EventTarget target() {

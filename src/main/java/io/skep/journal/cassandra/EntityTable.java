@@ -53,7 +53,22 @@ final class EntityTable {
 
   /** An event as stored by the plugin. */
   record Stored(
-      long sequenceNr, long writtenAt, String writer, String adapterManifest, SealedEvent event) {}
+      long sequenceNr, long writtenAt, String writer, String adapterManifest, SealedEvent event) {
+
+    /** The same event as a row of the log. */
+    LogRow inLog(String persistenceId) {
+      return new LogRow(
+          event.index(),
+          event.term(),
+          0,
+          writtenAt,
+          persistenceId,
+          sequenceNr,
+          writer,
+          adapterManifest,
+          event.payload());
+    }
+  }
 
   /**
    * The sequence number up to which events are deleted, so that recovery ignores them; 0 for none.
@@ -148,7 +163,7 @@ final class EntityTable {
     return Math.max(0, (sequenceNr - 1) / partitionSize);
   }
 
-  private static Stored stored(Row row) {
+  static Stored stored(Row row) {
     return new Stored(
         row.getLong("sequence_nr"),
         Uuids.unixTimestamp(Objects.requireNonNull(row.getUuid("timestamp"))),

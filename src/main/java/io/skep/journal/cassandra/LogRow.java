@@ -2,6 +2,7 @@ package io.skep.journal.cassandra;
 
 import io.skep.journal.EmptiedPayload;
 import io.skep.journal.TermOpened;
+import io.skep.journal.copy.CopiedEvent;
 import java.util.UUID;
 
 /**
@@ -35,6 +36,20 @@ record LogRow(
         opener.toString(),
         "",
         new EncryptedBlob(TermOpened.SERIALIZER_ID, TERM_OPENED, opened.toBytes()));
+  }
+
+  /** The row of a copied event. */
+  static LogRow of(CopiedEvent event) {
+    return new LogRow(
+        event.index(),
+        event.term(),
+        0,
+        event.writtenAt(),
+        event.persistenceId(),
+        event.sequenceNr(),
+        event.writer(),
+        event.adapterManifest(),
+        new EncryptedBlob(event.serializerId(), event.manifest(), event.sealed()));
   }
 
   /** Returns the same event with only the digest of its payload. */

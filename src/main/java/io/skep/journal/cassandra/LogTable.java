@@ -91,8 +91,13 @@ final class LogTable {
    */
   List<LogRow> between(long from, long to) {
     var rows = new ArrayList<LogRow>();
-    range(select, from, to, LogTable::row).forEachRemaining(rows::add);
+    rows(from, to).forEachRemaining(rows::add);
     return rows;
+  }
+
+  /** Like {@link #between}, but reads the rows only as far as they are asked for. */
+  Iterator<LogRow> rows(long from, long to) {
+    return range(select, from, to, LogTable::row);
   }
 
   /** Reads a page of rows after an index. It ends after an atomic write, however long that is. */

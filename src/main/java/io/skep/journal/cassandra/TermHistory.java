@@ -34,6 +34,10 @@ final class TermHistory {
     return firstIndexByTerm.isEmpty() ? 0 : firstIndexByTerm.lastKey();
   }
 
+  boolean has(long term) {
+    return firstIndexByTerm.containsKey(term);
+  }
+
   /** The index at which the newest term starts, 0 for none. */
   long newestBeginning() {
     return firstIndexByTerm.isEmpty() ? 0 : firstIndexByTerm.lastEntry().getValue();

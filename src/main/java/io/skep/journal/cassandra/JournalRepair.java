@@ -1,0 +1,174 @@
+package io.skep.journal.cassandra;
+
+import com.datastax.oss.driver.api.core.DriverException;
+import io.skep.journal.PayloadCipher;
+import io.skep.journal.TermOpened;
+import io.skep.journal.copy.CopyFailedException;
+import io.skep.journal.copy.EventSource;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks and repairs the keyspace of a swarm, with what one manager has on its disk. All methods
+ * throw {@link CopyFailedException} if Cassandra does not respond.
+ */
+public final class JournalRepair implements AutoCloseable {
+  private final Tables tables;
+  private final KeyspaceScans scans;
+  private final PayloadCipher cipher;
+  private final TailFiles files;
+
+  /**
+   * The result of a check.
+   *
+   * @param events how long the log must be
+   * @param whole the last event before the first hole
+   * @param missing what the keyspace lacks, in words; empty if it is whole
+   */
+  public record Findings(long events, long whole, List<String> missing) {}
+
+  JournalRepair(Tables tables, KeyspaceScans scans, PayloadCipher cipher, TailFiles files) {
+    this.tables = tables;
+    this.scans = scans;
+    this.cipher = cipher;
+    this.files = files;
+  }
+
+  /** Reads the whole keyspace and changes nothing. Managers may run meanwhile. */
+  public Findings check() throws IOException {
+    var seen = files.seen();
+    var survey = asking(() -> LogSurvey.of(tables, scans, seen));
+    return new Findings(survey.end(), survey.present().nextClearBit(1) - 1L, survey.words());
+  }
+
+  /**
+   * Puts back what is missing, from this manager's copy, a backup and the keyspace's other tables.
+   * Managers may run meanwhile.
+   *
+   * @return how many events were put back
+   */
+  public long refill(@Nullable EventSource backup) throws IOException {
+    var seen = files.seen();
+    var copies = new ArrayList<LogRefill.Copies>();
+    copies.add(this::ownRows);
+    if (backup != null) {
+      copies.add(taken -> rowsOf(backup, taken));
+    }
+    return asking(() -> new LogRefill(tables, scans, new KeyCheck(cipher)).run(seen, copies));
+  }
+
+  private void ownRows(Consumer<LogRow> taken) {
+    try {
+      for (var file : files.all()) {
+        RowFile.read(file).forEach(taken);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void rowsOf(EventSource backup, Consumer<LogRow> taken) {
+    for (var events = backup.after(0);
+        !events.isEmpty();
+        events = backup.after(events.getLast().index())) {
+      events.stream().map(LogRow::of).forEach(taken);
+    }
+  }
+
+  /**
+   * Gives up the events that are missing at the end of the log, or that were replaced. This manager
+   * must not run, since it knows them.
+   *
+   * @param node this manager's name
+   * @return where this manager's copy of the newest events was moved; empty if it has none, or
+   *     nothing was given up
+   * @throws CopyFailedException if valid events follow a hole
+   */
+  public Optional<Path> acceptLoss(String node, Instant now) throws IOException {
+    var seen = files.seen();
+    boolean gaveUp = asking(() -> giveUp(LogSurvey.of(tables, scans, seen), node, now));
+    if (!gaveUp || !Files.exists(files.folder())) {
+      return Optional.empty();
+    }
+    var aside =
+        files
+            .folder()
+            .resolveSibling(
+                files.folder().getFileName()
+                    + ".lost-"
+                    + seen.index()
+                    + "-"
+                    + now.getEpochSecond());
+    return Optional.of(Files.move(files.folder(), aside, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  private boolean giveUp(LogSurvey survey, String node, Instant now) {
+    var holes = survey.holes();
+    if (holes.isEmpty() && survey.replaced().isEmpty()) {
+      return false;
+    }
+    if (!holes.isEmpty() && survey.present().length() > holes.getFirst().from()) {
+      throw new CopyFailedException(
+          "the log goes on after the missing "
+              + holes.getFirst().words()
+              + ", and later events are never given up (expected: a repair from another manager or with --backup; or 'skep restore --at "
+              + (holes.getFirst().from() - 1)
+              + "')");
+    }
+    // They may contain the lost events.
+    scans.deleteSnapshots();
+    if (!holes.isEmpty()) {
+      closeLog(survey, node, now);
+    }
+    tables.reports().all().forEach(tables.reports()::remove);
+    return true;
+  }
+
+  /** Opens a term after the last whole write, so that no row of the lost ones counts again. */
+  private void closeLog(LogSurvey survey, String node, Instant now) {
+    long last;
+    try (var source = new CassandraEventSource(tables, () -> {})) {
+      last = source.last();
+    }
+    if (last == 0) {
+      throw new CopyFailedException(
+          "the keyspace has no events (expected: a repair with --backup, or 'skep restore')");
+    }
+    var open = tables.terms().agreed();
+    long term = Math.max(open.term(), survey.highestTerm()) + 1;
+    var process = UUID.randomUUID();
+    LogRefill.requireUndisturbed(
+        tables.terms().take(open, term, process, open.election(), new KeyCheck(cipher).create())
+            && tables.terms().record(term, last + 1, node, now));
+    tables
+        .log()
+        .write(
+            List.of(
+                LogRow.termOpened(
+                    last + 1, new TermOpened(term, node), process, now.toEpochMilli())));
+  }
+
+  private static <T> T asking(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (DriverException e) {
+      throw new CopyFailedException("Cassandra does not answer: " + CassandraSessions.reason(e));
+    }
+  }
+
+  @Override
+  public void close() {
+    scans.session().close();
+  }
+}

@@ -1,0 +1,62 @@
+package io.skep.journal.cassandra;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.ResultSet;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.skep.journal.TermOpened;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Queries that read whole tables, for a check or a repair. Managers never run them. */
+record KeyspaceScans(CqlSession session, String keyspace) {
+  private static final int PAGE = 200;
+
+  /** The first index of the last partition of the log, however many before it are missing. */
+  long lastBucket() {
+    long last = 0;
+    for (var row : all("SELECT DISTINCT bucket FROM %s.skep_log")) {
+      last = Math.max(last, row.getLong(0));
+    }
+    return last * LogTable.BUCKET;
+  }
+
+  /** Passes on the rows of the entities' table as rows of the log, valid or not, in any order. */
+  void entityRows(Consumer<LogRow> taken) {
+    for (var row :
+        all(
+            "SELECT persistence_id, sequence_nr, timestamp, writer_uuid, event_manifest, event FROM %s.messages")) {
+      taken.accept(
+          EntityTable.stored(row).inLog(Objects.requireNonNull(row.getString("persistence_id"))));
+    }
+  }
+
+  /** Passes on the first event of each recorded term, as the table of terms describes it. */
+  void termRows(Consumer<LogRow> taken) {
+    for (var row : all("SELECT term, first_index, node, opened_at FROM %s.skep_terms")) {
+      var node = row.getString("node");
+      var time = row.getInstant("opened_at");
+      if (node != null && time != null) {
+        taken.accept(
+            LogRow.termOpened(
+                row.getLong("first_index"),
+                new TermOpened(row.getLong("term"), node),
+                new UUID(0, 0),
+                time.toEpochMilli()));
+      }
+    }
+  }
+
+  /** Deletes all snapshots. Entities then recover from their events. */
+  void deleteSnapshots() {
+    var delete = session.prepare("DELETE FROM " + keyspace + ".snapshots WHERE persistence_id = ?");
+    for (var row : all("SELECT DISTINCT persistence_id FROM %s.snapshots")) {
+      session.execute(delete.bind(row.getString(0)));
+    }
+  }
+
+  private ResultSet all(String query) {
+    return session.execute(
+        SimpleStatement.newInstance(query.replace("%s", keyspace)).setPageSize(PAGE));
+  }
+}

@@ -1,0 +1,131 @@
+package io.skep.journal.cassandra;
+
+import io.skep.journal.TermOpened;
+import io.skep.journal.copy.CopyFailedException;
+import java.time.Instant;
+import java.util.BitSet;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Writes lost rows again, from wherever a copy is left. It only adds rows, exactly as they were, so
+ * it may run beside managers and can be repeated.
+ */
+final class LogRefill {
+  private final Tables tables;
+  private final KeyspaceScans scans;
+  private final KeyCheck key;
+
+  /** Copies of committed rows, in any order. Can be read several times. */
+  interface Copies {
+    void each(Consumer<LogRow> taken);
+  }
+
+  LogRefill(Tables tables, KeyspaceScans scans, KeyCheck key) {
+    this.tables = tables;
+    this.scans = scans;
+    this.key = key;
+  }
+
+  /**
+   * Refills the keyspace.
+   *
+   * @param seen the newest event that this manager has seen
+   * @param copies the best one first
+   * @return how many events were put back
+   */
+  long run(LogPlace seen, List<Copies> copies) {
+    Copies log =
+        taken ->
+            tables.log().rows(1, tables.log().highest(scans.lastBucket())).forEachRemaining(taken);
+    recordTerms(Stream.concat(copies.stream(), Stream.of(log)).toList());
+    var survey = LogSurvey.of(tables, scans, seen);
+    // The keyspace's other tables may also have events that were never committed.
+    Copies others =
+        taken -> {
+          Consumer<LogRow> written =
+              row -> {
+                if (row.index() <= survey.end()) {
+                  taken.accept(row);
+                }
+              };
+          scans.entityRows(written);
+          scans.termRows(written);
+        };
+    return refillLog(survey, Stream.concat(copies.stream(), Stream.of(others)).toList())
+        + refillEntities(survey);
+  }
+
+  /** Records the terms whose first events are known, unless a later term has replaced them. */
+  private void recordTerms(List<Copies> copies) {
+    var known = tables.terms().since(TermHistory.NONE);
+    var lost = new TreeMap<Long, LogRow>();
+    for (var copy : copies) {
+      copy.each(
+          row -> {
+            if (row.isOwn() && !known.has(row.term()) && row.index() <= known.endOf(row.term())) {
+              lost.putIfAbsent(row.term(), row);
+            }
+          });
+    }
+    if (lost.isEmpty()) {
+      return;
+    }
+    var open = tables.terms().agreed();
+    long term = Math.max(open.term(), lost.lastKey());
+    requireUndisturbed(
+        term == open.term()
+            || tables.terms().take(open, term, UUID.randomUUID(), open.election(), key.create()));
+    for (var row : lost.values()) {
+      var node = TermOpened.read(row.payload().bytes()).node();
+      requireUndisturbed(
+          tables
+              .terms()
+              .record(row.term(), row.index(), node, Instant.ofEpochMilli(row.writtenAt()), term));
+    }
+  }
+
+  static void requireUndisturbed(boolean applied) {
+    if (!applied) {
+      throw new CopyFailedException("a manager has opened a term meanwhile; run the command again");
+    }
+  }
+
+  /** Stops before a hole that cannot be filled: rows after it would not continue the log. */
+  private long refillLog(LogSurvey survey, List<Copies> copies) {
+    var available = (BitSet) survey.present().clone();
+    copies.forEach(copy -> copy.each(row -> LogSurvey.mark(available, row, survey.terms())));
+    int stop = Math.max(available.nextClearBit(1), survey.present().length());
+    var done = (BitSet) survey.present().clone();
+    for (var copy : copies) {
+      copy.each(
+          row -> {
+            if (row.index() < stop
+                && !done.get(LogSurvey.bit(row.index()))
+                && LogSurvey.mark(done, row, survey.terms())) {
+              writeOfEntity(row);
+              tables.log().write(List.of(row));
+            }
+          });
+    }
+    return done.cardinality() - (long) survey.present().cardinality();
+  }
+
+  private long refillEntities(LogSurvey survey) {
+    for (int index : survey.notInEntities().stream().toArray()) {
+      tables.log().between(index, index).stream()
+          .filter(row -> survey.terms().counts(row.term(), row.index()))
+          .forEach(this::writeOfEntity);
+    }
+    return survey.notInEntities().cardinality();
+  }
+
+  private void writeOfEntity(LogRow row) {
+    if (LogSurvey.belongsToEntity(row, tables)) {
+      tables.entityRows().write(List.of(row));
+    }
+  }
+}
