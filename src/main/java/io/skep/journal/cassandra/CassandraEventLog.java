@@ -133,13 +133,16 @@ final class CassandraEventLog implements EventLog {
     long to = Math.min(tail.last(), from + Math.min(limit, LogTable.PAGE) - 1);
     var termHistory = tail.tenures();
     var found = new ArrayList<StoredEvent>();
-    for (var row : open.log().between(from, to)) {
+    long bytes = 0;
+    for (var rows = open.log().rows(from, to); bytes <= LogTable.PAGE_BYTES && rows.hasNext(); ) {
+      var row = rows.next();
       if (row.index() == from + found.size() && termHistory.counts(row.term(), row.index())) {
         found.add(event(row));
+        bytes += row.size();
       }
     }
     long next = from + found.size();
-    if (next <= to) {
+    if (next <= to && bytes <= LogTable.PAGE_BYTES) {
       throw new EventsLostException(
           termHistory
               .firstHole(open.log().places(next, to), next, to)

@@ -32,7 +32,7 @@ final class CassandraEventSource implements EventSource {
   }
 
   private List<LogRow> rows(long after) {
-    return terms.run(log.page(after), after + 1);
+    return terms.run(log.page(after, LogTable.PAGE), after + 1);
   }
 
   /**

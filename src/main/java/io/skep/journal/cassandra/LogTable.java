@@ -29,6 +29,14 @@ final class LogTable {
   /** The number of indexes that are read at once. */
   static final int PAGE = 1_000;
 
+  /** A page ends after this many bytes, so that large events do not fill the heap. */
+  static final long PAGE_BYTES = 4 << 20;
+
+  /**
+   * The rows with payloads in one answer. Cassandra can only limit their number, not their size.
+   */
+  private static final int ROWS_AT_ONCE = 128;
+
   /** How many empty partitions in a row mean that the log has ended. */
   private static final int EMPTY_BUCKETS = 3;
 
@@ -97,16 +105,28 @@ final class LogTable {
 
   /** Like {@link #between}, but reads the rows only as far as they are asked for. */
   Iterator<LogRow> rows(long from, long to) {
-    return range(select, from, to, LogTable::row);
+    return range(select, ROWS_AT_ONCE, from, to, LogTable::row);
   }
 
-  /** Reads a page of rows after an index. It ends after an atomic write, however long that is. */
-  List<LogRow> page(long after) {
-    long to = after + PAGE;
-    var rows = between(after + 1, to);
+  /**
+   * Reads the rows of the next indexes: of {@code count}, or of fewer if they are large. The last
+   * atomic write is read to its end, however long that is.
+   */
+  List<LogRow> page(long after, int count) {
+    var rows = new ArrayList<LogRow>();
+    long bytes = 0;
+    for (var all = rows(after + 1, after + count); all.hasNext(); ) {
+      var row = all.next();
+      if (bytes > PAGE_BYTES && row.index() > rows.getLast().index()) {
+        break;
+      }
+      rows.add(row);
+      bytes += row.size();
+    }
+    long to = rows.isEmpty() ? after : rows.getLast().index();
     int left =
         rows.stream().filter(row -> row.index() == to).mapToInt(LogRow::atomicLeft).max().orElse(0);
-    if (left > 0) {
+    if (left > 0 && (to == after + count || bytes > PAGE_BYTES)) {
       rows.addAll(between(to + 1, to + left));
     }
     return rows;
@@ -114,7 +134,7 @@ final class LogTable {
 
   /** Like {@link #between}, but reads only the keys, and only as far as they are asked for. */
   Iterator<LogPlace> places(long from, long to) {
-    return range(places, from, to, row -> new LogPlace(row.getLong(0), row.getLong(1)));
+    return range(places, PAGE + 1, from, to, row -> new LogPlace(row.getLong(0), row.getLong(1)));
   }
 
   /** Asks whether a row exists, without waiting for the answer. */
@@ -137,7 +157,7 @@ final class LogTable {
   }
 
   private <T> Iterator<T> range(
-      PreparedStatement query, long from, long to, Function<Row, T> read) {
+      PreparedStatement query, int atOnce, long from, long to, Function<Row, T> read) {
     return new Iterator<>() {
       private long next = from;
       private Iterator<Row> rows = Collections.emptyIterator();
@@ -146,7 +166,7 @@ final class LogTable {
       public boolean hasNext() {
         while (!rows.hasNext() && next <= to) {
           rows =
-              session.execute(query.bind(next / BUCKET, next, to).setPageSize(PAGE + 1)).iterator();
+              session.execute(query.bind(next / BUCKET, next, to).setPageSize(atOnce)).iterator();
           next = (next / BUCKET + 1) * BUCKET;
         }
         return rows.hasNext();

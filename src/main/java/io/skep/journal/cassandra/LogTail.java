@@ -40,7 +40,7 @@ final class LogTail {
 
   /** Reads the events committed since the last call; empty if there are none. */
   List<LogRow> follow(Tables tables) {
-    var rows = tables.log().page(last());
+    var rows = tables.log().page(last(), LogTable.PAGE);
     if (rows.isEmpty()) {
       return rows;
     }
@@ -67,7 +67,7 @@ final class LogTail {
    */
   List<LogRow> takeOver(Tables tables) {
     readTerms(tables);
-    return advance(termHistory.run(tables.log().page(last()), last() + 1));
+    return advance(termHistory.run(tables.log().page(last(), LogTable.PAGE), last() + 1));
   }
 
   /** Throws {@link EventsLostException} if a newer term has replaced committed events. */

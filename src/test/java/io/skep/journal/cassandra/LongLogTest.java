@@ -56,6 +56,22 @@ final class LongLogTest {
     }
   }
 
+  @Test
+  void largeEventsAreReadInSmallerPages() {
+    try (var leader = new TestManager(keyspace.server, keyspace.name, "m1").elected(1)) {
+      var large = "x".repeat(400_000);
+      for (int number = 1; number <= 24; number += 3) {
+        leader.write("a", number, large, large, large);
+      }
+      assertThat(keyspace.tables().log().page(0, LogTable.PAGE))
+          .as("up to the end of a write")
+          .hasSize(13);
+      try (var source = CassandraKeyspace.source(keyspace.settings(), new PlainCipher(1))) {
+        assertThat(source.last()).isEqualTo(25);
+      }
+    }
+  }
+
   private static String[] texts(int count) {
     return IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new);
   }
