@@ -2,6 +2,8 @@ package io.skep.journal.cassandra;
 
 import com.typesafe.config.Config;
 import io.skep.journal.JournalUnavailableException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -21,6 +23,9 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
   private final CassandraJournal journal =
       CassandraJournalExtension.get(context().system()).journal();
 
+  /** Pekko's contract allows snapshots without events. Skep's entities never save any. */
+  private final Set<String> withoutEvents = ConcurrentHashMap.newKeySet();
+
   /** Called by Pekko for each configured snapshot store. */
   public CassandraSnapshots(Config config, String path) {
     super(config, path);
@@ -30,9 +35,25 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
   public Future<Option<SelectedSnapshot>> loadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
     var refusal = journal.unavailable();
-    return refusal.isPresent()
-        ? failed(refusal.get())
-        : super.loadAsync(persistenceId, criteria).map(this::opened, ec());
+    if (refusal.isPresent()) {
+      return failed(refusal.get());
+    }
+    if (!journal.leadership().isReady() || withoutEvents.contains(persistenceId)) {
+      return super.loadAsync(persistenceId, criteria).map(this::opened, ec());
+    }
+    long last = journal.tail().head(persistenceId).last();
+    return last == 0
+        ? Future$.MODULE$.successful(Option.empty())
+        : super.loadAsync(persistenceId, upTo(last, criteria)).map(this::opened, ec());
+  }
+
+  /** A snapshot beyond the log can only be one of events that were lost. */
+  private static SnapshotSelectionCriteria upTo(long last, SnapshotSelectionCriteria criteria) {
+    return new SnapshotSelectionCriteria(
+        Math.min(last, criteria.maxSequenceNr()),
+        criteria.maxTimestamp(),
+        criteria.minSequenceNr(),
+        criteria.minTimestamp());
   }
 
   private Option<SelectedSnapshot> opened(Option<SelectedSnapshot> found) {
@@ -48,6 +69,9 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
 
   @Override
   public Future<BoxedUnit> saveAsync(SnapshotMetadata metadata, Object snapshot) {
+    if (journal.tail().head(metadata.persistenceId()).last() == 0) {
+      withoutEvents.add(metadata.persistenceId());
+    }
     var encryptedBlob =
         journal.sealing().sealSnapshot(snapshot, metadata.persistenceId(), metadata.sequenceNr());
     return super.saveAsync(metadata, new SealedSnapshot(encryptedBlob));
