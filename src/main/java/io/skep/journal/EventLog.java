@@ -16,6 +16,14 @@ public interface EventLog {
   long lastIndex();
 
   /**
+   * The highest index that this manager has ever seen. It is above {@link #lastIndex} while the log
+   * is still being read from a database, or if that has lost events.
+   */
+  default long highestSeen() {
+    return lastIndex();
+  }
+
+  /**
    * Returns the events after an index, in index order.
    *
    * @param afterIndex the last known index, 0 to start with the first event

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,7 +28,7 @@ import java.util.function.Supplier;
 final class CassandraEventLog implements EventLog {
   private final Supplier<Optional<Tables>> tables;
   private final LogTail tail;
-  private final Consumer<Loss> noticed;
+  private final LogGuard guard;
   private final Sealing sealing;
   private final String place;
   private final RecentEvents recent = new RecentEvents();
@@ -37,18 +36,18 @@ final class CassandraEventLog implements EventLog {
 
   /**
    * @param tables returns the tables; empty until Cassandra has been reached once
-   * @param noticed is told of rows that a read misses
+   * @param guard is told of rows that a read misses
    * @param place Cassandra's addresses, for messages
    */
   CassandraEventLog(
       Supplier<Optional<Tables>> tables,
       LogTail tail,
-      Consumer<Loss> noticed,
+      LogGuard guard,
       Sealing sealing,
       String place) {
     this.tables = tables;
     this.tail = tail;
-    this.noticed = noticed;
+    this.guard = guard;
     this.sealing = sealing;
     this.place = place;
   }
@@ -56,6 +55,11 @@ final class CassandraEventLog implements EventLog {
   @Override
   public long lastIndex() {
     return tail.last();
+  }
+
+  @Override
+  public long highestSeen() {
+    return Math.max(lastIndex(), guard.seen());
   }
 
   @Override
@@ -118,7 +122,7 @@ final class CassandraEventLog implements EventLog {
     try {
       return question.apply(open.get());
     } catch (EventsLostException e) {
-      noticed.accept(e.loss());
+      guard.noticed(e.loss());
       throw unreachable(String.valueOf(e.getMessage()));
     } catch (DriverException e) {
       throw unreachable(String.valueOf(e.getMessage()));

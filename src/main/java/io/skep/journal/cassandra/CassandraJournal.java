@@ -73,7 +73,7 @@ public final class CassandraJournal implements SwarmJournal {
     this.guard = new LogGuard(tail, local, node);
     this.log =
         new CassandraEventLog(
-            () -> Optional.ofNullable(tables), tail, guard::noticed, sealing, config.place());
+            () -> Optional.ofNullable(tables), tail, guard, sealing, config.place());
     var witness = new JournalLoop.Witness(local, guard, this::hearing);
     this.loop = new JournalLoop(this::connect, config, tail, log, witness, leadership, clock);
     loop.start();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It compares Cassandra with the newest event that this manager has seen, with the reports of
  * the other managers, and bit by bit with the whole log. A loss stands until the rows are back.
- * Used by the journal's thread, except for {@link #noticed}.
+ * Used by the journal's thread.
  */
 final class LogGuard {
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -40,6 +40,11 @@ final class LogGuard {
   void noticed(Loss loss) {
     known.compareAndSet(null, loss);
     inDoubt = true;
+  }
+
+  /** The highest index that this manager has ever seen. May be called by any thread. */
+  long seen() {
+    return local.seen().index();
   }
 
   /** Demands a full check before the next step, as Cassandra may have restarted. */

@@ -134,14 +134,17 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     listener = next;
   }
 
-  /** Returns the newest view that matches the log, and deletes those after it. */
+  /** Returns the newest view that matches the log, and deletes those that never will. */
   @Override
   public SwarmView newest() {
     long patience = System.nanoTime() + LOG_WAIT.toNanos();
-    while (!files.isEmpty() && log.lastIndex() == 0 && System.nanoTime() - patience < 0) {
+    while (!files.isEmpty() && isStillRead() && System.nanoTime() - patience < 0) {
       LockSupport.parkNanos(POLL.toNanos());
     }
     for (CheckpointFile file : files.descendingMap().values()) {
+      if (file.index() > log.lastIndex() && file.index() <= log.highestSeen()) {
+        continue;
+      }
       SwarmView view = file.index() <= log.lastIndex() ? read(file.index()) : SwarmView.empty();
       if (view.index() > 0) {
         return view;
@@ -149,6 +152,12 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
       forget(file);
     }
     return SwarmView.empty();
+  }
+
+  /** Whether a database has yet to deliver the event of the newest view. */
+  private boolean isStillRead() {
+    long last = log.lastIndex();
+    return last == 0 || last < Math.min(files.lastKey(), log.highestSeen());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.skep.state.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.journal.AesGcmCipher;
+import io.skep.journal.EventLog;
 import io.skep.journal.PayloadCipher;
 import io.skep.model.Cause;
 import io.skep.state.LiveView;
@@ -14,6 +15,8 @@ import io.skep.state.history.EventHistory;
 import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Seeds;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -151,6 +154,25 @@ final class ViewCheckpointsTest {
     }
     assertThat(open(shorter, LIMITS).newest().index())
         .isBetween(shorter.lastIndex() - DISTANCE, shorter.lastIndex());
+  }
+
+  /** Cassandra's log is read page by page at each start, and the first page is not its end. */
+  @Test
+  void aLogThatIsStillBeingReadKeepsItsViews() throws IOException {
+    List<Path> before = files();
+    long[] read = {0};
+    InvocationHandler slowly =
+        (self, method, arguments) ->
+            method.getName().equals("lastIndex")
+                ? Math.min(log.lastIndex(), read[0] += DISTANCE)
+                : method.invoke(log, arguments);
+    EventLog growing =
+        (EventLog)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {EventLog.class}, slowly);
+    assertThat(ViewCheckpoints.open(folder, growing, CIPHER, LIMITS, () -> true).newest().index())
+        .isGreaterThan(log.lastIndex() - 2 * DISTANCE);
+    assertThat(files()).isEqualTo(before);
   }
 
   @Test
