@@ -51,7 +51,7 @@ record KeyspaceScans(CqlSession session, String keyspace) {
   void deleteSnapshots() {
     var delete = session.prepare("DELETE FROM " + keyspace + ".snapshots WHERE persistence_id = ?");
     for (var row : all("SELECT DISTINCT persistence_id FROM %s.snapshots")) {
-      session.execute(delete.bind(row.getString(0)));
+      session.execute(delete.bind(Objects.requireNonNull(row.getString(0))));
     }
   }
 
