@@ -10,6 +10,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.transport.SSLConfig;
 import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
+import io.skep.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -88,7 +89,7 @@ final class ApiClient implements AutoCloseable {
 
   private static String pem(Path folder, String name) throws IOException {
     Path file = folder.resolve(name + ".pem");
-    return Files.exists(file) ? Files.readString(file) : "";
+    return Files.exists(file) ? TextFile.readAscii(file) : "";
   }
 
   /** Sends a GET request and returns the JSON of the response. */
@@ -128,7 +129,13 @@ final class ApiClient implements AutoCloseable {
 
   /** Sends a request with a JSON body, which may be empty; the caller closes the response. */
   Response send(Request.Method method, String path, String body) {
+    return send(method, path, body, Map.of());
+  }
+
+  /** The same with further headers. */
+  Response send(Request.Method method, String path, String body, Map<String, String> headers) {
     Request.Builder request = Request.builder().method(method).path(path);
+    headers.forEach(request::putHeader);
     if (!body.isEmpty()) {
       request.putHeader("Content-Type", "application/json");
       request.bodyBytes(body.getBytes(StandardCharsets.UTF_8));
@@ -165,7 +172,7 @@ final class ApiClient implements AutoCloseable {
   }
 
   private Response execute(Request.Builder request) {
-    String token = environment.getOrDefault("SKEP_TOKEN", "");
+    String token = TextFile.trimmed(environment.getOrDefault("SKEP_TOKEN", ""));
     if (!token.isEmpty()) {
       request.putHeader("Authorization", "Bearer " + token);
     }

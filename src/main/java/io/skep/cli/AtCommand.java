@@ -3,6 +3,7 @@ package io.skep.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +120,7 @@ final class AtCommand implements Callable<Integer> {
 
   private static ObjectNode read(Path file) throws IOException {
     try {
-      JsonNode settings = ApiClient.JSON.readTree(file.toFile());
+      JsonNode settings = ApiClient.JSON.readTree(TextFile.read(file));
       return settings instanceof ObjectNode object ? object : ApiClient.JSON.createObjectNode();
     } catch (JsonProcessingException e) {
       throw new CommandFailed(file + " is not JSON: " + e.getOriginalMessage());

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.text.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -134,9 +134,9 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
 
   private static String read(Path file) {
     try {
-      return Files.readString(file).strip();
+      return TextFile.read(file).strip();
     } catch (IOException e) {
-      throw new CommandFailed("secret-file: " + file + " cannot be read: " + e);
+      throw new CommandFailed("secret-file: " + e.getMessage());
     }
   }
 }

@@ -8,11 +8,11 @@ import io.skep.proof.ExportVerifier.Verified;
 import io.skep.proof.ForgedException;
 import io.skep.proof.SignedNote;
 import io.skep.proof.VerifierKey;
+import io.skep.text.TextFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -106,14 +106,15 @@ final class VerifyCommand implements Callable<Integer> {
 
   private static Earlier earlier(Path old, List<VerifierKey> trusted) throws IOException {
     try {
-      SignedNote note = isExport(old) ? noteOf(old) : SignedNote.parse(Files.readString(old));
+      SignedNote note =
+          isExport(old) ? noteOf(old) : SignedNote.parse(TextFile.read(old).strip() + "\n");
       if (!trusted.isEmpty() && note.signedBy(trusted).isEmpty()) {
         throw new CommandFailed(old + " is not signed by " + trusted.getFirst());
       }
       return new Earlier(old.toString(), Checkpoint.of(note));
     } catch (ForgedException | IllegalArgumentException e) {
       throw new CommandFailed(old + ": " + e.getMessage());
-    } catch (CharacterCodingException e) {
+    } catch (TextFile.NotText e) {
       throw new CommandFailed(old + " is neither an export nor a checkpoint");
     }
   }
@@ -126,7 +127,8 @@ final class VerifyCommand implements Callable<Integer> {
 
   private static boolean isExport(Path file) throws IOException {
     try (InputStream in = open(file)) {
-      return in.read() == GZIP;
+      int first = TextFile.reader(in).read();
+      return first == GZIP || first == '{';
     }
   }
 

@@ -1,11 +1,9 @@
 package io.skep.daemon;
 
-import java.io.BufferedReader;
+import io.skep.text.TextFile;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -27,14 +25,14 @@ final class UnlockKeyPrompt {
           .filter(Console::isTerminal)
           .map(terminal -> Optional.ofNullable(terminal.readPassword()).map(String::new))
           .orElseGet(UnlockKeyPrompt::line)
+          .map(TextFile::trimmed)
           .orElse("");
     };
   }
 
   private static Optional<String> line() {
     try {
-      return Optional.ofNullable(
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine());
+      return Optional.ofNullable(TextFile.reader(System.in).readLine());
     } catch (IOException e) {
       throw new StartupException("the unlock key cannot be read: " + e, e);
     }

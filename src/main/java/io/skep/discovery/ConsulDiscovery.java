@@ -1,5 +1,6 @@
 package io.skep.discovery;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -8,13 +9,25 @@ import java.util.Optional;
 record ConsulDiscovery(HttpStore store) implements Discovery {
   @Override
   public List<String> find() throws IOException {
-    return Discovery.addresses(
-        store.send("GET", "/v1/kv/" + store.key() + "?raw", authorization(), ""));
+    try {
+      return Discovery.addresses(
+          store.send("GET", "/v1/kv/" + store.key() + "?raw", authorization(), ""));
+    } catch (IOException e) {
+      if (e.getCause() instanceof FileNotFoundException) {
+        return List.of(); // Consul answers 404 for a key that is not set.
+      }
+      throw e;
+    }
   }
 
   @Override
   public void announce(List<String> managers) throws IOException {
     store.send("PUT", "/v1/kv/" + store.key(), authorization(), String.join(",", managers));
+  }
+
+  @Override
+  public boolean isWritable() {
+    return true;
   }
 
   private static String authorization() {

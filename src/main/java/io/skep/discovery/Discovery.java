@@ -1,8 +1,9 @@
 package io.skep.discovery;
 
+import io.skep.text.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,31 @@ public interface Discovery {
   default void announce(List<String> managers) throws IOException {}
 
   /**
+   * Stores the addresses unless the place has only those of other managers. A swarm that was
+   * restored with the settings of another must not take that one's place.
+   *
+   * @throws IOException with the other addresses, if that is so
+   */
+  default void announceUnlessTaken(List<String> managers) throws IOException {
+    if (!isWritable()) {
+      return;
+    }
+    List<String> present = find();
+    if (!present.isEmpty() && Collections.disjoint(present, managers)) {
+      throw new IOException(
+          "this swarm was restored from another one, and does not replace the managers "
+              + present
+              + " in skep.discovery (expected: a key of its own, or that key deleted)");
+    }
+    announce(managers);
+  }
+
+  /** Whether {@link #announce} stores anything. */
+  default boolean isWritable() {
+    return false;
+  }
+
+  /**
    * Parses {@code discovery://KIND/WHERE}; throws {@link IllegalArgumentException} with what was
    * expected.
    */
@@ -30,7 +56,7 @@ public interface Discovery {
         name.startsWith(SCHEME) ? name.substring(SCHEME.length()).split("/", 2) : new String[0];
     return switch (parts.length == 2 && !parts[1].isEmpty() ? parts[0] : "") {
       case "static" -> () -> addresses(parts[1]);
-      case "file" -> () -> addresses(Files.readString(Path.of("/", parts[1])));
+      case "file" -> () -> addresses(TextFile.readAscii(Path.of("/", parts[1])));
       case "dns" -> new DnsDiscovery(parts[1]);
       case "etcd", "etcd+https" -> new EtcdDiscovery(HttpStore.of(parts[0], parts[1]));
       case "consul", "consul+https" -> new ConsulDiscovery(HttpStore.of(parts[0], parts[1]));
@@ -44,9 +70,10 @@ public interface Discovery {
     };
   }
 
-  /** Splits a list at commas and blanks; comments begin with {@code #}. */
+  /** Splits a list at commas, semicolons and blanks; comments begin with {@code #}. */
   static List<String> addresses(String text) {
-    return Stream.of(text.replaceAll("#.*", "").split("[,\\s]+"))
+    return Stream.of(text.replaceAll("#.*", "").split("[,;\\s\\h]+"))
+        .map(TextFile::trimmed)
         .filter(each -> !each.isEmpty())
         .toList();
   }
@@ -61,7 +88,7 @@ public interface Discovery {
       try {
         found.addAll(place.find());
       } catch (IOException e) {
-        reasons.add(e.toString());
+        reasons.add(e.getMessage());
       }
     }
     if (found.isEmpty()) {

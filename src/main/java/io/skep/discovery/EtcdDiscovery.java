@@ -33,6 +33,11 @@ record EtcdDiscovery(HttpStore store) implements Discovery {
     }
   }
 
+  @Override
+  public boolean isWritable() {
+    return true;
+  }
+
   private ObjectNode key() {
     return JSON.createObjectNode().put("key", store.key().getBytes(StandardCharsets.UTF_8));
   }

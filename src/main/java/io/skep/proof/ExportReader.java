@@ -2,11 +2,13 @@ package io.skep.proof;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.text.TextFile;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.zip.GZIPInputStream;
@@ -16,9 +18,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads the lines of an export, see {@link ExportLines}, without judging them. */
 final class ExportReader {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int GZIP = 0x1f;
 
   /** Latin-1 keeps each byte, so that a line can be hashed as it is in the file. */
   private final BufferedReader in;
+
+  /** Whether gzip was undone, as browsers do. An editor may have saved the text since. */
+  private final boolean unpacked;
 
   private long events;
 
@@ -43,16 +49,31 @@ final class ExportReader {
   }
 
   ExportReader(InputStream file) throws IOException, ForgedException {
+    PushbackInputStream bytes = new PushbackInputStream(file);
+    int first = bytes.read();
+    if (first >= 0) {
+      bytes.unread(first);
+    }
+    this.unpacked = first >= 0 && first != GZIP;
     try {
       this.in =
-          new BufferedReader(
-              new InputStreamReader(
-                  new GZIPInputStream(file, 1 << 16), StandardCharsets.ISO_8859_1),
-              1 << 16);
+          unpacked
+              ? TextFile.reader(bytes)
+              : new BufferedReader(
+                  new InputStreamReader(
+                      new GZIPInputStream(bytes, 1 << 16), StandardCharsets.ISO_8859_1),
+                  1 << 16);
     } catch (ZipException | EOFException e) {
       throw new ForgedException(
           "not an export of Skep: "
               + (e instanceof EOFException ? "the file is empty or too short" : e.getMessage()));
+    }
+    if (unpacked) {
+      in.mark(1);
+      if (in.read() != '{') {
+        throw new ForgedException("not an export of Skep: neither gzip nor lines of JSON");
+      }
+      in.reset();
     }
   }
 
@@ -63,12 +84,22 @@ final class ExportReader {
    */
   Line next() throws IOException, ForgedException {
     try {
-      String line = in.readLine();
+      String line = unpacked ? savedLine() : in.readLine();
       return line == null ? None.END : parse(line);
     } catch (ZipException | EOFException e) {
       throw new ForgedException(
           "the file is damaged or cut off after event " + events + ": " + e.getMessage());
     }
+  }
+
+  private @Nullable String savedLine() throws IOException {
+    String line = in.readLine();
+    while (line != null && line.isBlank()) {
+      line = in.readLine();
+    }
+    return line == null
+        ? null
+        : new String(line.strip().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
   /** Skips to the next event; null if there are no more. */

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.skep.eventtree.EventTree;
 import io.skep.journal.raft.TestJournal;
 import io.skep.proof.SignerKey;
+import io.skep.testbed.SavedAs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code skep export} and {@code skep verify}, with the file that a user gets from a real log. */
@@ -232,6 +234,18 @@ final class ExportAndVerifyTest {
     } finally {
       served = before;
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNIX", "NOTEPAD", "POWERSHELL"})
+  void anUnpackedExportIsVerifiedAlike(SavedAs way) throws IOException {
+    List<String> lines = lines(export);
+    Path file = way.write(folder.resolve("unpacked"), String.join("\n", lines) + "\n\n");
+    assertThat(run("verify", file.toString(), "--against", file.toString()))
+        .isEqualTo(run("verify", export.toString()));
+    lines.remove(at(lines, 5));
+    way.write(file, String.join("\n", lines));
+    assertThat(run("verify", file.toString()).err()).contains("event 5 was removed");
   }
 
   @Test

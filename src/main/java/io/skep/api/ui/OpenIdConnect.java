@@ -39,9 +39,9 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.model.Principal;
+import io.skep.text.TextFile;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -142,7 +142,7 @@ final class OpenIdConnect {
                 : new TokenRequest.Builder(
                     provider.getTokenEndpointURI(),
                     new ClientSecretBasic(
-                        client, new Secret(Files.readString(Path.of(secret)).strip())),
+                        client, new Secret(TextFile.read(Path.of(secret)).strip())),
                     grant))
             .build()
             .toHTTPRequest();

@@ -3,10 +3,9 @@ package io.skep.journal.cassandra;
 import com.datastax.oss.driver.api.core.auth.AuthenticationException;
 import com.datastax.oss.driver.api.core.auth.PlainTextAuthProviderBase;
 import com.datastax.oss.driver.api.core.metadata.EndPoint;
+import io.skep.text.TextFile;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -44,9 +43,11 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
       return credentials(endPoint, environment.get(USERNAME), environment.get(PASSWORD));
     }
     var read = new Properties();
-    try (Reader in = Files.newBufferedReader(file.get(), StandardCharsets.UTF_8)) {
-      read.load(in);
-    } catch (IOException | IllegalArgumentException e) {
+    try {
+      read.load(new StringReader(TextFile.read(file.get())));
+    } catch (IOException e) {
+      throw new AuthenticationException(endPoint, String.valueOf(e.getMessage()), e);
+    } catch (IllegalArgumentException e) {
       throw new AuthenticationException(
           endPoint, file.get() + " cannot be read: " + e.getClass().getSimpleName(), e);
     }

@@ -1,6 +1,7 @@
 package io.skep.journal.cassandra;
 
 import com.typesafe.config.Config;
+import io.skep.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -113,9 +114,14 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
 
   private static List<Certificate> certificates(Path file)
       throws IOException, GeneralSecurityException {
+    var text = TextFile.readAscii(file);
+    var bytes = // Without a header of PEM, it may be DER.
+        text.contains("-----BEGIN")
+            ? text.strip().getBytes(StandardCharsets.US_ASCII)
+            : Files.readAllBytes(file);
     var read =
         CertificateFactory.getInstance("X.509")
-            .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)));
+            .generateCertificates(new ByteArrayInputStream(bytes));
     if (read.isEmpty()) {
       throw new IOException(file + ": no certificate (expected: PEM)");
     }
@@ -123,8 +129,10 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
   }
 
   private static PrivateKey key(Path file) throws IOException, GeneralSecurityException {
-    var text = Files.readString(file, StandardCharsets.US_ASCII);
-    var body = text.replaceAll("-----(BEGIN|END) PRIVATE KEY-----", "").replaceAll("\\s", "");
+    var body =
+        TextFile.readAscii(file)
+            .replaceAll("(?s)\\A.*?-----BEGIN PRIVATE KEY-----|-----END PRIVATE KEY-----.*", "")
+            .replaceAll("\\s", "");
     byte[] bytes;
     try {
       bytes = Base64.getDecoder().decode(body);

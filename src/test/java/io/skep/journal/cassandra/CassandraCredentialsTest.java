@@ -6,14 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.datastax.oss.driver.api.core.auth.AuthenticationException;
 import com.datastax.oss.driver.api.core.metadata.EndPoint;
 import com.datastax.oss.driver.internal.core.metadata.DefaultEndPoint;
+import io.skep.ca.RootCa;
+import io.skep.testbed.SavedAs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Where user name and password come from, and that they appear in no output. */
 final class CassandraCredentialsTest {
@@ -31,6 +37,22 @@ final class CassandraCredentialsTest {
         .containsExactly('2');
     assertThat(cassandraCredentials.getCredentials(CASSANDRA, "any").getUsername())
         .containsExactly('u');
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void filesAreReadHoweverTheyWereSaved(SavedAs way) throws IOException {
+    var file = way.write(dir.resolve("c"), "username = u\npassword = ü\n\n");
+    var read = new CassandraCredentials(Optional.of(file), Map.of()).getCredentials(CASSANDRA, "");
+    assertThat(read.getUsername()).containsExactly('u');
+    assertThat(read.getPassword()).containsExactly('ü');
+
+    var ca = RootCa.create(Instant.now(), new SecureRandom());
+    var certificate = way.write(dir.resolve("cert"), ca.certificate() + "\n\n");
+    var key = way.write(dir.resolve("key"), "Bag Attributes: none\n" + ca.key() + "\n\n");
+    var client = Optional.of(new TlsFiles.Client(certificate, key));
+    assertThat(new TlsFiles(Optional.of(certificate), client, true).context().getProtocol())
+        .isEqualTo("TLS");
   }
 
   @Test

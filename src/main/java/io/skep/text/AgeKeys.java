@@ -1,0 +1,61 @@
+package io.skep.text;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Reads files with the keys of backups. No message contains a key. */
+public final class AgeKeys {
+  private static final Pattern SECRET =
+      Pattern.compile("AGE-SECRET-KEY-1[0-9A-Z]+", Pattern.CASE_INSENSITIVE);
+  private static final Pattern PUBLIC = Pattern.compile("age1[0-9a-z]{58}");
+
+  private AgeKeys() {}
+
+  /**
+   * Returns the secret keys in a file, whatever stands around them: it may be the output of {@code
+   * skep backup} with or without {@code --json}, that of {@code age-keygen}, or somebody's notes.
+   *
+   * @throws IOException if there is none
+   */
+  public static List<String> secret(Path file) throws IOException {
+    List<String> keys =
+        SECRET
+            .matcher(TextFile.readAscii(file))
+            .results()
+            .map(key -> key.group().toUpperCase(Locale.ROOT))
+            .toList();
+    if (keys.isEmpty()) {
+      throw new IOException(file + " has no secret key (expected: a line AGE-SECRET-KEY-1...)");
+    }
+    return keys;
+  }
+
+  /**
+   * Returns the public keys in a file that has one on each line; comments begin with {@code #}.
+   *
+   * @throws IOException if there is none, or a line has anything else: whoever it was meant for
+   *     could not open the backup
+   */
+  public static List<String> recipients(Path file) throws IOException {
+    List<String> lines = TextFile.readAscii(file).lines().toList();
+    List<String> keys = new ArrayList<>();
+    for (int line = 0; line < lines.size(); line++) {
+      String key = TextFile.trimmed(lines.get(line).split("#", 2)[0]).toLowerCase(Locale.ROOT);
+      if (PUBLIC.matcher(key).matches()) {
+        keys.add(key);
+      } else if (!key.isEmpty()) {
+        String found = SECRET.matcher(key).find() ? "a secret key" : "no key";
+        throw new IOException(
+            file + ": line " + (line + 1) + " is " + found + " (expected: a public key, age1...)");
+      }
+    }
+    if (keys.isEmpty()) {
+      throw new IOException(file + " has no key (expected: a public key, age1..., on each line)");
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,147 @@
+package io.skep.text;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_32BE;
+import static java.nio.charset.StandardCharsets.UTF_32LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Reads text however an editor or a shell has saved it: in UTF-8, UTF-16 or UTF-32, with or without
+ * a byte order mark, and with the line ends of any system. The message of each {@link IOException}
+ * names the file, is meant for users, and quotes nothing of the content.
+ */
+public final class TextFile {
+  private static final int LARGEST_MIB = 16;
+  private static final int HEAD = 4;
+  private static final String MARK = "\uFEFF";
+
+  /** Files that were joined with {@code cat} have a mark at the start of each part. */
+  private static final Pattern MARKS = Pattern.compile("(?m)^" + MARK + "+");
+
+  private static final Pattern LINE_END = Pattern.compile("\r{1,2}\n|\r");
+
+  /** What copying from a web page or a document adds, and {@link String#strip} leaves. */
+  private static final String INVISIBLE = MARK + "\u00A0\u200B\u202F";
+
+  private TextFile() {}
+
+  /** The file is in none of the encodings. */
+  public static final class NotText extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private NotText(String message) {
+      super(message);
+    }
+  }
+
+  /**
+   * Returns the text, with {@code \n} as the end of lines.
+   *
+   * @throws NotText rather than guess a code page, which would change a password or a label
+   */
+  public static String read(Path file) throws IOException {
+    byte[] bytes = bytes(file);
+    Charset charset = charset(bytes);
+    CharBuffer text = CharBuffer.allocate(bytes.length);
+    boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
+    String read = normal(text.flip().toString());
+    if (failed) {
+      long line = 1 + read.chars().filter(each -> each == '\n').count();
+      throw new NotText(
+          file + ": line " + line + " is not " + charset + " (expected: a file saved as UTF-8)");
+    }
+    return read;
+  }
+
+  /**
+   * Like {@link #read}, for files in which only ASCII has a meaning, such as keys and addresses.
+   * Their comments may be in any code page.
+   */
+  public static String readAscii(Path file) throws IOException {
+    byte[] bytes = bytes(file);
+    return normal(new String(bytes, charset(bytes)));
+  }
+
+  /** Decodes a stream of any length. What is not in its encoding becomes U+FFFD. */
+  public static BufferedReader reader(InputStream stream) throws IOException {
+    PushbackInputStream in = new PushbackInputStream(stream, HEAD);
+    byte[] head = in.readNBytes(HEAD);
+    Charset charset = charset(head);
+    int mark = startsWithMark(head, charset) ? MARK.getBytes(charset).length : 0;
+    in.unread(head, mark, head.length - mark);
+    return new BufferedReader(new InputStreamReader(in, charset));
+  }
+
+  /** Returns a value without the blanks and invisible characters around it. */
+  public static String trimmed(String value) {
+    int start = 0;
+    int end = value.length();
+    while (start < end && isBlank(value.charAt(start))) {
+      start++;
+    }
+    while (end > start && isBlank(value.charAt(end - 1))) {
+      end--;
+    }
+    return value.substring(start, end);
+  }
+
+  private static boolean isBlank(char character) {
+    return Character.isWhitespace(character) || INVISIBLE.indexOf(character) >= 0;
+  }
+
+  private static String normal(String text) {
+    return MARKS.matcher(LINE_END.matcher(text).replaceAll("\n")).replaceAll("");
+  }
+
+  /** Without a mark, UTF-16 shows by the zero in its first character, if that is ASCII. */
+  private static Charset charset(byte[] head) {
+    for (Charset charset : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
+      if (startsWithMark(head, charset)) {
+        return charset;
+      }
+    }
+    if (head.length < 2 || (head[0] == 0) == (head[1] == 0)) {
+      return UTF_8;
+    }
+    return head[0] == 0 ? UTF_16BE : UTF_16LE;
+  }
+
+  private static boolean startsWithMark(byte[] head, Charset charset) {
+    byte[] mark = MARK.getBytes(charset);
+    return head.length >= mark.length && Arrays.equals(head, 0, mark.length, mark, 0, mark.length);
+  }
+
+  private static byte[] bytes(Path file) throws IOException {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = in.readNBytes((LARGEST_MIB << 20) + 1);
+    } catch (NoSuchFileException e) {
+      throw new IOException(file + " cannot be read: no such file", e);
+    } catch (AccessDeniedException e) {
+      throw new IOException(file + " cannot be read: permission denied", e);
+    } catch (IOException e) {
+      throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+    }
+    if (bytes.length > LARGEST_MIB << 20) {
+      throw new NotText(file + " is too large (expected: at most " + LARGEST_MIB + " MiB of text)");
+    }
+    return bytes;
+  }
+}
