@@ -7,7 +7,6 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -167,12 +166,8 @@ final class PlanCommand {
         .formatted(now.path("ID").asText(), now.at("/Version/Index").asLong());
   }
 
-  private static ObjectNode read(Path file) {
-    try {
-      return object(ApiClient.JSON.readTree(Files.readString(file)));
-    } catch (IOException e) {
-      throw new CommandFailed(file + ": " + e.getMessage());
-    }
+  private ObjectNode read(Path file) {
+    return SpecFile.read(file, spec.commandLine().getErr());
   }
 
   private static ObjectNode object(JsonNode node) {

@@ -8,7 +8,6 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneId;
@@ -97,16 +96,9 @@ final class WhatIfCommand implements Callable<Integer> {
       nodes.add(ApiClient.JSON.<JsonNode>valueToTree(NodeSize.parse(size)));
     }
     ObjectNode all = question.putObject("specs");
-    specs.forEach((service, file) -> all.set(service, read(file)));
+    specs.forEach(
+        (service, file) -> all.set(service, SpecFile.read(file, spec.commandLine().getErr())));
     return question;
-  }
-
-  private static JsonNode read(Path file) {
-    try {
-      return ApiClient.JSON.readTree(Files.readString(file));
-    } catch (IOException e) {
-      throw new CommandFailed(file + ": " + e.getMessage());
-    }
   }
 
   /** Returns the report; shows the progress until it is there. */

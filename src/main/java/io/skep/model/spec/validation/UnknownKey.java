@@ -1,0 +1,59 @@
+package io.skep.model.spec.validation;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.model.Spelling;
+import io.skep.model.spec.ServiceSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key in the JSON of a spec that the API ignores, as Docker's does.
+ *
+ * @param path such as {@code Mode.Replicated.Replica}
+ * @param meant the known key at that place that is spelled almost the same; null if there is none
+ */
+public record UnknownKey(String path, @Nullable String meant) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Returns those of a service's spec, in the order of the text. */
+  public static List<UnknownKey> inService(JsonNode spec) {
+    List<UnknownKey> found = new ArrayList<>();
+    collect(spec, JSON.constructType(ServiceSpec.class), "", found);
+    return found;
+  }
+
+  private static void collect(JsonNode node, JavaType type, String path, List<UnknownKey> found) {
+    if (type.isCollectionLikeType() && node.isArray()) {
+      for (int index = 0; index < node.size(); index++) {
+        collect(node.get(index), type.getContentType(), path + "[" + index + "]", found);
+      }
+    } else if (type.isRecordType()) {
+      Map<String, JavaType> fields = fields(type);
+      node.forEachEntry(
+          (key, value) -> {
+            String place = path.isEmpty() ? key : path + "." + key;
+            JavaType field = fields.get(key);
+            if (field == null) {
+              found.add(new UnknownKey(place, Spelling.meant(key, fields.keySet()).orElse(null)));
+            } else {
+              collect(value, field, place, found);
+            }
+          });
+    }
+  }
+
+  /** The API ignores the case of keys. */
+  private static Map<String, JavaType> fields(JavaType type) {
+    Map<String, JavaType> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    JSON.getDeserializationConfig()
+        .introspect(type)
+        .findProperties()
+        .forEach(field -> fields.put(field.getName(), field.getPrimaryType()));
+    return fields;
+  }
+}
