@@ -11,6 +11,7 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.SecretReference;
+import io.skep.model.spec.validation.OwnLabels;
 import io.skep.model.spec.validation.Unsupported;
 import io.skep.model.template.Template;
 import io.skep.state.SwarmView;
@@ -29,6 +30,7 @@ final class ServiceWarnings {
   static @Nullable List<String> of(ActiveSwarm swarm, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>(Unsupported.warnings(spec));
     warnings.addAll(SocketLabels.warnings(spec));
+    warnings.addAll(OwnLabels.warnings(spec));
     SwarmView view = swarm.view().current();
     Optional<ContainerSpec> container =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec);

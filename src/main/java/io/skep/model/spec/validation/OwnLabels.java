@@ -1,0 +1,111 @@
+package io.skep.model.spec.validation;
+
+import io.skep.model.Immutable;
+import io.skep.model.Spelling;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.UpdateDeadline;
+import io.skep.model.spec.container.ContainerSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds labels of a service that are meant for Skep but do not do what their author expects. They
+ * only cause warnings, since Docker accepts any label.
+ */
+public final class OwnLabels {
+  private static final String APPROVAL = "io.skep.approval";
+  private static final String MASQUERADE = "io.skep.mesh.masquerade";
+  private static final String CPU = "io.skep.autoscale.cpu";
+  private static final String MEMORY = "io.skep.autoscale.memory";
+
+  private static final List<String> ALSO_ON_CONTAINERS =
+      List.of(DataPolicy.LABEL, SocketLabels.SOCKET, SocketLabels.ROLE);
+
+  /** All that have a meaning on a service. */
+  static final List<String> KNOWN =
+      Stream.concat(
+              ALSO_ON_CONTAINERS.stream(),
+              Stream.of(
+                  APPROVAL,
+                  MASQUERADE,
+                  CPU,
+                  MEMORY,
+                  UpdateDeadline.LABEL,
+                  "io.skep.autoscale.cooldown",
+                  "io.skep.autoscale.max",
+                  "io.skep.autoscale.min",
+                  "io.skep.autoscale.query",
+                  "io.skep.autoscale.target",
+                  "io.skep.cron",
+                  "io.skep.cron.timezone",
+                  "io.skep.image.track",
+                  "io.skep.rebalance"))
+          .toList();
+
+  private OwnLabels() {}
+
+  /** Returns the warnings. */
+  public static List<String> warnings(ServiceSpec spec) {
+    List<String> warnings = new ArrayList<>();
+    Map<String, String> ofService = Immutable.sortedOrEmpty(spec.labels());
+    ofService.forEach(
+        (key, value) -> unknown(key).or(() -> oddValue(key, value)).ifPresent(warnings::add));
+    Optional.ofNullable(spec.taskTemplate())
+        .map(TaskSpec::containerSpec)
+        .map(ContainerSpec::labels)
+        .orElse(Map.of())
+        .keySet()
+        .stream()
+        .filter(key -> !ofService.containsKey(key))
+        .forEach(key -> unknown(key).or(() -> misplaced(key)).ifPresent(warnings::add));
+    return warnings;
+  }
+
+  private static Optional<String> unknown(String key) {
+    if (KNOWN.contains(key)) {
+      return Optional.empty();
+    }
+    Optional<String> meant =
+        Spelling.meant(key, KNOWN).or(() -> Optional.of("io." + key).filter(KNOWN::contains));
+    if (meant.isEmpty() && !key.toLowerCase(Locale.ROOT).startsWith("io.skep.")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "label %s is unknown and has no effect%s"
+            .formatted(
+                key.replaceAll("\\p{C}", "?"),
+                meant.map(name -> "; did you mean " + name + "?").orElse("")));
+  }
+
+  private static Optional<String> misplaced(String key) {
+    return Optional.of(key)
+        .filter(name -> KNOWN.contains(name) && !ALSO_ON_CONTAINERS.contains(name))
+        .map(
+            name ->
+                "label "
+                    + name
+                    + " has no effect on containers (expected: on the service, by --label or"
+                    + " deploy.labels)");
+  }
+
+  private static Optional<String> oddValue(String key, String value) {
+    String trouble =
+        switch (key) {
+          case APPROVAL -> value.equals("required") ? "" : "protects nothing (expected: required)";
+          case MASQUERADE -> value.matches("true|false") ? "" : "has no effect (expected: true)";
+          case CPU -> value.matches("0\\.\\d+") ? "is in percent of a core, not in cores" : "";
+          case MEMORY -> value.matches("\\d{7,}") ? "is in MiB, not in bytes" : "";
+          default -> "";
+        };
+    return trouble.isEmpty()
+        ? Optional.empty()
+        : Optional.of("label " + key + "=" + value.replaceAll("\\p{C}", "?") + " " + trouble);
+  }
+}
