@@ -5,26 +5,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.BackupPlace.Kind;
+import io.skep.cli.BackupPlace.Saved;
+import io.skep.text.AgeKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,8 +36,7 @@ import picocli.CommandLine.Spec;
           + " another host."
     })
 final class BackupCommand implements Callable<Integer> {
-  private static final DateTimeFormatter NAME =
-      DateTimeFormatter.ofPattern("'skep-'yyyyMMdd'T'HHmmss.SSS'Z.age'").withZone(ZoneOffset.UTC);
+  private static final String STALE = "X-Skep-Stale";
 
   @Mixin private final ApiClientOptions options = new ApiClientOptions();
 
@@ -53,7 +46,7 @@ final class BackupCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "the file to write, or a directory in which a file with a timestamp in its name"
-              + " is created")
+              + " is created. An existing file is kept under another name")
   Path place = Path.of("");
 
   @Option(
@@ -71,79 +64,92 @@ final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "N",
-      description = "delete all but the newest N backups in the directory")
-  int keep = Integer.MAX_VALUE;
+      description = "delete all but the newest N backups in the directory, or of this FILE")
+  @Nullable Integer keep;
+
+  @Option(
+      names = "--allow-stale",
+      description =
+          "if this manager reaches no leader, save the events that it has. No earlier backup is"
+              + " deleted then")
+  boolean allowStale;
 
   @Override
   public Integer call() throws GeneralSecurityException {
-    if (keep < 1) {
+    if (keep != null && keep < 1) {
       throw new CommandFailed("--keep: " + keep + " (expected: at least 1)");
     }
-    if (recipientsFile != null && !Files.isReadable(recipientsFile)) {
-      throw new CommandFailed(
-          "--recipients-file: cannot read "
-              + recipientsFile
-              + " (expected: a file with one public key, age1..., per line)");
+    if (recipientsFile != null) {
+      recipients.addAll(read(recipientsFile));
     }
-    boolean isFolder = Files.isDirectory(place);
-    Path file = (isFolder ? place.resolve(NAME.format(Instant.now())) : place).toAbsolutePath();
-    ObjectNode result = ApiClient.JSON.createObjectNode().put("file", file.toString());
-    try {
-      if (recipientsFile != null) {
-        Files.readAllLines(recipientsFile).stream()
-            .map(String::strip)
-            .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-            .forEach(recipients::add);
-      } else if (recipients.isEmpty()) {
-        KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
-        recipients.add(pair.getPublic().toString());
-        result.put("recipient", recipients.getFirst()).put("key", pair.getPrivate().toString());
-      }
-      result.put("events", save(file));
+    BackupPlace target = new BackupPlace(place);
+    ObjectNode result = ApiClient.JSON.createObjectNode();
+    if (recipients.isEmpty()) {
+      KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
+      recipients.add(pair.getPublic().toString());
+      result.put("recipient", recipients.getFirst()).put("key", pair.getPrivate().toString());
+    }
+    try (ApiClient api = ApiClient.streaming(options.uri(System.getenv()), System.getenv());
+        Response response =
+            api.send(
+                Request.Method.POST,
+                "/skep/v1/backup",
+                ApiClient.JSON.writeValueAsString(Map.of("recipients", recipients)),
+                allowStale ? Map.of(STALE, "allowed") : Map.of())) {
+      boolean stale = response.getHeader(STALE) != null;
+      Saved saved = target.save(response.getBody(), kind(stale, result.has("key")), Instant.now());
+      result
+          .put("file", saved.file().toString())
+          .put("events", Long.parseLong(String.valueOf(response.getHeader("X-Skep-Events"))))
+          .put("stale", stale);
+      // The key comes first: whatever fails later, the backup must not be left without it.
       options.print(spec, result, out -> print(result, out));
-      if (isFolder) {
-        prune();
+      if (keep != null && !stale) {
+        target.prune(saved, keep);
       }
+      warn(stale, saved.earlier());
       return 0;
     } catch (IOException e) {
       throw new CommandFailed("backup to " + place + ": " + e);
     }
   }
 
-  /**
-   * Returns the number of events. An older file stays until the new one is whole and on the disk.
-   */
-  private long save(Path file) throws IOException {
-    Path folder = Objects.requireNonNull(file.getParent());
-    Path part = Files.createTempFile(folder, ".skep-", ".part");
-    part.toFile().deleteOnExit();
-    try (ApiClient api = ApiClient.streaming(options.uri(System.getenv()), System.getenv());
-        Response response =
-            api.send(
-                Request.Method.POST,
-                "/skep/v1/backup",
-                ApiClient.JSON.writeValueAsString(Map.of("recipients", recipients)));
-        FileChannel out = FileChannel.open(part, StandardOpenOption.WRITE);
-        FileChannel entries = FileChannel.open(folder)) {
-      response.getBody().transferTo(Channels.newOutputStream(out));
-      out.force(true);
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-      entries.force(true);
-      return Long.parseLong(String.valueOf(response.getHeader("X-Skep-Events")));
+  private static List<String> read(Path file) {
+    if (!Files.isReadable(file)) {
+      throw new CommandFailed(
+          "--recipients-file: cannot read "
+              + file
+              + " (expected: a file with one public key, age1..., per line)");
+    }
+    try {
+      return AgeKeys.recipients(file);
+    } catch (IOException e) {
+      throw new CommandFailed("--recipients-file: " + e.getMessage());
     }
   }
 
-  private void prune() throws IOException {
-    try (Stream<Path> files = Files.list(place)) {
-      for (Path old :
-          files
-              .filter(each -> each.toString().matches(".*/skep-\\d{8}T[\\d.]{10}Z\\.age"))
-              .sorted(Comparator.reverseOrder())
-              .skip(keep)
-              .toList()) {
-        Files.delete(old);
-      }
+  private Kind kind(boolean stale, boolean hasNewKey) {
+    if (stale) {
+      return Kind.STALE;
     }
+    return hasNewKey || keep != null ? Kind.SINGLE : Kind.ROUTINE;
+  }
+
+  /** The standard output may be a key file, so this goes to the standard error. */
+  private void warn(boolean stale, @Nullable Path earlier) {
+    PrintWriter err = spec.commandLine().getErr();
+    if (stale) {
+      err.println(
+          "skep: warning: this manager reaches no leader, so the backup may lack acknowledged"
+              + " changes; no earlier backup was deleted");
+    }
+    if (earlier != null && keep == null && !earlier.toString().endsWith(BackupPlace.PREVIOUS)) {
+      err.println(
+          "skep: the earlier file is kept as "
+              + earlier
+              + " (--keep N limits the earlier backups)");
+    }
+    err.flush();
   }
 
   /** The output is a key file, as age-keygen writes it. */

@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
@@ -54,19 +55,19 @@ final class Backup implements PastSource {
   record Header(int format, long events, NodeKeys.Shared keys) {}
 
   private final Path file;
-  private final String key;
+  private final List<String> keys;
   private final Header header;
 
   /**
    * Opens a backup.
    *
-   * @param key the secret key of one of its recipients
+   * @param keys secret keys, separated by blanks, of which one is that of a recipient
    * @throws StartupException if the key does not fit, or the file is no backup that this release
    *     can read
    */
-  Backup(Path file, String key) throws IOException {
+  Backup(Path file, String keys) throws IOException {
     this.file = file;
-    this.key = key.strip();
+    this.keys = List.of(keys.strip().split("\\s+"));
     try (FileChannel channel = FileChannel.open(file);
         JsonParser in = decrypt(channel)) {
       this.header = in.readValueAs(Header.class);
@@ -103,14 +104,14 @@ final class Backup implements PastSource {
 
   private JsonParser decrypt(FileChannel channel) throws IOException {
     try {
+      List<RecipientStanzaReader> readers = new ArrayList<>();
+      for (String key : keys) {
+        readers.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(key));
+      }
       return CBOR.createParser(
           new GZIPInputStream(
               Channels.newInputStream(
-                  new StandardDecryptingChannelFactory()
-                      .newDecryptingChannel(
-                          channel,
-                          List.of(
-                              X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(key))))));
+                  new StandardDecryptingChannelFactory().newDecryptingChannel(channel, readers))));
     } catch (GeneralSecurityException | IllegalArgumentException | BufferUnderflowException e) {
       throw new StartupException(
           file

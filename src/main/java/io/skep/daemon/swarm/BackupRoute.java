@@ -22,16 +22,20 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.apache.pekko.stream.javadsl.StreamConverters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /skep/v1/backup}: a {@link Backup} with all that was acknowledged before the request.
- * Without a leader it has what this manager has.
+ * If no leader confirms that, the request is refused, unless it accepts what this manager has.
  */
 public final class BackupRoute {
   /** The journal may delete a file while it is read. */
   private static final int ATTEMPTS = 3;
+
+  private static final String STALE = "X-Skep-Stale";
 
   private final SwarmHost host;
   private final Gate gate;
@@ -49,8 +53,25 @@ public final class BackupRoute {
     routes.post(
         "/skep/v1/backup",
         request ->
-            gate.upToDate(request)
-                .handleAsync((known, withoutLeader) -> answer(recipients(request)), reader));
+            Gate.upToDate(host).handleAsync((known, behind) -> answer(request, behind), reader));
+  }
+
+  /** Catching up is tried even if stale data is allowed, since it usually succeeds. */
+  private ApiResponse answer(ApiRequest request, @Nullable Throwable behind) {
+    List<RecipientStanzaWriter> recipients = recipients(request);
+    if (behind == null) {
+      return answer(recipients);
+    }
+    Throwable cause = behind instanceof CompletionException ? behind.getCause() : behind;
+    if (request.headers().value(STALE).filter("allowed"::equalsIgnoreCase).isEmpty()) {
+      throw new ApiException(
+          503,
+          "no backup was made, as this manager may lack acknowledged changes (expected: a manager"
+              + " in contact with the leader, or --allow-stale to save what this one has): "
+              + (cause instanceof ApiException refusal ? refusal.words() : cause));
+    }
+    return answer(recipients)
+        .with(STALE, "no leader has confirmed that this manager has all events");
   }
 
   private static List<RecipientStanzaWriter> recipients(ApiRequest request) {
