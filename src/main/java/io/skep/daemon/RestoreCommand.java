@@ -12,6 +12,8 @@ import io.skep.model.Cause;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
+import io.skep.text.AgeKeys;
+import io.skep.text.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -36,7 +38,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Create a swarm of one manager from a backup, or from a past moment of another swarm.",
-      "Without --take-over, the old swarm can keep running, and nodes must join the" + " new swarm."
+      "Without --take-over, the old swarm can keep running: nodes must join the new swarm,"
+          + " and its webhooks are stopped."
     })
 final class RestoreCommand implements Callable<Integer> {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -56,6 +59,9 @@ final class RestoreCommand implements Callable<Integer> {
           "keep the CA, join tokens and workers. Use it only if all old managers are"
               + " permanently gone; this host needs the address of one of them")
   private boolean takeOver;
+
+  @Option(names = "--drain", description = "start no tasks on the new manager, as for a drill")
+  private boolean drain;
 
   @Option(
       names = "--at",
@@ -115,9 +121,10 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (backup == null ? when.isEmpty() : export != null) {
+    if (backup == null ? when.isEmpty() && export == null : export != null) {
       throw new StartupException(
-          "nothing or too much to restore from (expected: the FILE of a backup, or --at WHEN)");
+          "nothing or too much to restore from (expected: the FILE of a backup, --export FILE, or"
+              + " --at WHEN)");
     }
     Path file = backup == null ? export : backup;
     Instant now = Instant.now();
@@ -131,7 +138,8 @@ final class RestoreCommand implements Callable<Integer> {
               to.toAbsolutePath(),
               listen,
               advertise,
-              takeOver);
+              takeOver,
+              drain);
       print(
           SwarmRestore.restore(
               request,
@@ -154,16 +162,25 @@ final class RestoreCommand implements Callable<Integer> {
     return export == null ? SwarmRestore.Source.DATA_DIRECTORY : SwarmRestore.Source.EXPORT;
   }
 
-  private Supplier<String> key(PrintWriter err) throws IOException {
+  private Supplier<String> key(PrintWriter err) {
     if (keyFile == null) {
       return backup == null ? UnlockKeyPrompt.on(err) : UnlockKeyPrompt.on(err, "the backup's key");
     }
-    String key =
-        Files.readAllLines(keyFile).stream()
-            .filter(line -> !line.isBlank() && !line.startsWith("#"))
-            .findFirst()
-            .orElse("");
-    return () -> key;
+    try {
+      String keys = backup == null ? unlockKey(keyFile) : String.join(" ", AgeKeys.secret(keyFile));
+      return () -> keys;
+    } catch (IOException e) {
+      throw new StartupException("--key-file: " + e.getMessage(), e);
+    }
+  }
+
+  private static String unlockKey(Path file) throws IOException {
+    return TextFile.readAscii(file)
+        .lines()
+        .map(TextFile::trimmed)
+        .filter(line -> line.startsWith("SWMKEY-"))
+        .findFirst()
+        .orElseThrow(() -> new IOException(file + " has no unlock key (expected: SWMKEY-1-...)"));
   }
 
   private static String moment(String text, Instant now) {
@@ -190,13 +207,21 @@ final class RestoreCommand implements Callable<Integer> {
               Map.of(
                   "event", restored.event(),
                   "services", restored.services(),
-                  "lost", restored.lost())));
+                  "lost", restored.lost(),
+                  "time", restored.time().toString(),
+                  "leftOut", restored.leftOut(),
+                  "stoppedWebhooks", restored.stoppedWebhooks(),
+                  "clientCaLost", restored.clientCaLost())));
     } else {
       out.printf(
           Locale.ROOT,
           "restored the swarm after event %d; services: %d%n",
           restored.event(),
           restored.services());
+      out.println(
+          "That event is of "
+              + restored.time()
+              + (restored.leftOut() == 0 ? "." : "; later events left out: " + restored.leftOut()));
       restored
           .lost()
           .forEach(
@@ -206,9 +231,32 @@ final class RestoreCommand implements Callable<Integer> {
                           + (export == null
                               ? " was removed since: its content is destroyed"
                               : " has no content, as the export has no keys")));
+      advise(restored, out);
       out.println("Start it with: skep daemon --data-dir " + to);
       out.println("With the package and its data directory: systemctl start skep");
     }
     out.flush();
+  }
+
+  private void advise(Restored restored, PrintWriter out) {
+    for (String name : restored.stoppedWebhooks()) {
+      out.println(
+          export == null
+              ? "Webhook %1$s is stopped until: skep subscription redeliver %1$s".formatted(name)
+              : "Webhook " + name + " is stopped, and its secret is lost: create it again.");
+    }
+    if (restored.clientCaLost()) {
+      out.println("The client CA has lost its key. After the start, run: skep access rotate-ca");
+    }
+    if (!takeOver) {
+      out.println(
+          "This is a separate swarm: it leaves the old one's webhooks, audit trail and discovery keys"
+              + " alone.");
+    }
+    if (!takeOver && !drain && restored.services() > 0) {
+      out.println(
+          "Its services and scheduled jobs will run here with their real secrets. For a drill"
+              + " without them, restore with --drain.");
+    }
   }
 }

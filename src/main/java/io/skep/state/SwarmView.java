@@ -334,6 +334,11 @@ public record SwarmView(
     return tasks;
   }
 
+  /** See {@link Cluster#separatedAfter}. */
+  public long separatedAfter() {
+    return cluster == null ? 0 : cluster.value().separatedAfter();
+  }
+
   /** The format of the events that may be written, see {@link Release#format}. */
   public int format() {
     return cluster == null ? Release.FIRST.format() : cluster.value().format();

@@ -204,8 +204,9 @@ final class Delivery implements Runnable {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    String body = CloudEvents.of(context.view().current()).wrap(event).toString();
-    return endpoint.send(id + "-" + event.index(), body.getBytes(StandardCharsets.UTF_8));
+    CloudEvents envelope = CloudEvents.of(context.view().current());
+    byte[] body = envelope.wrap(event).toString().getBytes(StandardCharsets.UTF_8);
+    return endpoint.send(id + "-" + envelope.uniqueId(event.index()), body);
   }
 
   private void acknowledge(long index) throws InterruptedException, ExecutionException {

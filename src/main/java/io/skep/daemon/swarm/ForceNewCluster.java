@@ -1,6 +1,9 @@
 package io.skep.daemon.swarm;
 
+import io.skep.api.ErrorResponses;
 import io.skep.daemon.manager.ManagerSystem;
+import io.skep.entity.cluster.Branch;
+import io.skep.entity.cluster.ClusterCommand.StartBranch;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
 import io.skep.entity.node.NodeCommand.UpdateNode;
@@ -26,13 +29,25 @@ import java.util.concurrent.CompletableFuture;
 final class ForceNewCluster {
   private ForceNewCluster() {}
 
-  /** Starts this node as the only manager, with all data that it has. */
-  static SwarmNode open(
-      SwarmState state, NodeKeys nodeKeys, SwarmNode.Surroundings around, Meta meta) {
+  /** Returns how to start a manager, which still runs, as the only one, with all data it has. */
+  static SwarmNode.Opening of(SwarmNode manager, SwarmNode.Surroundings around, Meta meta) {
+    SwarmState state = manager.state();
+    // Forcing also commits entries in whose place the other managers may have committed others.
+    long committed = manager.requireManager().system().journal().log().lastIndex();
+    return () -> open(state, manager.context().keys(), around, committed, meta);
+  }
+
+  private static SwarmNode open(
+      SwarmState state,
+      NodeKeys nodeKeys,
+      SwarmNode.Surroundings around,
+      long committed,
+      Meta meta) {
     SwarmNode alone = SwarmNode.opened(state, nodeKeys, around, GroupConfig.Start.FORCE_NEW_GROUP);
     try {
       ManagerSystem system = alone.requireManager().system();
       system.awaitLed(SwarmNode.FOUNDING);
+      startBranch(system, committed, meta);
       ManagerSystem.await(demoteOthers(state, system, meta), SwarmNode.FOUNDING);
       alone.begin();
       return alone;
@@ -40,6 +55,16 @@ final class ForceNewCluster {
       alone.close();
       throw e;
     }
+  }
+
+  private static void startBranch(ManagerSystem system, long after, Meta meta) {
+    Branch branch = new Branch(new IdSource(new SecureRandom()).next(), after, false);
+    ManagerSystem.await(
+        system
+            .commands()
+            .cluster(new StartBranch(branch), meta)
+            .thenAccept(ErrorResponses::requireDone),
+        SwarmNode.FOUNDING);
   }
 
   private static CompletableFuture<?> demoteOthers(

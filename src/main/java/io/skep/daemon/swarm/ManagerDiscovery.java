@@ -102,7 +102,11 @@ final class ManagerDiscovery {
           for (Discovery place :
               manager.leads() && !all.isEmpty() ? places : List.<Discovery>of()) {
             try {
-              place.announce(all);
+              if (manager.view().current().separatedAfter() > 0) {
+                place.announceUnlessTaken(all);
+              } else {
+                place.announce(all);
+              }
             } catch (IOException e) {
               report(e);
             }

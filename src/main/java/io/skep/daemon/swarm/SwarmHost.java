@@ -230,7 +230,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     SwarmState state = in.state();
     LOG.warn("forcing a new cluster with node {} as its only manager", state.nodeId());
     try {
-      replace(in, () -> ForceNewCluster.open(state, in.context().keys(), around(), meta));
+      replace(in, ForceNewCluster.of(in, around(), meta));
     } catch (IOException | StartupException e) {
       throw SwarmBootstrap.refusal(e);
     }

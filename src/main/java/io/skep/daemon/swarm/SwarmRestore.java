@@ -1,28 +1,10 @@
 package io.skep.daemon.swarm;
 
 import com.typesafe.config.Config;
-import io.skep.ca.JoinToken;
 import io.skep.ca.RootCa;
-import io.skep.ca.SecretCipher;
-import io.skep.ca.UnlockKey;
 import io.skep.daemon.DataDirectory;
 import io.skep.daemon.StartupException;
 import io.skep.daemon.manager.SwarmSecretBox;
-import io.skep.entity.cluster.Cluster;
-import io.skep.entity.cluster.ClusterCommand.FinishRootRotation;
-import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;
-import io.skep.entity.cluster.ClusterDecider;
-import io.skep.entity.cluster.RootChange;
-import io.skep.entity.cluster.RootRotation;
-import io.skep.entity.node.ManagerStatus;
-import io.skep.entity.node.Node;
-import io.skep.entity.node.NodeCommand.JoinNode;
-import io.skep.entity.node.NodeCommand.SetManagerStatus;
-import io.skep.entity.node.NodeCommand.SetNodeStatus;
-import io.skep.entity.node.NodeCommand.UpdateNode;
-import io.skep.entity.node.NodeDecider;
-import io.skep.entity.node.NodeState;
-import io.skep.entity.node.NodeStatus;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadCipher;
@@ -32,21 +14,16 @@ import io.skep.journal.copy.JournalCopy;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
-import io.skep.model.NodeId;
 import io.skep.model.Sealed;
-import io.skep.model.spec.node.NodeRole;
-import io.skep.model.spec.node.NodeSpec;
-import io.skep.model.spec.node.Reachability;
 import io.skep.state.SharedObjects;
 import io.skep.state.Versioned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  * one keeps its CA, tokens and workers instead.
  */
 public final class SwarmRestore {
-  private static final String SWARM = EntityKind.SWARM.persistenceId("swarm");
-
   private final SecureRandom random = new SecureRandom();
   private final PastSource old;
   private final PastSwarm past;
@@ -83,6 +58,7 @@ public final class SwarmRestore {
    * @param listen address and port that the new manager listens on
    * @param advertise at which other nodes reach it; null to choose the host's only address
    * @param takeOver whether the workers of the old swarm are to obey the new manager
+   * @param drain whether the new manager gets no tasks
    */
   public record Request(
       String moment,
@@ -91,7 +67,20 @@ public final class SwarmRestore {
       Path to,
       String listen,
       @Nullable String advertise,
-      boolean takeOver) {}
+      boolean takeOver,
+      boolean drain) {
+    /** With a manager that gets tasks. */
+    public Request(
+        String moment,
+        Path from,
+        Source source,
+        Path to,
+        String listen,
+        @Nullable String advertise,
+        boolean takeOver) {
+      this(moment, from, source, to, listen, advertise, takeOver, false);
+    }
+  }
 
   /** What a swarm is restored from. */
   public enum Source {
@@ -104,17 +93,29 @@ public final class SwarmRestore {
    * The result.
    *
    * @param event the last event of the past
+   * @param time when that was written
+   * @param leftOut how many later events the source has
    * @param services how many services there are
    * @param lost secrets and configs without content, as their keys are missing: they were removed
    *     since, or the swarm was restored from an export
+   * @param stoppedWebhooks the names of their subscriptions
+   * @param clientCaLost whether access control is on, and the key of its CA is missing
    */
-  public record Restored(long event, int services, List<String> lost) {}
+  public record Restored(
+      long event,
+      Instant time,
+      long leftOut,
+      int services,
+      List<String> lost,
+      List<String> stoppedWebhooks,
+      boolean clientCaLost) {}
 
   /**
    * Restores a swarm. Its directory can be used only if this succeeds.
    *
    * @param all the complete configuration, with the settings of Cassandra if the events are there
-   * @param unlockKey asks for the key of a backup, or of a swarm that is locked
+   * @param unlockKey asks for the keys of a backup, separated by blanks, or the key of a swarm that
+   *     is locked
    * @throws StartupException if the moment is not in the log, or a directory or address cannot be
    *     used
    */
@@ -178,10 +179,13 @@ public final class SwarmRestore {
     SwarmBootstrap.certify(past.cluster().spec(), state, keys, ca, meta, random);
     PayloadCipher cipher = new AesGcmCipher(keys.journal().bytes());
     OfflineCommands commands = new OfflineCommands(past.last(), past.numbers(), cipher, meta);
+    RestoreEvents appended = new RestoreEvents(past, commands, request.takeOver());
+    List<String> stopped = List.of();
     if (!request.takeOver()) {
-      replaceCa(commands, keys.vault(), ca);
+      appended.replaceCa(keys.vault(), ca, old.hasOldKeys());
+      stopped = appended.stopWebhooks();
     }
-    replaceNodes(commands, state, request.takeOver());
+    appended.replaceNodes(state, request.drain());
     try (EventTarget target =
         RaftEventTarget.create(
             JournalOpening.folder(folder), state.nodeId().value(), state.raft())) {
@@ -195,7 +199,14 @@ public final class SwarmRestore {
     }
     JournalOpening.record(folder, JournalOpening.RAFT);
     state.write(folder); // last, since it makes the directory a swarm's
-    return new Restored(past.last().index(), past.view().services().size(), lost);
+    return new Restored(
+        past.last().index(),
+        Instant.ofEpochMilli(past.last().writtenAt()),
+        events.last() - past.last().index(),
+        past.view().services().size(),
+        lost,
+        stopped,
+        past.view().policy().ca() != null && !old.hasOldKeys());
   }
 
   private SwarmState state(Request request) throws IOException {
@@ -220,75 +231,6 @@ public final class SwarmRestore {
     }
     return RootCa.of(
         String.valueOf(past.cluster().tlsInfo().trustRoot()), keys.vault().open(key), meta.time());
-  }
-
-  /** Gives the swarm another CA and other tokens. */
-  private void replaceCa(OfflineCommands commands, SecretCipher cipher, RootCa ca) {
-    ClusterDecider decider = new ClusterDecider();
-    Cluster cluster = past.cluster();
-    // No node has to go over from one root to the other, so the new one need not be cross-signed.
-    RootRotation root =
-        new RootRotation(
-            ca.tlsInfo(),
-            cipher.seal(ca.key()),
-            ca.certificate(),
-            cipher.seal(JoinToken.create(ca.certificate(), random)),
-            cipher.seal(JoinToken.create(ca.certificate(), random)));
-    Cluster rotating =
-        commands.execute(
-            SWARM,
-            decider,
-            cluster,
-            new UpdateSwarm(
-                old.hasOldKeys() ? cluster.spec() : cluster.spec().withoutAutoLock(),
-                cluster.revision(),
-                null,
-                null,
-                old.hasOldKeys() ? null : cipher.seal(UnlockKey.create(random).text()),
-                new RootChange.GoOver(root)));
-    commands.execute(
-        SWARM,
-        decider,
-        rotating,
-        new FinishRootRotation(Objects.requireNonNull(ca.tlsInfo().certIssuerPublicKey())));
-  }
-
-  /** Adds the new manager, and marks the nodes as down that will not obey it. */
-  private void replaceNodes(OfflineCommands commands, SwarmState state, boolean keepWorkers) {
-    past.view()
-        .nodes()
-        .forEach(
-            (id, node) -> {
-              if (!keepWorkers || NodeRole.MANAGER.is(node.value().spec().role())) {
-                separate(commands, id, node.value());
-              }
-            });
-    commands.execute(
-        EntityKind.NODE.persistenceId(state.nodeId().value()),
-        new NodeDecider(state.nodeId().value()),
-        null,
-        new JoinNode(
-            new NodeSpec(null, Map.of(), NodeRole.MANAGER.toString(), "active"),
-            null,
-            new NodeStatus(NodeState.UNKNOWN, null, state.advertiseAddress()),
-            new ManagerStatus(true, Reachability.REACHABLE, state.advertised())));
-  }
-
-  private static void separate(OfflineCommands commands, NodeId id, Node node) {
-    String name = EntityKind.NODE.persistenceId(id.value());
-    NodeDecider decider = new NodeDecider(id.value());
-    NodeStatus down =
-        new NodeStatus(
-            NodeState.DOWN, "the swarm was restored without this node", node.status().address());
-    Node left = commands.execute(name, decider, node, new SetNodeStatus(down));
-    if (NodeRole.MANAGER.is(node.spec().role())) {
-      left = commands.execute(name, decider, left, new SetManagerStatus(null));
-      commands.execute(
-          name,
-          decider,
-          left,
-          new UpdateNode(node.spec().withRole(NodeRole.WORKER), node.revision()));
-    }
   }
 
   /** The objects that have keys of their own, by persistence id. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param rotation the next root CA; null if no rotation is in progress
  * @param passes join tokens besides the two of the swarm, by id
  * @param format that of the events which may be written, see {@link Release#format}
+ * @param branches those of the log, the oldest first
  * @param revision counts the changes of spec and tokens, from 1
  */
 public record Cluster(
@@ -40,12 +42,14 @@ public record Cluster(
     long subnetSize,
     long dataPathPort,
     int format,
+    List<Branch> branches,
     long revision,
     Instant createdAt,
     Instant updatedAt) {
-  /** Copies the map. */
+  /** Copies the collections. */
   public Cluster {
     passes = Immutable.sortedOrEmpty(passes);
+    branches = List.copyOf(branches);
   }
 
   static Cluster initialized(SwarmInitialized first, Instant now) {
@@ -63,6 +67,7 @@ public record Cluster(
         first.subnetSize(),
         first.dataPathPort(),
         Objects.requireNonNullElse(first.format(), Release.FIRST.format()),
+        List.of(),
         1,
         now,
         now);
@@ -86,6 +91,14 @@ public record Cluster(
     return passes.values().stream()
         .filter(pass -> pass.fingerprint().equals(fingerprint))
         .findFirst();
+  }
+
+  /**
+   * Returns the index of the last event that this swarm shares with another one which may still be
+   * running; 0 if it was not restored as a separate swarm.
+   */
+  public long separatedAfter() {
+    return branches.stream().filter(Branch::separate).mapToLong(Branch::after).max().orElse(0);
   }
 
   Cluster specifiedAs(SwarmSpec newSpec, Instant now) {
@@ -121,6 +134,7 @@ public record Cluster(
         subnetSize,
         dataPathPort,
         format,
+        branches,
         revision + 1,
         createdAt,
         now);
@@ -178,6 +192,7 @@ public record Cluster(
         subnetSize,
         dataPathPort,
         format,
+        branches,
         revision,
         createdAt,
         now);
@@ -208,14 +223,19 @@ public record Cluster(
   }
 
   Cluster upgradedTo(int newFormat) {
-    return unrevised(passes, newFormat);
+    return unrevised(passes, newFormat, branches);
+  }
+
+  Cluster branching(@Nullable Branch next) {
+    return unrevised(
+        passes, format, Stream.concat(branches.stream(), Stream.ofNullable(next)).toList());
   }
 
   private Cluster passing(Map<String, JoinPass> all) {
-    return unrevised(all, format);
+    return unrevised(all, format, branches);
   }
 
-  private Cluster unrevised(Map<String, JoinPass> all, int newFormat) {
+  private Cluster unrevised(Map<String, JoinPass> all, int newFormat, List<Branch> newBranches) {
     return new Cluster(
         id,
         spec,
@@ -230,6 +250,7 @@ public record Cluster(
         subnetSize,
         dataPathPort,
         newFormat,
+        newBranches,
         revision,
         createdAt,
         updatedAt);

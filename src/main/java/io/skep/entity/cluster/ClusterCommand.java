@@ -34,6 +34,9 @@ public sealed interface ClusterCommand {
    */
   record FinishRootRotation(String issuerPublicKey) implements ClusterCommand {}
 
+  /** Records that the log has branched. */
+  record StartBranch(Branch branch) implements ClusterCommand {}
+
   /** Adds a join pass, identified by the fingerprint of its token. */
   record IssueJoinPass(JoinPassIssued pass, Instant now) implements ClusterCommand {}
 

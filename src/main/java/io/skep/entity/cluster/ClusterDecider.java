@@ -6,6 +6,7 @@ import io.skep.entity.cluster.ClusterCommand.FinishUpgrade;
 import io.skep.entity.cluster.ClusterCommand.InitializeSwarm;
 import io.skep.entity.cluster.ClusterCommand.IssueJoinPass;
 import io.skep.entity.cluster.ClusterCommand.RevokeJoinPass;
+import io.skep.entity.cluster.ClusterCommand.StartBranch;
 import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;
 import io.skep.entity.cluster.ClusterCommand.UseJoinPass;
 import io.skep.entity.cluster.ClusterEvent.JoinPassIssued;
@@ -42,6 +43,10 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
       case InitializeSwarm again -> Decision.nothing();
       case UpdateSwarm update -> update(state, update);
       case FinishRootRotation finish -> finish(state, finish);
+      case StartBranch(Branch branch) ->
+          state.branches().contains(branch)
+              ? Decision.nothing()
+              : Decision.accept(new SwarmUpdated(state.spec(), branch));
       case IssueJoinPass issue -> JoinPasses.issue(state, issue);
       case UseJoinPass use -> JoinPasses.use(state, use);
       case RevokeJoinPass revoke -> JoinPasses.revoke(state, revoke);
@@ -90,7 +95,7 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
     }
     return switch (event) {
       case SwarmInitialized again -> state;
-      case SwarmUpdated e -> state.specifiedAs(e.spec(), meta.time());
+      case SwarmUpdated e -> state.specifiedAs(e.spec(), meta.time()).branching(e.branch());
       case JoinTokensRotated e -> state.admitting(e.workerToken(), e.managerToken(), meta.time());
       case UnlockKeyChanged e -> state.lockedBy(e.unlockKey(), meta.time());
       case RootRotationStarted e -> state.goingOverTo(e.rotation(), meta.time());

@@ -64,8 +64,20 @@ public sealed interface ClusterEvent {
     }
   }
 
-  /** A user changed the spec. */
-  record SwarmUpdated(SwarmSpec spec) implements ClusterEvent {}
+  /**
+   * A user changed the spec, or the log has branched.
+   *
+   * @param branch null for a change of the spec. It is no event of its own, because swarms of every
+   *     format are restored
+   */
+  record SwarmUpdated(
+      SwarmSpec spec, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Branch branch)
+      implements ClusterEvent {
+    /** A change of the spec. */
+    public SwarmUpdated(SwarmSpec spec) {
+      this(spec, null);
+    }
+  }
 
   /** Join tokens were replaced; null for one that stays valid. */
   record JoinTokensRotated(@Nullable Sealed workerToken, @Nullable Sealed managerToken)

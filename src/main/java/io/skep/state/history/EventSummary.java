@@ -2,6 +2,8 @@ package io.skep.state.history;
 
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.cluster.Branch;
+import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
@@ -75,6 +77,8 @@ public record EventSummary(String by, String subject, String deed, String detail
         String leader = new DisplayNames(after).node(new NodeId(event.node()));
         yield new EventSummary(by, "swarm", "", leader + " leads (term " + event.term() + ")");
       }
+      case ClusterEvent.SwarmUpdated(var spec, Branch branch) when branch != null ->
+          new EventSummary(by, "swarm", "", "the log branches after event " + branch.after());
       case SubscriptionEvent event ->
           new EventSummary(by, shared(before, after, logged), deed(logged), detail(event));
       default -> new EventSummary(by, shared(before, after, logged), deed(logged), "");
@@ -139,6 +143,7 @@ public record EventSummary(String by, String subject, String deed, String detail
   private static String detail(AccessEvent event) {
     return switch (event) {
       case AccessEvent.AccessEnabled it -> "";
+      case AccessEvent.ClientCaReplaced it -> "";
       case AccessEvent.RoleDefined it -> it.role() + " " + it.rules();
       case AccessEvent.RolesGranted it -> it.subject() + " " + it.roles();
       case AccessEvent.CredentialIssued it -> it.type() + " " + it.id() + " for " + it.subject();

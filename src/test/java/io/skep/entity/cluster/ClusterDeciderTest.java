@@ -11,15 +11,19 @@ import io.skep.entity.cluster.ClusterEvent.SwarmInitialized;
 import io.skep.entity.cluster.ClusterEvent.SwarmUpdated;
 import io.skep.entity.cluster.ClusterEvent.UnlockKeyChanged;
 import io.skep.entity.cluster.ClusterRejection.NoSwarm;
+import io.skep.model.Cause;
 import io.skep.model.ClusterId;
 import io.skep.model.Decision;
+import io.skep.model.Meta;
 import io.skep.model.ObjectRejection.OutOfSequence;
+import io.skep.model.Principal;
 import io.skep.model.Rejection.Code;
 import io.skep.model.Sealed;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.testdata.Life;
 import io.skep.testdata.Seeds;
 import io.skep.testdata.Specs;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,27 @@ final class ClusterDeciderTest {
 
   private final Life<ClusterCommand, ClusterEvent, Cluster> swarm =
       new Life<>(new ClusterDecider());
+
+  @Test
+  void aBranchIsRecordedOnceAndOutlivesLaterChanges() {
+    ClusterDecider decider = new ClusterDecider();
+    Meta meta = new Meta(Instant.EPOCH, Principal.system("test"), Cause.event(1));
+    Branch drill = new Branch("a", 7, true);
+    Cluster cluster = decider.apply(null, SWARM, meta);
+    assertThat(cluster.separatedAfter()).isZero();
+    for (ClusterEvent event :
+        List.of(
+            new SwarmUpdated(cluster.spec(), drill),
+            new SwarmUpdated(cluster.spec(), new Branch("b", 9, false)),
+            new SwarmUpdated(Specs.swarm("second")),
+            new ClusterEvent.RootKept(null))) {
+      cluster = decider.apply(cluster, event, meta);
+    }
+    assertThat(cluster.branches()).extracting(Branch::id).containsExactly("a", "b");
+    assertThat(cluster.separatedAfter()).isEqualTo(7);
+    assertThat(decider.decide(cluster, new ClusterCommand.StartBranch(drill)))
+        .isEqualTo(Decision.nothing());
+  }
 
   @Test
   void aSwarmIsInitializedOnce() {

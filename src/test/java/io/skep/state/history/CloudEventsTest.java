@@ -3,6 +3,7 @@ package io.skep.state.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.entity.cluster.Branch;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.journal.EventNames;
 import io.skep.journal.TermOpened;
@@ -12,6 +13,8 @@ import io.skep.model.Principal;
 import io.skep.model.Recorded;
 import io.skep.state.LoggedEvent;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each event has the attributes that CloudEvents 1.0 requires, and the data of the audit trail. */
 final class CloudEventsTest {
-  private static final CloudEvents ENVELOPE = new CloudEvents("/skep/swarms/abc");
+  private static final CloudEvents ENVELOPE = new CloudEvents("/skep/swarms/abc", List.of());
 
   static Stream<LoggedEvent> events() {
     return Stream.of(
@@ -37,6 +40,14 @@ final class CloudEventsTest {
     assertThat(json.path("source").asText()).isEqualTo("/skep/swarms/abc");
     assertThat(json.path("type").asText()).matches("io\\.skep\\.[a-z-]+\\.v1");
     assertThat(json.path("data")).isEqualTo(EventJson.of(event));
+  }
+
+  @Test
+  void theNewestBranchBeforeAnEventNamesIt() {
+    CloudEvents twice =
+        new CloudEvents("s", List.of(new Branch("a", 10, true), new Branch("b", 20, false)));
+    assertThat(LongStream.of(10, 11, 20, 21).mapToObj(twice::uniqueId))
+        .containsExactly("10", "a-11", "a-20", "b-21");
   }
 
   @Test

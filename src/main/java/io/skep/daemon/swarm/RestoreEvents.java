@@ -1,0 +1,147 @@
+package io.skep.daemon.swarm;
+
+import io.skep.ca.JoinToken;
+import io.skep.ca.RootCa;
+import io.skep.ca.SecretCipher;
+import io.skep.ca.UnlockKey;
+import io.skep.entity.cluster.Branch;
+import io.skep.entity.cluster.Cluster;
+import io.skep.entity.cluster.ClusterCommand.FinishRootRotation;
+import io.skep.entity.cluster.ClusterCommand.StartBranch;
+import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;
+import io.skep.entity.cluster.ClusterDecider;
+import io.skep.entity.cluster.RootChange;
+import io.skep.entity.cluster.RootRotation;
+import io.skep.entity.node.ManagerStatus;
+import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeCommand.JoinNode;
+import io.skep.entity.node.NodeCommand.SetManagerStatus;
+import io.skep.entity.node.NodeCommand.SetNodeStatus;
+import io.skep.entity.node.NodeCommand.UpdateNode;
+import io.skep.entity.node.NodeDecider;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.node.NodeStatus;
+import io.skep.entity.subscription.Subscription;
+import io.skep.entity.subscription.SubscriptionCommand.StopDelivery;
+import io.skep.entity.subscription.SubscriptionDecider;
+import io.skep.model.EntityKind;
+import io.skep.model.IdSource;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.spec.node.Reachability;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The events that a restore appends to the past. Its branch of the log begins with them. */
+final class RestoreEvents {
+  private static final String SWARM = EntityKind.SWARM.persistenceId("swarm");
+
+  private final SecureRandom random = new SecureRandom();
+  private final ClusterDecider decider = new ClusterDecider();
+  private final PastSwarm past;
+  private final OfflineCommands commands;
+  private final boolean takeOver;
+  private final Cluster cluster;
+
+  RestoreEvents(PastSwarm past, OfflineCommands commands, boolean takeOver) {
+    this.past = past;
+    this.commands = commands;
+    this.takeOver = takeOver;
+    Branch branch = new Branch(new IdSource(random).next(), past.last().index(), !takeOver);
+    this.cluster =
+        Objects.requireNonNull(
+            commands.execute(SWARM, decider, past.cluster(), new StartBranch(branch)));
+  }
+
+  /** Stops all webhooks, whose receivers belong to the old swarm, and returns their names. */
+  List<String> stopWebhooks() {
+    List<String> names = new ArrayList<>();
+    past.view()
+        .shared()
+        .subscriptions()
+        .forEach(
+            (id, entry) -> {
+              Subscription subscription = entry.value();
+              if (subscription.spec().webhook() != null) {
+                commands.execute(
+                    EntityKind.SUBSCRIPTION.persistenceId(id.value()),
+                    new SubscriptionDecider(id.value()),
+                    subscription,
+                    new StopDelivery("the swarm was restored without --take-over"));
+                names.add(subscription.name());
+              }
+            });
+    return names.stream().sorted().toList();
+  }
+
+  /** Gives the swarm another CA and other tokens. */
+  void replaceCa(SecretCipher cipher, RootCa ca, boolean hasOldKeys) {
+    // No node has to go over from one root to the other, so the new one need not be cross-signed.
+    RootRotation root =
+        new RootRotation(
+            ca.tlsInfo(),
+            cipher.seal(ca.key()),
+            ca.certificate(),
+            cipher.seal(JoinToken.create(ca.certificate(), random)),
+            cipher.seal(JoinToken.create(ca.certificate(), random)));
+    Cluster rotating =
+        commands.execute(
+            SWARM,
+            decider,
+            cluster,
+            new UpdateSwarm(
+                hasOldKeys ? cluster.spec() : cluster.spec().withoutAutoLock(),
+                cluster.revision(),
+                null,
+                null,
+                hasOldKeys ? null : cipher.seal(UnlockKey.create(random).text()),
+                new RootChange.GoOver(root)));
+    commands.execute(
+        SWARM,
+        decider,
+        rotating,
+        new FinishRootRotation(Objects.requireNonNull(ca.tlsInfo().certIssuerPublicKey())));
+  }
+
+  /** Adds the new manager, and marks the nodes as down that will not obey it. */
+  void replaceNodes(SwarmState state, boolean drain) {
+    past.view()
+        .nodes()
+        .forEach(
+            (id, node) -> {
+              if (!takeOver || NodeRole.MANAGER.is(node.value().spec().role())) {
+                separate(id, node.value());
+              }
+            });
+    commands.execute(
+        EntityKind.NODE.persistenceId(state.nodeId().value()),
+        new NodeDecider(state.nodeId().value()),
+        null,
+        new JoinNode(
+            new NodeSpec(null, Map.of(), NodeRole.MANAGER.toString(), drain ? "drain" : "active"),
+            null,
+            new NodeStatus(NodeState.UNKNOWN, null, state.advertiseAddress()),
+            new ManagerStatus(true, Reachability.REACHABLE, state.advertised())));
+  }
+
+  private void separate(NodeId id, Node node) {
+    String name = EntityKind.NODE.persistenceId(id.value());
+    NodeDecider ofNode = new NodeDecider(id.value());
+    NodeStatus down =
+        new NodeStatus(
+            NodeState.DOWN, "the swarm was restored without this node", node.status().address());
+    Node left = commands.execute(name, ofNode, node, new SetNodeStatus(down));
+    if (NodeRole.MANAGER.is(node.spec().role())) {
+      left = commands.execute(name, ofNode, left, new SetManagerStatus(null));
+      commands.execute(
+          name,
+          ofNode,
+          left,
+          new UpdateNode(node.spec().withRole(NodeRole.WORKER), node.revision()));
+    }
+  }
+}
