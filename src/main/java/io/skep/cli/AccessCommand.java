@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.ca.AtomicFile;
 import io.skep.ca.CertificateRequest;
+import io.skep.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -160,7 +161,7 @@ final class AccessCommand {
                   "ttlSeconds",
                   holder.seconds(),
                   "request",
-                  Files.readString(request)));
+                  TextFile.readAscii(request)));
       save(folder.resolve("ca.pem"), issued.path("ca").asText());
       save(folder.resolve("cert.pem"), issued.path("certificate").asText());
       options.print(
@@ -181,6 +182,27 @@ final class AccessCommand {
       throw new CommandFailed("access control is off: run 'skep access enable'");
     }
     options.print(spec, ca, out -> out.print(ca.asText()));
+  }
+
+  @Command(
+      name = "rotate-ca",
+      description =
+          "Replace the CA of clients, as after a restore from an export. All client"
+              + " certificates end; tokens stay valid.")
+  void rotateCa(
+      @Mixin ApiClientOptions options,
+      @Option(names = "--force", description = "also if client certificates are still valid")
+          boolean force) {
+    JsonNode rotated = post(options, "/rotate-ca?force=" + force, Map.of());
+    options.print(
+        spec,
+        rotated,
+        out -> {
+          out.println("The CA is replaced. Give all remote clients the new one: skep access ca");
+          if (!rotated.path("revoked").isEmpty()) {
+            out.println("These users need new certificates: " + words(rotated.path("revoked")));
+          }
+        });
   }
 
   @Command(

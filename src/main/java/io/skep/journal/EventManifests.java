@@ -155,6 +155,7 @@ final class EventManifests {
       case ACCESS ->
           Stream.of(
               entry(AccessEvent.AccessEnabled.class, "access-enabled", 1),
+              entry(AccessEvent.ClientCaReplaced.class, "client-ca-replaced", 1),
               entry(AccessEvent.RoleDefined.class, "role-defined", 1),
               entry(AccessEvent.RolesGranted.class, "roles-granted", 1),
               entry(AccessEvent.CredentialIssued.class, "credential-issued", 1),

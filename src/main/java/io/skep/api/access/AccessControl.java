@@ -245,7 +245,7 @@ public final class AccessControl implements RequestFilter {
     }
     // With a secret in it, so that the id tells nothing about the body.
     String id =
-        Tokens.fingerprint(swarm.secrets().open(ca.key()) + wanted.identity())
+        Tokens.fingerprint(ClientCaKey.of(swarm, ca) + wanted.identity())
             .substring(0, APPROVAL_DIGITS);
     Instant now = Instant.now();
     if (policy.approval(id, now).map(Approval::approver).isEmpty()) {

@@ -21,6 +21,7 @@ import io.skep.ca.PkiException;
 import io.skep.ca.RootCa;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
+import io.skep.entity.access.AccessEvent.ClientCaReplaced;
 import io.skep.entity.access.AccessEvent.CredentialIssued;
 import io.skep.entity.access.AccessEvent.CredentialRevoked;
 import io.skep.entity.access.AccessEvent.ProtectionChanged;
@@ -61,6 +62,7 @@ public final class AccessRoutes {
               RootCa ca = RootCa.create(request.receivedAt(), new SecureRandom());
               return new AccessEnabled(ca.certificate(), gate.manager().secrets().seal(ca.key()));
             }));
+    routes.post(PATH + "/rotate-ca", change(this::rotateCa));
     routes.post(
         PATH + "/roles",
         change(
@@ -148,6 +150,25 @@ public final class AccessRoutes {
     return list.valueStream().map(JsonNode::asText).toList();
   }
 
+  private AccessEvent rotateCa(ApiRequest request, ObjectNode answer) {
+    List<String> holders =
+        policy().certificates().stream()
+            .filter(each -> request.receivedAt().isBefore(each.expiresAt()))
+            .map(CredentialIssued::subject)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!holders.isEmpty() && !request.query().flag("force")) {
+      throw new ApiException(
+          409,
+          "a new CA ends the client certificates of %s (expected: --force, then new certificates)"
+              .formatted(String.join(", ", holders)));
+    }
+    RootCa ca = RootCa.create(request.receivedAt(), new SecureRandom());
+    answer.put("ca", ca.certificate()).putPOJO("revoked", holders);
+    return new ClientCaReplaced(ca.certificate(), gate.manager().secrets().seal(ca.key()));
+  }
+
   private AccessEvent issue(ApiRequest request, ObjectNode answer) {
     JsonNode asked = request.json();
     AccessEnabled ca = policy().ca();
@@ -171,7 +192,7 @@ public final class AccessRoutes {
     }
     try {
       String certificate =
-          CertificateAuthority.of(ca.certificate(), gate.manager().secrets().open(ca.key()))
+          CertificateAuthority.of(ca.certificate(), ClientCaKey.of(gate.manager(), ca))
               .signForApi(
                   asked.path("request").asText(), subject, List.of(), request.receivedAt(), end);
       answer.put("certificate", certificate);

@@ -3,15 +3,16 @@ package io.skep.api.access;
 import com.typesafe.config.Config;
 import io.skep.api.ActiveSwarm;
 import io.skep.api.ObjectLookup;
+import io.skep.api.http.ApiException;
 import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.ca.CertificateAuthority;
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
+import io.skep.text.TextFile;
 import java.io.IOException;
 import java.net.NetworkInterface;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -58,7 +59,7 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
     if (last == null || !last.ca().equals(ca) || now.isAfter(last.time().plus(RENEWAL))) {
       try {
         last = new Made(ca, now, create(swarm, ca, now));
-      } catch (IOException | PkiException e) {
+      } catch (IOException | PkiException | ApiException e) {
         LOG.error("no certificate for the API, see skep.tls: {}", e.toString());
       }
     }
@@ -69,8 +70,8 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
     if (!settings.getString("certificate-file").isEmpty()) {
       return PemContext.of(
           ca.certificate(),
-          Files.readString(Path.of(settings.getString("certificate-file"))),
-          Files.readString(Path.of(settings.getString("key-file"))));
+          TextFile.readAscii(Path.of(settings.getString("certificate-file"))),
+          TextFile.readAscii(Path.of(settings.getString("key-file"))));
     }
     Set<String> hosts = new TreeSet<>(settings.getStringList("names"));
     hosts.add("localhost");
@@ -89,7 +90,7 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
     hosts.remove("");
     CertificateRequest own = CertificateRequest.create(new SecureRandom());
     String chain =
-        CertificateAuthority.of(ca.certificate(), swarm.secrets().open(ca.key()))
+        CertificateAuthority.of(ca.certificate(), ClientCaKey.of(swarm, ca))
             .signForApi(own.request(), "manager", hosts, now, now.plus(VALID));
     return PemContext.of(ca.certificate(), chain, own.key());
   }

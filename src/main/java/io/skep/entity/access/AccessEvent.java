@@ -18,6 +18,15 @@ public sealed interface AccessEvent {
    */
   record AccessEnabled(String certificate, Sealed key) implements AccessEvent {}
 
+  /**
+   * Another CA signs for the API's servers and clients from now on. All client certificates end,
+   * and so do approvals, whose ids depend on the key.
+   */
+  record ClientCaReplaced(String certificate, Sealed key) implements AccessEvent {
+    /** The first format of a swarm that has this event. */
+    public static final int FORMAT = 3;
+  }
+
   /** A role has these rules from now on; with none it is removed. */
   record RoleDefined(String role, List<String> rules) implements AccessEvent {}
 

@@ -78,6 +78,11 @@ public record Policy(
             .toList());
   }
 
+  /** Returns the credentials that are client certificates. */
+  public List<CredentialIssued> certificates() {
+    return credentials.values().stream().filter(each -> each.type().equals("certificate")).toList();
+  }
+
   /** Returns the names of all roles, sorted. */
   public Set<String> roleNames() {
     Set<String> names = new TreeSet<>(BUILT_IN.keySet());

@@ -4,6 +4,7 @@ import io.skep.access.Rule;
 import io.skep.entity.Decider;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
+import io.skep.entity.access.AccessEvent.ClientCaReplaced;
 import io.skep.entity.access.AccessEvent.CredentialIssued;
 import io.skep.entity.access.AccessEvent.CredentialRevoked;
 import io.skep.entity.access.AccessEvent.ProtectionChanged;
@@ -36,6 +37,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
     }
     return switch (command) {
       case AccessEnabled again -> Decision.nothing();
+      case ClientCaReplaced next -> Decision.accept(next);
       case RoleDefined role -> define(state, role);
       case RolesGranted grant -> grant(state, grant);
       case CredentialIssued issued ->
@@ -131,6 +133,11 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
     var approvals = new TreeMap<>(old.approvals());
     switch (event) {
       case AccessEnabled e -> ca = e;
+      case ClientCaReplaced e -> {
+        ca = new AccessEnabled(e.certificate(), e.key());
+        old.certificates().forEach(each -> credentials.remove(each.fingerprint()));
+        approvals.clear();
+      }
       case RoleDefined e -> roles.put(e.role(), e.rules());
       case RolesGranted e -> grants.put(e.subject(), e.roles());
       case CredentialIssued e -> credentials.put(e.fingerprint(), e);
