@@ -134,7 +134,11 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
 
   private static String read(Path file) {
     try {
-      return TextFile.read(file).strip();
+      String secret = TextFile.trimmed(TextFile.read(file));
+      if (secret.isEmpty()) {
+        throw new CommandFailed("secret-file: " + file + " is empty (expected: whsec_...)");
+      }
+      return secret;
     } catch (IOException e) {
       throw new CommandFailed("secret-file: " + e.getMessage());
     }

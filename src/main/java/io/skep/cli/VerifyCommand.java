@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -106,8 +107,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   private static Earlier earlier(Path old, List<VerifierKey> trusted) throws IOException {
     try {
-      SignedNote note =
-          isExport(old) ? noteOf(old) : SignedNote.parse(TextFile.read(old).strip() + "\n");
+      SignedNote note = isExport(old) ? noteOf(old) : savedNote(old);
       if (!trusted.isEmpty() && note.signedBy(trusted).isEmpty()) {
         throw new CommandFailed(old + " is not signed by " + trusted.getFirst());
       }
@@ -117,6 +117,15 @@ final class VerifyCommand implements Callable<Integer> {
     } catch (TextFile.NotText e) {
       throw new CommandFailed(old + " is neither an export nor a checkpoint");
     }
+  }
+
+  private static SignedNote savedNote(Path file) throws IOException {
+    return SignedNote.parse(
+        TextFile.read(file)
+            .strip()
+            .lines()
+            .map(String::strip)
+            .collect(Collectors.joining("\n", "", "\n")));
   }
 
   private static SignedNote noteOf(Path export) throws IOException, ForgedException {

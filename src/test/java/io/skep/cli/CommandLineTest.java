@@ -233,6 +233,22 @@ final class CommandLineTest {
   }
 
   @Test
+  void anEmptyFileIsNotTakenForTheWishToGetANewSecret(@TempDir Path directory) throws IOException {
+    String file = Files.writeString(directory.resolve("secret"), "\r\n").toString();
+    assertThat(
+            run(
+                    "subscription",
+                    "create",
+                    "ci",
+                    "--webhook",
+                    "http://127.0.0.1/",
+                    "--secret-file",
+                    file)
+                .err())
+        .contains(file + " is empty");
+  }
+
+  @Test
   void whatIfPrintsTheErrorAtTheEndOfItsProgress() {
     answers.put("/skep/v1/what-if", new Answer(200, "data: {\"error\":\"too long\"}\n\n"));
     assertThat(run("what-if", "--from", "3")).isEqualTo(new Said(1, "", "skep: too long\n"));

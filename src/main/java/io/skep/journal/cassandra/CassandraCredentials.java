@@ -23,6 +23,9 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
   static final String USERNAME = "SKEP_CASSANDRA_USERNAME";
   static final String PASSWORD = "SKEP_CASSANDRA_PASSWORD";
 
+  /** Nobody sees them in an editor. One that belongs to a password needs a backslash before it. */
+  private static final String BLANKS_AT_END = "(?m)(?<!\\\\)[ \\t]+$";
+
   private final Optional<Path> file;
   private final Map<String, String> environment;
 
@@ -44,7 +47,7 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
     }
     var read = new Properties();
     try {
-      read.load(new StringReader(TextFile.read(file.get())));
+      read.load(new StringReader(TextFile.read(file.get()).replaceAll(BLANKS_AT_END, "")));
     } catch (IOException e) {
       throw new AuthenticationException(endPoint, String.valueOf(e.getMessage()), e);
     } catch (IllegalArgumentException e) {

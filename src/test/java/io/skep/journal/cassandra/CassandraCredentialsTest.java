@@ -42,10 +42,10 @@ final class CassandraCredentialsTest {
   @ParameterizedTest
   @EnumSource
   void filesAreReadHoweverTheyWereSaved(SavedAs way) throws IOException {
-    var file = way.write(dir.resolve("c"), "username = u\npassword = ü\n\n");
+    var file = way.write(dir.resolve("c"), "username = u \npassword = ü\\  \n\n");
     var read = new CassandraCredentials(Optional.of(file), Map.of()).getCredentials(CASSANDRA, "");
     assertThat(read.getUsername()).containsExactly('u');
-    assertThat(read.getPassword()).containsExactly('ü');
+    assertThat(read.getPassword()).containsExactly('ü', ' ');
 
     var ca = RootCa.create(Instant.now(), new SecureRandom());
     var certificate = way.write(dir.resolve("cert"), ca.certificate() + "\n\n");
