@@ -71,8 +71,10 @@ final class RestoreDrillTest {
     try (LocalDaemon real = new LocalDaemon(folder.resolve("real"))) {
       real.init();
       Path secret = SavedAs.NOTEPAD.write(folder.resolve("secret"), SECRET + "\n");
-      String create = "subscription create ci --type config --webhook %s --secret-file %s";
-      real.skep(create.formatted(receiver.url(), secret).split(" ")).orThrow();
+      String create =
+          "subscription create ci --type config --webhook %s --secret-file %s"
+              .formatted(receiver.url(), secret);
+      real.skep(create.split(" ")).orThrow();
       String other = real.skep("backup", folder + "/backup").orThrow();
       String key = real.skep("backup", folder + "/backup").orThrow();
       SavedAs.POWERSHELL.write(folder.resolve("keys"), other + key);
@@ -126,11 +128,9 @@ final class RestoreDrillTest {
 
   private String restore(String to, String option) {
     String words =
-        "restore %1$s/backup --key-file %1$s/keys --to %1$s/%2$s --advertise-addr 127.0.0.1"
-            + " --listen-addr 127.0.0.1:%3$d %4$s";
-    return LocalDaemon.run(
-            DaemonMain.commandLine(),
-            words.formatted(folder, to, FreePorts.next(), option).split(" "))
-        .orThrow();
+        ("restore %1$s/backup --key-file %1$s/keys --to %1$s/%2$s --advertise-addr 127.0.0.1"
+                + " --listen-addr 127.0.0.1:%3$d %4$s")
+            .formatted(folder, to, FreePorts.next(), option);
+    return LocalDaemon.run(DaemonMain.commandLine(), words.split(" ")).orThrow();
   }
 }

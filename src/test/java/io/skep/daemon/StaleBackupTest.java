@@ -45,10 +45,10 @@ final class StaleBackupTest {
       assertThat(nightly.toFile().list()).hasSize(2).contains(good);
     }
     String file = LocalDaemon.json(Files.readString(folder.resolve("key"))).path("file").asText();
-    String restore = "restore %s --key-file %2$s/key --to %2$s/new --advertise-addr 127.0.0.1";
-    assertThat(
-            LocalDaemon.run(DaemonMain.commandLine(), restore.formatted(file, folder).split(" "))
-                .orThrow())
+    String restore =
+        "restore %s --key-file %2$s/key --to %2$s/new --advertise-addr 127.0.0.1"
+            .formatted(file, folder);
+    assertThat(LocalDaemon.run(DaemonMain.commandLine(), restore.split(" ")).orThrow())
         .contains("services: 1");
   }
 }

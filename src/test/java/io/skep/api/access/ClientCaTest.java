@@ -1,11 +1,13 @@
 package io.skep.api.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.ca.PemContext;
 import io.skep.daemon.DaemonMain;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,13 +39,10 @@ final class ClientCaTest {
       old.skep("export", "--out", folder + "/export").orThrow();
     }
     String restore =
-        "restore --export %1$s/export --to %1$s/new --advertise-addr 127.0.0.1"
-            + " --listen-addr 127.0.0.1:%2$d";
-    assertThat(
-            LocalDaemon.run(
-                    DaemonMain.commandLine(),
-                    restore.formatted(folder, FreePorts.next()).split(" "))
-                .orThrow())
+        ("restore --export %1$s/export --to %1$s/new --advertise-addr 127.0.0.1"
+                + " --listen-addr 127.0.0.1:%2$d")
+            .formatted(folder, FreePorts.next());
+    assertThat(LocalDaemon.run(DaemonMain.commandLine(), restore.split(" ")).orThrow())
         .contains("skep access rotate-ca");
     String tls = "skep.tls.listen = \"127.0.0.1:" + port + "\"";
     try (LocalDaemon swarm = new LocalDaemon(folder.resolve("new"), tls)) {
@@ -54,7 +54,20 @@ final class ClientCaTest {
       assertThat(status(pem("after/cert"), pem("after/key"), "")).isEqualTo(200);
       assertThat(status("", "", token)).isEqualTo(200);
       assertThat(swarm.get("/skep/v1/access").path("credentials")).hasSize(2);
-      assertThat(status(pem("before/cert"), pem("before/key"), "")).isEqualTo(401);
+      String old = pem("before/cert");
+      String key = pem("before/key");
+      assertThatThrownBy(() -> status(old, key, "")).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void theEventWaitsForTheEndOfAnUpgrade() throws IOException {
+    String release = "src/test/resources/releases/0.2.0.tar.gz";
+    Ran.of(LocalDaemon.SOON, List.of("tar", "-xf", release, "-C", folder.toString())).orThrow();
+    try (LocalDaemon swarm = new LocalDaemon(folder.resolve("data"))) {
+      swarm.skep("access", "enable").orThrow();
+      assertThat(swarm.skep("access", "rotate-ca", "--force").err())
+          .contains("skep upgrade finish");
     }
   }
 
