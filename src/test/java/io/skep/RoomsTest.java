@@ -49,12 +49,13 @@ final class RoomsTest {
     allow("model");
     allow("access", "model");
     allow("timer");
+    allow("text");
     allow("entity", "model");
     for (String kind : KINDS) {
       allow(kind, "model", "entity");
     }
     allow("entity.access", "model", "entity", "access");
-    allow("discovery");
+    allow("discovery", "text");
     allow("entity.secret", "model", "entity", "entity.payload");
     allow("entity.config", "model", "entity", "entity.payload");
     allowWithKinds("state", "model");
@@ -88,10 +89,10 @@ final class RoomsTest {
     allow("ca.control", "model", "access", "ca", "protocol");
     allow("raft", "model");
     allowWithKinds("journal", "model", "raft", "entity", "proof");
-    allow("journal.cassandra", "model", "raft", "journal");
-    allow("proof");
+    allow("journal.cassandra", "model", "raft", "journal", "text");
+    allow("proof", "text");
     allow("eventtree", "proof", "journal", "ca");
-    allow("cli", "model", "ca", "proof");
+    allow("cli", "model", "ca", "proof", "text");
   }
 
   /** These packages connect the others, so they may use all of them. */

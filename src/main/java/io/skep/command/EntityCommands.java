@@ -253,7 +253,11 @@ public final class EntityCommands implements Commands {
 
   @Override
   public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
-    return since(AccessEvent.FORMAT, () -> route(EntityKind.ACCESS, Policy.ID, change, meta));
+    int format =
+        change instanceof AccessEvent.ClientCaReplaced
+            ? AccessEvent.ClientCaReplaced.FORMAT
+            : AccessEvent.FORMAT;
+    return since(format, () -> route(EntityKind.ACCESS, Policy.ID, change, meta));
   }
 
   @Override
