@@ -23,8 +23,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "journal",
     mixinStandardHelpOptions = true,
-    description = "Work with the events of a stopped swarm.",
-    subcommands = JournalCommand.CopyCommand.class,
+    description = "Copy, check or repair the journal.",
+    subcommands = {
+      JournalCommand.CopyCommand.class,
+      KeyspaceCommand.Check.class,
+      KeyspaceCommand.Repair.class
+    },
     synopsisSubcommandLabel = "COMMAND")
 final class JournalCommand {
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -188,7 +188,7 @@ final class RestoreCommand implements Callable<Integer> {
     return isIndex ? text : Since.parse(text, now, ZoneId.systemDefault()).toString();
   }
 
-  private static Principal user() throws IOException {
+  static Principal user() throws IOException {
     Object uid = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     return Principal.user(System.getProperty("user.name"), ((Integer) uid).longValue());
   }

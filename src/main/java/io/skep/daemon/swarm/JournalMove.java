@@ -6,6 +6,8 @@ import io.skep.daemon.Settings.JournalKind;
 import io.skep.daemon.StartupException;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.cassandra.CassandraKeyspace;
+import io.skep.journal.cassandra.JournalRepair;
+import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
 import io.skep.journal.copy.JournalCopy;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -108,7 +111,21 @@ public final class JournalMove {
     return copied;
   }
 
+  /** A copy would make a loss at the end of the log final. */
+  private void requireWhole() throws IOException {
+    try (JournalRepair keyspace = KeyspaceRepair.open(swarm, cassandra)) {
+      List<String> missing = keyspace.check().missing();
+      if (!missing.isEmpty()) {
+        throw new CopyFailedException(
+            "Cassandra has lost "
+                + missing.getFirst()
+                + " (expected: all events; see 'skep journal check')");
+      }
+    }
+  }
+
   private Copied toRaft() throws IOException {
+    requireWhole();
     Path journal = JournalOpening.folder(swarm.folder());
     Path next = unfinished("target");
     Copied copied;

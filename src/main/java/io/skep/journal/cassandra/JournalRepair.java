@@ -3,6 +3,7 @@ package io.skep.journal.cassandra;
 import com.datastax.oss.driver.api.core.DriverException;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
+import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.EventSource;
 import java.io.IOException;
@@ -37,6 +38,17 @@ public final class JournalRepair implements AutoCloseable {
    * @param missing what the keyspace lacks, in words; empty if it is whole
    */
   public record Findings(long events, long whole, List<String> missing) {}
+
+  /** Creates the events that record an accepted loss in the log. */
+  public interface Notice {
+    /**
+     * Returns the events that follow the last one of the log, in its term.
+     *
+     * @param lost what is given up, in words
+     * @param shared the index of the last event before the lost ones
+     */
+    List<CopiedEvent> of(EventSource log, List<String> lost, long shared);
+  }
 
   JournalRepair(Tables tables, KeyspaceScans scans, PayloadCipher cipher, TailFiles files) {
     this.tables = tables;
@@ -95,9 +107,9 @@ public final class JournalRepair implements AutoCloseable {
    *     nothing was given up
    * @throws CopyFailedException if valid events follow a hole
    */
-  public Optional<Path> acceptLoss(String node, Instant now) throws IOException {
+  public Optional<Path> acceptLoss(String node, Instant now, Notice notice) throws IOException {
     var seen = files.seen();
-    boolean gaveUp = asking(() -> giveUp(LogSurvey.of(tables, scans, seen), node, now));
+    boolean gaveUp = asking(() -> giveUp(LogSurvey.of(tables, scans, seen), node, now, notice));
     if (!gaveUp || !Files.exists(files.folder())) {
       return Optional.empty();
     }
@@ -113,7 +125,7 @@ public final class JournalRepair implements AutoCloseable {
     return Optional.of(Files.move(files.folder(), aside, StandardCopyOption.ATOMIC_MOVE));
   }
 
-  private boolean giveUp(LogSurvey survey, String node, Instant now) {
+  private boolean giveUp(LogSurvey survey, String node, Instant now, Notice notice) {
     var holes = survey.holes();
     if (holes.isEmpty() && survey.replaced().isEmpty()) {
       return false;
@@ -128,15 +140,23 @@ public final class JournalRepair implements AutoCloseable {
     }
     // They may contain the lost events.
     scans.deleteSnapshots();
-    if (!holes.isEmpty()) {
-      closeLog(survey, node, now);
+    long last = closeLog(survey, node, now);
+    long shared =
+        survey.replaced().stream().mapToLong(loss -> loss.from() - 1).reduce(last, Math::min);
+    try (var log = new CassandraEventSource(tables, () -> {})) {
+      var rows = notice.of(log, survey.words(), shared).stream().map(LogRow::of).toList();
+      tables.entityRows().write(rows);
+      tables.log().write(rows);
     }
     tables.reports().all().forEach(tables.reports()::remove);
     return true;
   }
 
-  /** Opens a term after the last whole write, so that no row of the lost ones counts again. */
-  private void closeLog(LogSurvey survey, String node, Instant now) {
+  /**
+   * Opens a term after the last whole write, so that no row of the lost ones counts again. Returns
+   * the index of that write.
+   */
+  private long closeLog(LogSurvey survey, String node, Instant now) {
     long last;
     try (var source = new CassandraEventSource(tables, () -> {})) {
       last = source.last();
@@ -157,6 +177,7 @@ public final class JournalRepair implements AutoCloseable {
             List.of(
                 LogRow.termOpened(
                     last + 1, new TermOpened(term, node), process, now.toEpochMilli())));
+    return last;
   }
 
   private static <T> T asking(Supplier<T> work) {

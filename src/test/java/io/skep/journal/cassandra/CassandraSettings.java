@@ -21,15 +21,18 @@ public final class CassandraSettings {
 
   /** Returns the settings for this server and this keyspace, which is created if it is missing. */
   public static Config own(CassandraServer server, String keyspace) {
-    return ConfigFactory.parseString(
-        """
+    return ConfigFactory.parseString(lines(server, keyspace));
+  }
+
+  static String lines(CassandraServer server, String keyspace) {
+    return """
         skep.journal = cassandra
         skep.cassandra.contact-points = ["%s"]
         skep.cassandra.keyspace = "%s"
         skep.cassandra.create-schema = on
         skep.cassandra.replication-factor = 1
         """
-            .formatted(server.contactPoint(), keyspace));
+        .formatted(server.contactPoint(), keyspace);
   }
 
   /** Returns a complete configuration, with a new directory for elections. */

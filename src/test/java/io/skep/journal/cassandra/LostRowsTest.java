@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cassandra")
 final class LostRowsTest {
   private static final PayloadCipher CIPHER = new PlainCipher(1);
+  private static final JournalRepair.Notice NO_NOTICE = (log, lost, shared) -> List.of();
 
   private final TestKeyspace keyspace = new TestKeyspace();
 
@@ -71,7 +72,7 @@ final class LostRowsTest {
       fresh.won(2);
       assertThat(fresh.awaitLoss()).contains("has lost event 3 of the log");
       assertThat(fresh.journal().leadership().isReady()).isFalse();
-      assertThatThrownBy(() -> repair.acceptLoss("m2", Instant.EPOCH))
+      assertThatThrownBy(() -> repair.acceptLoss("m2", Instant.EPOCH, NO_NOTICE))
           .isInstanceOf(CopyFailedException.class)
           .hasMessageContaining("skep restore --at 2");
       assertThat(repair.refill(null)).as("from the entity's own row").isEqualTo(1);
@@ -144,13 +145,14 @@ final class LostRowsTest {
         assertThat(repair.check().missing())
             .containsExactly(
                 "events 3 to 4 of the log (term 2), replaced by those of a later leader");
-        repair.acceptLoss("m1", Instant.EPOCH);
+        repair.acceptLoss("m1", Instant.EPOCH, NO_NOTICE);
         assertThat(repair.check().missing()).isEmpty();
       }
+      fresh.awaitIndex(6); // the repair's term, and its own next one
       fresh.awaitWell();
       fresh.write("a", 3, "three");
       try (var returned = manager("m1")) {
-        returned.awaitIndex(5);
+        returned.awaitIndex(7);
         assertThat(returned.payloadsOf("a")).isEqualTo(List.of("one", "another two", "three"));
       }
     }
@@ -163,7 +165,7 @@ final class LostRowsTest {
     keyspace.loseLog(2, 4);
     keyspace.run("INSERT INTO ks.snapshots (persistence_id, sequence_nr) VALUES ('a', 2)");
     try (var repair = repair("m1")) {
-      repair.acceptLoss("m1", Instant.EPOCH);
+      repair.acceptLoss("m1", Instant.EPOCH, NO_NOTICE);
     }
     assertThat(keyspace.run("SELECT * FROM ks.snapshots")).isEmpty();
     try (var leader = manager("m1").elected(3)) {

@@ -11,17 +11,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A keyspace that a test changes behind the backs of its managers. */
-final class TestKeyspace implements AutoCloseable {
+public final class TestKeyspace implements AutoCloseable {
   final CassandraServer server = CassandraServer.shared();
   final String name = CassandraSettings.keyspace();
   private @Nullable CqlSession session;
+
+  /** The settings of a daemon whose events are here. */
+  public String lines() {
+    return CassandraSettings.lines(server, name);
+  }
+
+  /** The highest index that has a row. */
+  public long highest() {
+    return tables().log().highest(0);
+  }
 
   Config settings() {
     return CassandraSettings.own(server, name).withFallback(ConfigFactory.load());
   }
 
   /** Executes a statement in which {@code ks} stands for the keyspace. */
-  List<Row> run(String statement, Object... values) {
+  public List<Row> run(String statement, Object... values) {
     return session()
         .execute(SimpleStatement.newInstance(statement.replace("ks.", name + "."), values))
         .all();
@@ -32,7 +42,7 @@ final class TestKeyspace implements AutoCloseable {
   }
 
   /** Removes a range of the log, as if it had never been written. */
-  void loseLog(long from, long to) {
+  public void loseLog(long from, long to) {
     for (long bucket = from / LogTable.BUCKET; bucket <= to / LogTable.BUCKET; bucket++) {
       run(
           "DELETE FROM ks.skep_log WHERE bucket = ? AND log_index >= ? AND log_index <= ?",

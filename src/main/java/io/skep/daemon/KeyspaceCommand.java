@@ -1,0 +1,175 @@
+package io.skep.daemon;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.daemon.swarm.KeyspaceRepair;
+import io.skep.journal.EventUnreadableException;
+import io.skep.journal.cassandra.JournalRepair.Findings;
+import io.skep.journal.copy.CopyFailedException;
+import io.skep.text.AgeKeys;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** What {@code skep journal check} and {@code skep journal repair} have in common. */
+final class KeyspaceCommand {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int SHOWN = 20;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "the daemon's data directory (default: ${DEFAULT-VALUE})",
+      defaultValue = "/var/lib/skep")
+  private Path dataDir = Path.of("/var/lib/skep");
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "the daemon's configuration file, with the settings for Cassandra")
+  private @Nullable Path config;
+
+  @Option(names = "--json", description = "print JSON")
+  private boolean json;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  /** The command {@code skep journal check}. */
+  @Command(
+      name = "check",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Check that Cassandra has all events that were acknowledged.",
+        "Changes nothing, and the daemon may run. Exits with 1 if events are missing."
+      })
+  static final class Check implements Callable<Integer> {
+    @Mixin private KeyspaceCommand common = new KeyspaceCommand();
+
+    @Override
+    public Integer call() {
+      return common.run(
+          keyspace -> new Done(Map.of(), List.of(), "Run 'skep journal repair' to put them back."));
+    }
+  }
+
+  /** The command {@code skep journal repair}. */
+  @Command(
+      name = "repair",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Put back the events that Cassandra has lost, from this manager's copy or a backup.",
+        "The daemon may run. Exits with 1 if events are still missing."
+      })
+  static final class Repair implements Callable<Integer> {
+    @Parameters(arity = "0..1", paramLabel = "FILE", description = "a file from 'skep backup'")
+    private @Nullable Path backup;
+
+    @Option(
+        names = "--key-file",
+        paramLabel = "FILE",
+        description = "a file with the backup's secret key (default: prompt for the key)")
+    private @Nullable Path keyFile;
+
+    @Option(
+        names = "--accept-loss",
+        description =
+            "give up the newest events if they cannot be put back; stop all managers first")
+    private boolean acceptLoss;
+
+    @Mixin private KeyspaceCommand common = new KeyspaceCommand();
+
+    @Override
+    public Integer call() {
+      if (backup == null && keyFile != null) {
+        throw new StartupException(
+            "--key-file: " + keyFile + " (expected: only with the FILE of a backup)");
+      }
+      return common.run(this::repair);
+    }
+
+    private Done repair(KeyspaceRepair keyspace) throws IOException {
+      long restored = backup == null ? keyspace.refill() : keyspace.refill(backup, key());
+      List<String> lines = new ArrayList<>(List.of("events put back: " + restored));
+      List<String> givenUp = acceptLoss ? keyspace.check().missing() : List.of();
+      if (!givenUp.isEmpty()) {
+        Optional<Path> aside = keyspace.acceptLoss(Instant.now(), RestoreCommand.user());
+        givenUp.forEach(each -> lines.add("given up: " + each));
+        aside.ifPresent(
+            path -> lines.add("This manager's copy of the newest events is in " + path));
+      }
+      return new Done(
+          Map.of("restored", restored, "givenUp", givenUp),
+          lines,
+          "Run the repair on the other managers, or with a backup. For what no copy has, see docs/cassandra-repair.md.");
+    }
+
+    private String key() throws IOException {
+      return keyFile == null
+          ? UnlockKeyPrompt.on(common.spec.commandLine().getErr(), "the backup's key").get()
+          : String.join(" ", AgeKeys.secret(keyFile));
+    }
+  }
+
+  /**
+   * What a command has done before the final check.
+   *
+   * @param advice what to do if events are missing
+   */
+  private record Done(Map<String, Object> fields, List<String> lines, String advice) {}
+
+  private interface Work {
+    Done on(KeyspaceRepair keyspace) throws IOException;
+  }
+
+  private int run(Work work) {
+    PrintWriter err = spec.commandLine().getErr();
+    try (KeyspaceRepair keyspace =
+        new KeyspaceRepair(
+            dataDir.toAbsolutePath(), Settings.load(config).all(), UnlockKeyPrompt.on(err))) {
+      Done done = work.on(keyspace);
+      Findings found = keyspace.check();
+      print(done, found);
+      return found.missing().isEmpty() ? 0 : 1;
+    } catch (CopyFailedException | EventUnreadableException e) {
+      throw new StartupException(String.valueOf(e.getMessage()), e);
+    } catch (IOException | UncheckedIOException e) {
+      throw new StartupException("a file cannot be used: " + e, e);
+    }
+  }
+
+  private void print(Done done, Findings found) throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      Map<String, Object> fields = new TreeMap<>(done.fields());
+      fields.putAll(
+          Map.of("events", found.events(), "whole", found.whole(), "missing", found.missing()));
+      out.println(JSON.writeValueAsString(fields));
+    } else {
+      done.lines().forEach(out::println);
+      found.missing().stream().limit(SHOWN).forEach(each -> out.println("missing: " + each));
+      if (found.missing().size() > SHOWN) {
+        out.println("and " + (found.missing().size() - SHOWN) + " more, which --json lists");
+      }
+      out.println(
+          found.missing().isEmpty()
+              ? "Cassandra has all " + found.events() + " events."
+              : done.advice());
+    }
+    out.flush();
+  }
+}

@@ -1,0 +1,130 @@
+package io.skep.daemon.swarm;
+
+import com.typesafe.config.Config;
+import io.skep.daemon.DataDirectory;
+import io.skep.daemon.StartupException;
+import io.skep.entity.cluster.Branch;
+import io.skep.entity.cluster.ClusterCommand.StartBranch;
+import io.skep.entity.cluster.ClusterDecider;
+import io.skep.journal.EventUnreadableException;
+import io.skep.journal.cassandra.CassandraKeyspace;
+import io.skep.journal.cassandra.JournalRepair;
+import io.skep.journal.copy.CopiedEvent;
+import io.skep.journal.copy.EventSource;
+import io.skep.model.Cause;
+import io.skep.model.EntityKind;
+import io.skep.model.IdSource;
+import io.skep.model.Meta;
+import io.skep.model.Principal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Checks and repairs the keyspace of the swarm in a manager's data directory. */
+public final class KeyspaceRepair implements AutoCloseable {
+  private final IdSource ids = new IdSource(new SecureRandom());
+  private final Path dataDir;
+  private final StoredSwarm swarm;
+  private final Config all;
+  private final JournalRepair keyspace;
+
+  /**
+   * Connects to the keyspace. The daemon may be running.
+   *
+   * @param all the complete configuration with the settings of Cassandra
+   * @param unlockKey asks for the key if the swarm is locked
+   * @throws StartupException if the swarm's events are not in the keyspace of these settings
+   */
+  public KeyspaceRepair(Path dataDir, Config all, Supplier<String> unlockKey) {
+    this.dataDir = dataDir;
+    this.swarm = StoredSwarm.open(dataDir, unlockKey);
+    this.all = all;
+    this.keyspace = open(swarm, all);
+  }
+
+  static JournalRepair open(StoredSwarm swarm, Config all) {
+    if (!JournalOpening.isCassandra(swarm.place())) {
+      throw new StartupException(
+          "the journal of this swarm is "
+              + swarm.place()
+              + " (expected: cassandra; the built-in journal is checked at each start)");
+    }
+    JournalOpening.requireSame(swarm.place(), JournalOpening.inCassandra(all));
+    return CassandraKeyspace.repair(all, swarm.cipher(), JournalOpening.folder(swarm.folder()));
+  }
+
+  /** Finds what is missing, and changes nothing. */
+  public JournalRepair.Findings check() throws IOException {
+    return keyspace.check();
+  }
+
+  /** Puts back what this manager and the keyspace have; returns the number of events. */
+  public long refill() throws IOException {
+    return keyspace.refill(null);
+  }
+
+  /**
+   * The same with the events of a backup.
+   *
+   * @throws StartupException if it is not a backup of this swarm
+   */
+  public long refill(Path file, String keys) throws IOException {
+    Backup backup = new Backup(file, keys);
+    byte[] probe = swarm.cipher().seal(new byte[1], file.toString());
+    try {
+      backup.cipher().open(probe, file.toString());
+    } catch (EventUnreadableException e) {
+      throw new StartupException(
+          file
+              + " is a backup of another swarm, or from before this one was restored (expected: one of this swarm)",
+          e);
+    }
+    Path work = Files.createTempDirectory(swarm.folder(), "journal.repair");
+    try (EventSource events = backup.events(all, work.resolve("backup"))) {
+      return keyspace.refill(events);
+    } finally {
+      DataDirectory.delete(work);
+    }
+  }
+
+  /**
+   * Gives up the newest events if they are missing.
+   *
+   * @return where this manager's copy of the newest events was moved
+   * @throws StartupException if the daemon is running
+   */
+  public Optional<Path> acceptLoss(Instant now, Principal user) throws IOException {
+    try (DataDirectory _ = DataDirectory.lock(dataDir)) {
+      return keyspace.acceptLoss(
+          swarm.state().nodeId().value(),
+          now,
+          (log, lost, shared) -> {
+            String words = "skep journal repair --accept-loss: " + String.join("; ", lost);
+            return branch(log, shared, new Meta(now, user, Cause.command(ids.next(), words)));
+          });
+    }
+  }
+
+  /** The indexes of the lost events are used again, so the later events need other ids. */
+  private List<CopiedEvent> branch(EventSource log, long shared, Meta meta) {
+    PastSwarm past = PastSwarm.at(log.last(), log, swarm.cipher());
+    OfflineCommands commands =
+        new OfflineCommands(past.last(), past.numbers(), swarm.cipher(), meta);
+    commands.execute(
+        EntityKind.SWARM.persistenceId("swarm"),
+        new ClusterDecider(),
+        past.cluster(),
+        new StartBranch(new Branch(ids.next(), shared, false)));
+    return commands.events();
+  }
+
+  @Override
+  public void close() {
+    keyspace.close();
+  }
+}

@@ -1,0 +1,196 @@
+package io.skep.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.cli.Main;
+import io.skep.journal.cassandra.TestKeyspace;
+import io.skep.testbed.FreePorts;
+import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The procedures of docs/cassandra-repair.md, with a whole daemon. */
+@Tag("cassandra")
+final class CassandraRecoveryTest {
+  private final TestKeyspace keyspace = new TestKeyspace();
+
+  @TempDir Path folder;
+
+  @AfterEach
+  void close() {
+    keyspace.close();
+  }
+
+  @Test
+  void aRunningSwarmSaysWhatIsMissingAndGoesOnAfterTheRepair() throws IOException {
+    try (LocalDaemon daemon = daemon()) {
+      daemon.init();
+      daemon.create("web");
+      daemon.awaitRunning(1);
+      assertThat(journal("check").orThrow()).startsWith("Cassandra has all");
+      long last = keyspace.highest();
+      keyspace.loseLog(last - 2, last);
+      assertThat(awaitRefusal(daemon)).contains("skep journal check");
+      assertThat(daemon.skep("health").out()).contains("has lost events " + (last - 2));
+      assertThat(daemon.get("/services")).hasSize(1);
+      Ran check = journal("check");
+      assertThat(check.exit()).isOne();
+      assertThat(check.out()).startsWith("missing: events " + (last - 2) + " to " + last);
+      assertThat(journal("repair").orThrow()).startsWith("events put back: 3");
+      awaitWrites(daemon);
+      daemon.create("later");
+      daemon.awaitRunning(2);
+      daemon.skep("export", "--out", folder + "/export").orThrow();
+    }
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void aBackupFillsWhatNoManagerHasAndTheRestIsGivenUp() throws IOException {
+    long backedUp;
+    try (LocalDaemon daemon = daemon()) {
+      daemon.init();
+      config(daemon, "kept").orThrow();
+      backedUp = keyspace.highest();
+      Files.writeString(folder.resolve("key"), daemon.skep("backup", folder + "/file").orThrow());
+      config(daemon, "lost").orThrow();
+    }
+    forgetRows(keyspace.highest());
+    List.of("skep_log", "skep_terms", "messages")
+        .forEach(table -> keyspace.run("TRUNCATE ks." + table));
+    Ran partly = journal("repair", folder + "/file", "--key-file", folder + "/key");
+    assertThat(partly.exit()).as(partly.toString()).isOne();
+    assertThat(keyspace.highest()).isGreaterThanOrEqualTo(backedUp);
+    assertThat(journal("copy", "--from", "cassandra", "--to", "raft").err())
+        .contains("Cassandra has lost event");
+    assertThat(journal("repair", "--accept-loss").orThrow()).contains("given up: event");
+    Files.move(folder.resolve("data/swarm/tree"), folder.resolve("evidence"));
+    try (LocalDaemon daemon = daemon()) {
+      awaitWrites(daemon);
+      assertThat(daemon.get("/configs").findValuesAsText("Name"))
+          .contains("kept")
+          .doesNotContain("lost");
+      assertThat(daemon.skep("log", "--json").orThrow())
+          .contains("skep journal repair --accept-loss: event");
+      daemon.skep("export", "--out", folder + "/export").orThrow();
+    }
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void aSwarmIsRestoredFromBeforeAHoleThatNothingFills() throws IOException {
+    long hole;
+    try (LocalDaemon daemon = daemon()) {
+      daemon.init();
+      config(daemon, "kept").orThrow();
+      config(daemon, "lost").orThrow();
+      hole = daemon.get("/configs/lost").at("/Version/Index").asLong();
+      config(daemon, "later").orThrow();
+    }
+    forgetRows(keyspace.highest());
+    keyspace.loseLog(hole, hole);
+    keyspace.run("TRUNCATE ks.messages");
+    assertThat(journal("repair", "--accept-loss").err())
+        .contains("skep restore --at " + (hole - 1));
+    offline(
+            "restore",
+            "--at",
+            "" + (hole - 1),
+            "--to",
+            folder + "/new",
+            "--take-over",
+            "--advertise-addr",
+            "127.0.0.1",
+            "--listen-addr",
+            "127.0.0.1:" + FreePorts.next())
+        .orThrow();
+    try (LocalDaemon restored = new LocalDaemon(folder.resolve("new"))) {
+      assertThat(restored.get("/configs").findValuesAsText("Name")).containsExactly("kept");
+    }
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void aBackupOfItIsRestoredAndItsExportVerifies() throws IOException {
+    try (LocalDaemon daemon = daemon()) {
+      daemon.init();
+      daemon.create("web");
+      daemon.awaitRunning(1);
+      Files.writeString(folder.resolve("key"), daemon.skep("backup", folder + "/file").orThrow());
+      daemon.skep("export", "--out", folder + "/export").orThrow();
+      LocalDaemon.run(Main.commandLine(), "verify", folder + "/export").orThrow();
+    }
+    LocalDaemon.run(
+            DaemonMain.commandLine(),
+            "restore",
+            folder + "/file",
+            "--key-file",
+            folder + "/key",
+            "--to",
+            folder + "/new",
+            "--advertise-addr",
+            "127.0.0.1",
+            "--listen-addr",
+            "127.0.0.1:" + FreePorts.next())
+        .orThrow();
+    try (LocalDaemon restored = new LocalDaemon(folder.resolve("new"))) {
+      assertThat(restored.get("/services/web").at("/Spec/Name").asText()).isEqualTo("web");
+      restored.awaitRunning(1);
+    }
+  }
+
+  /** Leaves the manager as it is when its copy of the rows has aged. */
+  private void forgetRows(long seen) throws IOException {
+    long term = keyspace.run("SELECT open_term FROM ks.skep_terms").getFirst().getLong(0);
+    Path tail = folder.resolve("data/swarm/journal/cassandra-tail");
+    DataDirectory.delete(tail);
+    Files.writeString(Files.createDirectory(tail).resolve("seen"), seen + " " + term);
+  }
+
+  private LocalDaemon daemon() throws IOException {
+    return new LocalDaemon(folder.resolve("data"), keyspace.lines());
+  }
+
+  private static Ran config(LocalDaemon daemon, String name) {
+    return daemon.skep(
+        "api", "POST", "/configs/create", "-d", "{\"Name\":\"" + name + "\",\"Data\":\"eA==\"}");
+  }
+
+  private static String awaitRefusal(LocalDaemon daemon) {
+    await().atMost(LocalDaemon.SOON).until(() -> daemon.skep("health").out().contains("has lost"));
+    Ran refused = config(daemon, "refused");
+    assertThat(refused.exit()).isOne();
+    return refused.out() + refused.err();
+  }
+
+  private static void awaitWrites(LocalDaemon daemon) {
+    await()
+        .atMost(LocalDaemon.SOON)
+        .pollInterval(Duration.ofMillis(250))
+        .until(() -> config(daemon, "probe-" + UUID.randomUUID()).exit() == 0);
+  }
+
+  private Ran journal(String... arguments) {
+    return offline(
+        Stream.concat(Stream.of("journal"), Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  private Ran offline(String... arguments) {
+    Stream<String> usual =
+        Stream.of("--data-dir", folder + "/data", "--config", folder + "/data.conf");
+    return LocalDaemon.run(
+        DaemonMain.commandLine(),
+        Stream.concat(Stream.of(arguments), usual).toArray(String[]::new));
+  }
+}
