@@ -1,0 +1,58 @@
+package io.skep.model.limit;
+
+import java.util.Locale;
+
+/** A size, count, depth or rate that clients cannot exceed. Each has a setting. */
+public enum Limit {
+  REQUEST_BYTES(Unit.BYTES, 8 << 20, 1 << 30),
+  JSON_DEPTH(Unit.COUNT, 100, 1_000),
+  JSON_VALUES(Unit.COUNT, 250_000),
+  REQUEST_MEMORY(Unit.BYTES, 0, Long.MAX_VALUE),
+  CONNECTIONS(Unit.COUNT, 8_192),
+  CLIENT_CONNECTIONS(Unit.COUNT, 2_048),
+  CLIENT_STREAMS(Unit.COUNT, 1_024),
+  CLIENT_WRITES(Unit.COUNT, 10_000),
+  SPEC_BYTES(Unit.BYTES, 2 << 20, 1 << 30),
+  REPLICAS(Unit.COUNT, 100_000),
+  COMPLETIONS(Unit.COUNT, 100_000),
+  PORTS(Unit.COUNT, 16_384),
+  TASKS(Unit.COUNT, 0),
+  SWARM_MEMORY(Unit.BYTES, 0, 1L << 50),
+  SUBSCRIPTIONS(Unit.COUNT, 1_000),
+  PAGE_EVENTS(Unit.COUNT, 1_000),
+  WAITING_QUESTIONS(Unit.COUNT, 256),
+  PLAN_TIME(Unit.SECONDS, 15),
+  WHAT_IF_EVENTS(Unit.COUNT, 200_000),
+  WHAT_IF_NODES(Unit.COUNT, 1_000),
+  WHAT_IF_TIME(Unit.SECONDS, 600);
+
+  /** What the number of a limit stands for. */
+  enum Unit {
+    COUNT,
+    BYTES,
+    SECONDS
+  }
+
+  final Unit unit;
+
+  /** The default; 0 if that follows from the size of the heap. */
+  final long usual;
+
+  /** The highest value that the setting may have. */
+  final long highest;
+
+  Limit(Unit unit, long usual) {
+    this(unit, usual, 1_000_000_000);
+  }
+
+  Limit(Unit unit, long usual, long highest) {
+    this.unit = unit;
+    this.usual = usual;
+    this.highest = highest;
+  }
+
+  /** The full name of its setting. */
+  public String setting() {
+    return "skep.limits." + name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

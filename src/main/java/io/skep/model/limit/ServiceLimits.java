@@ -1,0 +1,122 @@
+package io.skep.model.limit;
+
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ReplicatedJob;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The limits of a single service. */
+public final class ServiceLimits {
+  private static final String AUTOSCALE_MAX = "io.skep.autoscale.max";
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,18}(\\.\\d*)?");
+
+  private ServiceLimits() {}
+
+  /**
+   * Refuses a spec above a limit, unless the service was at least as far above it before.
+   *
+   * @param before the present spec; null for a new service
+   */
+  public static Optional<Exceeded> check(
+      Limits limits, @Nullable ServiceSpec before, ServiceSpec spec) {
+    Change change = new Change(limits, before, spec);
+    return change
+        .check(Limit.REPLICAS, "replicas", ServiceLimits::replicas)
+        .or(() -> change.check(Limit.COMPLETIONS, "completions", ServiceLimits::completions))
+        .or(() -> change.check(Limit.REPLICAS, "concurrent tasks", ServiceLimits::atOnce))
+        .or(() -> change.check(Limit.REPLICAS, AUTOSCALE_MAX, ServiceLimits::autoscaled))
+        .or(() -> change.check(Limit.PORTS, "ports", ServiceLimits::ports))
+        .or(
+            () ->
+                change.check(Limit.SPEC_BYTES, "bytes of the spec", each -> Size.of(each).bytes()))
+        .or(() -> change.check(Limit.TASKS, "tasks", ServiceLimits::tasks))
+        .or(
+            () ->
+                change.check(
+                    Limit.SWARM_MEMORY,
+                    "estimated bytes of the spec times its tasks",
+                    each -> memory(each, tasks(each))));
+  }
+
+  private record Change(Limits limits, @Nullable ServiceSpec before, ServiceSpec spec) {
+    Optional<Exceeded> check(Limit limit, String what, ToLongFunction<ServiceSpec> figure) {
+      return limits.checkGrowth(
+          limit,
+          what,
+          figure.applyAsLong(spec),
+          () -> before == null ? 0 : figure.applyAsLong(before));
+    }
+  }
+
+  /**
+   * Returns why a stored service gets no further slots; empty if it does. Such a service comes from
+   * a version without limits, or from a time with higher ones.
+   */
+  public static Optional<Exceeded> hold(Limits limits, ServiceSpec spec) {
+    long tasks = atOnce(spec);
+    return limits
+        .check(Limit.REPLICAS, "tasks", tasks)
+        .or(() -> limits.check(Limit.TASKS, "tasks", tasks))
+        .or(
+            () ->
+                tasks == 0
+                    ? Optional.empty()
+                    : limits.check(
+                        Limit.SWARM_MEMORY,
+                        "estimated bytes of the spec times its tasks",
+                        memory(spec, tasks)));
+  }
+
+  /** The slots that a spec asks for; 0 for global services, which have one on each node. */
+  public static long tasks(ServiceSpec spec) {
+    return Math.max(replicas(spec), completions(spec));
+  }
+
+  /** How many of its tasks run at the same time. */
+  private static long atOnce(ServiceSpec spec) {
+    ReplicatedJob job = job(spec);
+    return job == null ? replicas(spec) : Math.min(concurrent(job), completions(spec));
+  }
+
+  private static long memory(ServiceSpec spec, long tasks) {
+    return Demand.ofService(Size.of(spec), tasks).memory();
+  }
+
+  private static long replicas(ServiceSpec spec) {
+    return spec.replicas().orElse(0L);
+  }
+
+  private static long completions(ServiceSpec spec) {
+    ReplicatedJob job = job(spec);
+    return job == null ? 0 : Objects.requireNonNullElse(job.totalCompletions(), concurrent(job));
+  }
+
+  private static long concurrent(ReplicatedJob job) {
+    return Math.max(1, Objects.requireNonNullElse(job.maxConcurrent(), 1L));
+  }
+
+  private static @Nullable ReplicatedJob job(ServiceSpec spec) {
+    ServiceMode mode = spec.mode();
+    return mode == null ? null : mode.replicatedJob();
+  }
+
+  private static long autoscaled(ServiceSpec spec) {
+    return spec.label(AUTOSCALE_MAX)
+        .filter(NUMBER.asMatchPredicate())
+        .map(text -> Double.valueOf(text).longValue())
+        .orElse(0L);
+  }
+
+  private static long ports(ServiceSpec spec) {
+    EndpointSpec endpoint = spec.endpointSpec();
+    List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
+    return ports == null ? 0 : ports.size();
+  }
+}

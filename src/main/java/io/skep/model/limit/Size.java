@@ -1,0 +1,54 @@
+package io.skep.model.limit;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+
+/**
+ * How large a spec is.
+ *
+ * @param bytes the length of its JSON
+ * @param memory an estimate of the heap that it takes, in bytes
+ */
+public record Size(long bytes, long memory) {
+  /** What each name and each value takes on the heap besides its text. */
+  private static final long PER_VALUE = 32;
+
+  private static final ObjectMapper JSON =
+      JsonMapper.builder().addModule(new JavaTimeModule()).build();
+
+  /** Measures a record, or a list of them, without keeping its JSON. */
+  public static Size of(Object spec) {
+    Counter counter = new Counter();
+    try {
+      JSON.writeValue(counter, spec);
+    } catch (IOException e) {
+      throw new UncheckedIOException("no JSON form: " + spec.getClass().getName(), e);
+    }
+    return new Size(counter.bytes, counter.bytes + counter.values * PER_VALUE);
+  }
+
+  /** Takes each separator for a value, also those within texts. */
+  private static final class Counter extends OutputStream {
+    long bytes;
+    long values;
+
+    @Override
+    public void write(int next) {
+      bytes++;
+      if (next == ',' || next == ':') {
+        values++;
+      }
+    }
+
+    @Override
+    public void write(byte[] all, int from, int length) {
+      for (int at = from; at < from + length; at++) {
+        write(all[at]);
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The limits on what clients may ask for; see {@code docs/limits.md}. */
+@NullMarked
+package io.skep.model.limit;
+
+import org.jspecify.annotations.NullMarked;
