@@ -5,7 +5,12 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -39,22 +44,22 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
     List<PortConfig> had = before == null ? List.of() : before.ports();
     List<PortConfig> asked = spec == null ? List.of() : Endpoints.ports(spec);
     asked.stream().filter(port -> !isOpen(port)).forEach(all::add);
-    for (PortConfig port : asked.stream().filter(PortAllocations::isOpen).toList()) {
-      long kept =
-          had.stream()
-              .filter(each -> published(port, each.publishedPort()).equals(each))
-              .mapToLong(PortConfig::publishedPort)
-              .findFirst()
-              .orElse(0);
+    List<PortConfig> open = asked.stream().filter(PortAllocations::isOpen).toList();
+    Map<PortConfig, Long> numbers = new HashMap<>();
+    had.forEach(port -> numbers.putIfAbsent(published(port, NONE), port.publishedPort()));
+    Map<String, BitSet> taken = open.isEmpty() ? Map.of() : taken(now, all);
+    for (PortConfig port : open) {
+      long kept = numbers.getOrDefault(port, NONE);
       if (kept == 0) {
         String protocol = String.valueOf(port.protocol());
         long newest = last.getOrDefault(protocol, FIRST - 1);
-        long next = next(now, all, port, newest);
+        long next = next(taken.getOrDefault(protocol, new BitSet()), newest);
         enough &= next != NONE;
         kept = next == NONE ? newest : next;
         last = last.plus(protocol, kept);
       }
       all.add(published(port, kept));
+      take(taken, all.getLast());
     }
     return new PortAllocations(all, last, enough);
   }
@@ -65,8 +70,9 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
   static PMap<String, Long> lastOf(
       PMap<String, Long> last, List<PortConfig> before, List<PortConfig> now) {
     PMap<String, Long> next = last;
+    Set<PortConfig> had = new HashSet<>(before);
     for (PortConfig port : now) {
-      if (mayPick(port.publishedPort()) && Endpoints.isIngress(port) && !before.contains(port)) {
+      if (mayPick(port.publishedPort()) && Endpoints.isIngress(port) && !had.contains(port)) {
         next = next.plus(String.valueOf(port.protocol()), port.publishedPort());
       }
     }
@@ -77,29 +83,25 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
     return port.publishedPort() == 0 && Endpoints.isIngress(port);
   }
 
-  private static long next(
-      AddressAllocations now, List<PortConfig> own, PortConfig port, long last) {
-    for (long tried = 0, at = last; tried <= LAST - FIRST; tried++) {
-      at = at >= LAST ? FIRST : at + 1;
-      if (isFree(now, own, port, at)) {
-        return at;
-      }
+  /** The numbers in the range that a service has, or that this one is about to get, by protocol. */
+  private static Map<String, BitSet> taken(AddressAllocations now, List<PortConfig> own) {
+    Map<String, BitSet> taken = new HashMap<>();
+    own.forEach(port -> take(taken, port));
+    now.services().values().forEach(service -> service.ports().forEach(port -> take(taken, port)));
+    return taken;
+  }
+
+  private static void take(Map<String, BitSet> taken, PortConfig port) {
+    if (mayPick(port.publishedPort()) && port.protocol() != null) {
+      taken.computeIfAbsent(port.protocol(), first -> new BitSet()).set((int) port.publishedPort());
     }
-    return NONE;
   }
 
-  private static boolean isFree(
-      AddressAllocations now, List<PortConfig> own, PortConfig port, long number) {
-    PortConfig wanted = published(port, number);
-    return own.stream().noneMatch(other -> clash(wanted, other))
-        && now.services().values().stream()
-            .flatMap(service -> service.ports().stream())
-            .noneMatch(other -> clash(wanted, other));
-  }
-
-  private static boolean clash(PortConfig a, PortConfig b) {
-    return a.publishedPort() == b.publishedPort()
-        && String.valueOf(a.protocol()).equals(b.protocol());
+  /** The first free number after the last one, starting again at the beginning of the range. */
+  private static long next(BitSet taken, long last) {
+    long after = taken.nextClearBit((int) (last >= LAST ? FIRST : last + 1));
+    long next = after > LAST ? taken.nextClearBit((int) FIRST) : after;
+    return next > LAST ? NONE : next;
   }
 
   private static PortConfig published(PortConfig port, long number) {

@@ -14,6 +14,7 @@ import io.skep.state.Versioned;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Checks published ports: one in the routing mesh belongs to a single service, while services may
@@ -44,14 +45,17 @@ final class PublishedPortRules {
 
   /** Refuses a spec that publishes a port of another service. */
   static Optional<Rejection> taken(SwarmView view, ServiceId self, ServiceSpec spec) {
-    List<PortConfig> wanted =
-        Endpoints.ports(spec).stream().filter(port -> port.publishedPort() != 0).toList();
+    Map<Long, List<PortConfig>> wanted =
+        Endpoints.ports(spec).stream()
+            .filter(port -> port.publishedPort() != 0)
+            .collect(Collectors.groupingBy(PortConfig::publishedPort));
     if (!wanted.isEmpty()) {
       for (Map.Entry<ServiceId, Versioned<Service>> other : view.services().entrySet()) {
         if (!other.getKey().equals(self)) {
           Service service = other.getValue().value();
           for (PortConfig port : ports(view, other.getKey(), service)) {
-            if (wanted.stream().anyMatch(mine -> clash(mine, port))) {
+            if (wanted.getOrDefault(port.publishedPort(), List.of()).stream()
+                .anyMatch(mine -> clash(mine, port))) {
               return Optional.of(
                   new PortTaken(
                       port.publishedPort(),
