@@ -7,14 +7,17 @@ import io.skep.entity.EntityMessage.Order;
 import io.skep.entity.EntityMessage.Passivate;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
+import io.skep.model.Rejection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -56,7 +59,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private static final class Resident {
     final String key;
     final ActorRef<EntityMessage<Object>> actor;
-    final Map<Long, CompletableFuture<CommandResult>> open = new HashMap<>();
+    final SequencedMap<Long, Route> open = new LinkedHashMap<>();
     final Queue<Route> waiting = new ArrayDeque<>();
     boolean used = true;
     boolean ending;
@@ -149,7 +152,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private void order(Resident resident, Route route) {
     long number = ++lastNumber;
     idle.remove(resident);
-    resident.open.put(number, route.answer());
+    resident.open.put(number, route);
     byOrder.put(number, resident);
     resident.actor.tell(new Order<>(number, route.command(), route.meta(), answers));
   }
@@ -157,9 +160,9 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private Behavior<Message> answer(Answered answered) {
     Resident resident = byOrder.remove(answered.decided().number());
     if (resident != null) {
-      CompletableFuture<CommandResult> answer = resident.open.remove(answered.decided().number());
-      if (answer != null) {
-        answer.complete(answered.decided().outcome());
+      Route route = resident.open.remove(answered.decided().number());
+      if (route != null) {
+        route.answer().complete(answered.decided().outcome());
       }
       if (resident.open.isEmpty() && idle.add(resident) && idle.size() > MOST_IDLE) {
         passivate(idle.getFirst());
@@ -191,13 +194,18 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     }
     residents.remove(gone.key);
     idle.remove(gone);
-    CommandResult lost = new CommandResult.Unavailable(reason(why));
-    gone.open.forEach(
-        (number, answer) -> {
-          byOrder.remove(number);
-          answer.complete(lost);
-        });
-    List<Route> waiting = new ArrayList<>(gone.waiting);
+    gone.open.keySet().forEach(byOrder::remove);
+    List<Route> waiting = new ArrayList<>();
+    Throwable root = root(why);
+    if (root instanceof Rejection refusal && !gone.open.isEmpty()) {
+      // The journal has refused this one write. The entity has not begun with the later commands.
+      waiting.addAll(gone.open.values());
+      waiting.removeFirst().answer().complete(new CommandResult.Refused(refusal));
+    } else {
+      CommandResult lost = new CommandResult.Unavailable(reason(root));
+      gone.open.values().forEach(route -> route.answer().complete(lost));
+    }
+    waiting.addAll(gone.waiting);
     waiting.forEach(this::route);
     return this;
   }
@@ -207,11 +215,15 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     return this;
   }
 
-  private static String reason(@Nullable Throwable why) {
+  private static @Nullable Throwable root(@Nullable Throwable why) {
     Throwable root = why;
     while (root != null && root.getCause() != null) {
       root = root.getCause();
     }
+    return root;
+  }
+
+  private static String reason(@Nullable Throwable root) {
     String message = root == null ? null : root.getMessage();
     return message == null ? "the journal could not store the write" : message;
   }

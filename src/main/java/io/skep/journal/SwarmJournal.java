@@ -2,6 +2,7 @@ package io.skep.journal;
 
 import io.skep.raft.Leadership;
 import io.skep.raft.Managers;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,14 @@ public interface SwarmJournal extends AutoCloseable {
 
   /** Why writes are refused at present; empty if they are accepted. */
   Optional<JournalUnavailableException> unavailable();
+
+  /**
+   * How long the oldest write has been waiting for its result. Zero if none does, or if the journal
+   * becomes {@link #unavailable} when writes wait too long.
+   */
+  default Duration longestWait() {
+    return Duration.ZERO;
+  }
 
   /**
    * Completes when all writes that were submitted before this call have a result. A journal may

@@ -37,6 +37,9 @@ public record GroupConfig(
 
   private static final int MEBIBYTE = 1 << 20;
 
+  /** The maximum size of an entry in bytes, which all managers of a swarm agree on. */
+  public static final int LARGEST_ENTRY = 8 * MEBIBYTE;
+
   /** Checks the bounds. */
   public GroupConfig {
     if (start != Start.FOUND && listen.isEmpty()) {
@@ -98,7 +101,7 @@ public record GroupConfig(
         Optional.empty(),
         Duration.ofMillis(300),
         4L * MEBIBYTE,
-        8 * MEBIBYTE);
+        LARGEST_ENTRY);
   }
 
   /** This configuration with another start mode, address and election timeout. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.testkit.JournalOperation;
@@ -39,6 +40,7 @@ final class Stage implements AutoCloseable {
   private final PendingAnswers open = new PendingAnswers();
   private final ActorRef<EntityRouter.Message> router;
   private final int maximumWaiting;
+  private final AtomicReference<@Nullable Exception> nextFailure = new AtomicReference<>();
   private int fed;
   private boolean held;
   private volatile long committed;
@@ -60,6 +62,10 @@ final class Stage implements AutoCloseable {
         return ProcessingSuccess.getInstance();
       }
       awaitGate();
+      Exception once = nextFailure.getAndSet(null);
+      if (once != null) {
+        return StorageFailure.create(once);
+      }
       String why = failure;
       if (why != null) {
         return StorageFailure.create(new IOException(why));
@@ -129,6 +135,11 @@ final class Stage implements AutoCloseable {
   /** Makes writes fail for this reason; null ends that. */
   void failWrites(@Nullable String why) {
     failure = why;
+  }
+
+  /** Makes one write fail. */
+  void failNextWrite(Exception why) {
+    nextFailure.set(why);
   }
 
   /** Makes the journal report that it accepts no writes, for this reason; null ends that. */

@@ -31,6 +31,9 @@ final class EventStore implements AutoCloseable {
   /** How many events are compacted before others can close or replace the files. */
   private static final long COMPACTED_TOGETHER = 200_000;
 
+  /** A page of events ends after this many bytes, so that large events do not fill the heap. */
+  private static final long PAGE_BYTES = 4 << 20;
+
   private final Path directory;
   private final ReentrantLock writing = new ReentrantLock();
   private StoreFiles files;
@@ -116,15 +119,19 @@ final class EventStore implements AutoCloseable {
     return bytes == null ? 0 : new ByteReader(bytes).varLong();
   }
 
-  /** At most {@code limit} events after an index, in order. */
+  /** At most {@code limit} events after an index, in order; fewer if they are large. */
   List<IndexedRow> eventsAfter(long afterIndex, int limit) {
     return reading(
         () -> {
           var found = new ArrayList<IndexedRow>(Math.min(limit, 1024));
           try (var at = files.db().newIterator(files.events())) {
             at.seek(StoreKeys.event(afterIndex + 1));
-            for (; at.isValid() && found.size() < limit; at.next()) {
-              found.add(new IndexedRow(StoreKeys.eventIndex(at.key()), EventRow.of(at.value())));
+            for (long bytes = 0;
+                at.isValid() && found.size() < limit && bytes < PAGE_BYTES;
+                at.next()) {
+              byte[] row = at.value();
+              bytes += row.length;
+              found.add(new IndexedRow(StoreKeys.eventIndex(at.key()), EventRow.of(row)));
             }
             at.status();
             return found;

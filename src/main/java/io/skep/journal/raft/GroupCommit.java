@@ -2,6 +2,8 @@ package io.skep.journal.raft;
 
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.WriteFencedException;
+import io.skep.raft.GroupConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,11 +23,18 @@ import org.jspecify.annotations.Nullable;
  * managers more than many small writes in it. If an entry has no result, for example because
  * leadership was lost or the member stopped, its writes are retried in their original order. If
  * they were committed after all, the state machine recognizes them by their sequence numbers. A
- * write only fails if another process has opened a newer term, or if the journal is unavailable.
+ * write only fails if another process has opened a newer term, if the journal is unavailable, or if
+ * it is too large for an entry.
  */
 final class GroupCommit {
   private static final int ENTRIES_UNDER_WAY = 2;
   private static final long RETRY_MILLIS = 50;
+
+  /**
+   * The most bytes of writes in one entry; the rest is left for headers. Ratis answers a larger
+   * entry by giving up the leadership, and would do so again at each retry.
+   */
+  static final int LARGEST = GroupConfig.LARGEST_ENTRY - 4_096;
 
   private final UUID incarnation;
   private final Limits limits;
@@ -72,7 +81,7 @@ final class GroupCommit {
         done.completeExceptionally(refusal);
         return done;
       }
-      waiting.add(new PendingWrite(offered++, openTerm, operation, done));
+      waiting.add(new PendingWrite(offered++, openTerm, System.nanoTime(), operation, done));
     }
     pump();
     return done;
@@ -158,11 +167,21 @@ final class GroupCommit {
 
   /** Completes when all writes submitted before this call have succeeded or failed. */
   synchronized CompletableFuture<Void> settled() {
-    Stream<PendingWrite> all =
-        Stream.concat(underWay.stream().flatMap(batch -> batch.writes().stream()), waiting.all());
     return CompletableFuture.allOf(
-        all.map(write -> write.done().handle((answer, failure) -> write))
+        all()
+            .map(write -> write.done().handle((answer, failure) -> write))
             .toArray(CompletableFuture[]::new));
+  }
+
+  /** How long the oldest write has been waiting for its result; zero if none does. */
+  synchronized Duration longestWait() {
+    long now = System.nanoTime();
+    return Duration.ofNanos(all().mapToLong(write -> now - write.offeredAt()).max().orElse(0));
+  }
+
+  private Stream<PendingWrite> all() {
+    return Stream.concat(
+        underWay.stream().flatMap(batch -> batch.writes().stream()), waiting.all());
   }
 
   private List<PendingWrite> drain() {
@@ -174,6 +193,9 @@ final class GroupCommit {
   }
 
   private @Nullable RuntimeException refusal(byte[] operation) {
+    if (operation.length > LARGEST) {
+      return new WriteTooLargeException(operation.length, LARGEST);
+    }
     if (unavailable != null) {
       return unavailable;
     }
@@ -212,7 +234,7 @@ final class GroupCommit {
       pumping = false;
       return null;
     }
-    var batch = new Batch(openTerm, log, waiting.next(limits.entryBytes()));
+    var batch = new Batch(openTerm, log, waiting.next(Math.min(LARGEST, limits.entryBytes())));
     underWay.add(batch);
     return batch;
   }

@@ -10,6 +10,7 @@ import io.skep.raft.Leadership;
 import io.skep.raft.Managers;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -100,6 +101,11 @@ public final class RaftJournal implements SwarmJournal {
   @Override
   public CompletableFuture<Void> settled() {
     return server.commit().settled();
+  }
+
+  @Override
+  public Duration longestWait() {
+    return server.commit().longestWait();
   }
 
   @Override
