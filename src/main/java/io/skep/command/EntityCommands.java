@@ -60,6 +60,7 @@ public final class EntityCommands implements Commands {
   private final CommandContext commandContext;
   private final Quorum quorum;
   private final AdmissionControl joint;
+  private final Quota quota;
   private final AddressReservations addresses;
   private final Acknowledgements acknowledgements;
   private final UnaryOperator<CompletableFuture<CommandResult>> inTime;
@@ -70,6 +71,7 @@ public final class EntityCommands implements Commands {
       CommandContext commandContext,
       Quorum quorum,
       AdmissionControl joint,
+      Quota quota,
       AddressReservations addresses,
       Acknowledgements acknowledgements,
       UnaryOperator<CompletableFuture<CommandResult>> inTime) {
@@ -78,6 +80,7 @@ public final class EntityCommands implements Commands {
     this.commandContext = commandContext;
     this.quorum = quorum;
     this.joint = joint;
+    this.quota = quota;
     this.addresses = addresses;
     this.acknowledgements = acknowledgements;
     this.inTime = inTime;
@@ -107,6 +110,7 @@ public final class EntityCommands implements Commands {
         commandContext,
         quorum,
         joint,
+        new Quota(commandContext.limits(), commandContext.view()::current),
         new AddressReservations(),
         new Acknowledgements(Acknowledgements.Limits.DEFAULT),
         outcome -> outcome);
@@ -131,6 +135,7 @@ public final class EntityCommands implements Commands {
         commandContext,
         quorum,
         joint,
+        quota,
         addresses,
         acknowledgements,
         answerTimeouts::of);
@@ -150,17 +155,19 @@ public final class EntityCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta) {
     AdmissionRule rule = ServiceRules.of(view(), id, command);
-    return inTime(
-        joint.decide(
-            rule,
-            () ->
-                addresses.service(
-                    this::view,
-                    id,
-                    command,
-                    ServiceRules.specAfter(view(), id, command),
-                    meta.time(),
-                    with -> seen(EntityKind.SERVICE, id.value(), with, meta))));
+    return admitted(
+        rule,
+        EntityKind.SERVICE,
+        id.value(),
+        command,
+        () ->
+            addresses.service(
+                this::view,
+                id,
+                command,
+                ServiceRules.specAfter(view(), id, command),
+                meta.time(),
+                with -> seen(EntityKind.SERVICE, id.value(), with, meta)));
   }
 
   @Override
@@ -181,22 +188,24 @@ public final class EntityCommands implements Commands {
           ContainerObserved.FORMAT,
           () -> jointly(rule, EntityKind.NETWORK, id.value(), command, meta));
     }
-    return inTime(
-        joint.decide(
-            rule,
-            () ->
-                command instanceof AttachContainer attach
-                    ? addresses.container(
-                        this::view,
-                        id,
-                        attach,
-                        meta.time(),
-                        with -> seen(EntityKind.NETWORK, id.value(), with, meta))
-                    : seen(
-                        EntityKind.NETWORK,
-                        id.value(),
-                        AddressReservations.network(view(), command),
-                        meta)));
+    return admitted(
+        rule,
+        EntityKind.NETWORK,
+        id.value(),
+        command,
+        () ->
+            command instanceof AttachContainer attach
+                ? addresses.container(
+                    this::view,
+                    id,
+                    attach,
+                    meta.time(),
+                    with -> seen(EntityKind.NETWORK, id.value(), with, meta))
+                : seen(
+                    EntityKind.NETWORK,
+                    id.value(),
+                    AddressReservations.network(view(), command),
+                    meta));
   }
 
   @Override
@@ -221,7 +230,16 @@ public final class EntityCommands implements Commands {
 
   private CompletionStage<CommandResult> jointly(
       AdmissionRule rule, EntityKind kind, String id, Object command, Meta meta) {
-    return inTime(joint.decide(rule, () -> seen(kind, id, command, meta)));
+    return admitted(rule, kind, id, command, () -> seen(kind, id, command, meta));
+  }
+
+  private CompletionStage<CommandResult> admitted(
+      AdmissionRule rule,
+      EntityKind kind,
+      String id,
+      Object command,
+      Supplier<CompletableFuture<CommandResult>> entity) {
+    return inTime(quota.admit(kind, id, command, () -> joint.decide(rule, entity)));
   }
 
   @Override
@@ -276,7 +294,7 @@ public final class EntityCommands implements Commands {
 
   private CompletionStage<CommandResult> route(
       EntityKind kind, String id, Object command, Meta meta) {
-    return inTime(seen(kind, id, command, meta));
+    return inTime(quota.admit(kind, id, command, () -> seen(kind, id, command, meta)));
   }
 
   /** Completes once the view holds the outcome, without a timeout. */

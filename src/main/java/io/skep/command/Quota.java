@@ -1,0 +1,82 @@
+package io.skep.command;
+
+import io.skep.command.admission.LimitRules;
+import io.skep.command.admission.LimitRules.Claim;
+import io.skep.command.admission.Usage;
+import io.skep.entity.CommandResult;
+import io.skep.model.EntityKind;
+import io.skep.model.limit.Demand;
+import io.skep.model.limit.Exceeded;
+import io.skep.model.limit.Limits;
+import io.skep.state.SwarmView;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses commands that exceed a limit. What a command asks for counts from the moment at which it
+ * is admitted, so that commands at the same time cannot exceed a limit together. Thread-safe.
+ */
+final class Quota {
+  private final Limits limits;
+  private final Supplier<SwarmView> views;
+
+  /** How many commands with a claim are under way, by persistence id. */
+  private final Map<String, Integer> underWay = new HashMap<>();
+
+  private @Nullable Usage usage;
+
+  Quota(Limits limits, Supplier<SwarmView> views) {
+    this.limits = limits;
+    this.views = views;
+  }
+
+  /**
+   * Passes a command on if it is within the limits.
+   *
+   * @param next executes it; completes once the view holds the outcome
+   */
+  CompletableFuture<CommandResult> admit(
+      EntityKind kind, String id, Object command, Supplier<CompletableFuture<CommandResult>> next) {
+    Claim claim = LimitRules.claim(limits, views.get(), kind, id, command).orElse(null);
+    if (claim == null) {
+      return next.get();
+    }
+    Optional<Exceeded> refusal = claim.refusal().or(() -> reserve(kind, id, claim.demand()));
+    if (refusal.isPresent()) {
+      return CompletableFuture.completedFuture(new CommandResult.Refused(refusal.get()));
+    }
+    try {
+      return next.get().whenComplete((result, failure) -> release(kind, id));
+    } catch (RuntimeException e) {
+      release(kind, id);
+      throw e;
+    }
+  }
+
+  private synchronized Optional<Exceeded> reserve(EntityKind kind, String id, Demand demand) {
+    Optional<Exceeded> refusal = usage().reserve(kind, id, demand);
+    if (refusal.isEmpty()) {
+      underWay.merge(kind.persistenceId(id), 1, Integer::sum);
+    }
+    return refusal;
+  }
+
+  private synchronized void release(EntityKind kind, String id) {
+    if (underWay.computeIfPresent(
+            kind.persistenceId(id), (key, count) -> count > 1 ? count - 1 : null)
+        == null) {
+      usage().measure(views.get(), kind, id);
+    }
+  }
+
+  private Usage usage() {
+    if (usage == null) {
+      usage = new Usage(limits, views.get());
+    }
+    return usage;
+  }
+}

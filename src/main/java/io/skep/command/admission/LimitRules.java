@@ -1,0 +1,191 @@
+package io.skep.command.admission;
+
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.network.NetworkCommand;
+import io.skep.entity.node.NodeCommand;
+import io.skep.entity.payload.PayloadCommand;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.subscription.SubscriptionCommand;
+import io.skep.entity.subscription.SubscriptionSpec;
+import io.skep.model.ConfigId;
+import io.skep.model.EntityKind;
+import io.skep.model.NetworkId;
+import io.skep.model.NodeId;
+import io.skep.model.SecretId;
+import io.skep.model.ServiceId;
+import io.skep.model.SubscriptionId;
+import io.skep.model.limit.Demand;
+import io.skep.model.limit.Exceeded;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
+import io.skep.model.limit.ServiceLimits;
+import io.skep.model.limit.Size;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.swarm.SwarmSpec;
+import io.skep.state.SharedObjects;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Applies the limits to commands, whether they are executed or only tried. */
+public final class LimitRules {
+  private LimitRules() {}
+
+  /**
+   * What a command asks for.
+   *
+   * @param refusal why the object would be too large by itself
+   * @param demand what the object would add to the {@link Usage} of the swarm
+   */
+  public record Claim(Optional<Exceeded> refusal, Demand demand) {
+    /** That of a command that needs no room. */
+    static final Claim NOTHING = new Claim(Optional.empty(), Demand.NONE);
+  }
+
+  /** Returns the claim of a command; empty if it changes no spec and removes nothing. */
+  public static Optional<Claim> claim(
+      Limits limits, SwarmView view, EntityKind kind, String id, Object command) {
+    Supplier<Optional<Object>> before = () -> spec(view, kind, id);
+    return Optional.ofNullable(
+        switch (command) {
+          // The orchestrator has checked the spec. It could do nothing about a full swarm.
+          case ServiceCommand.FallBackService back -> Claim.NOTHING;
+          case ServiceCommand.SetUpdateStatus status -> null;
+          case ServiceCommand other -> {
+            ServiceSpec spec = ServiceRules.specAfter(view, new ServiceId(id), other);
+            yield spec == null ? Claim.NOTHING : service(limits, view, new ServiceId(id), spec);
+          }
+          case PayloadCommand.CreatePayload create ->
+              object(limits, before, create.spec(), create.sealed().bytes().length);
+          case PayloadCommand.UpdatePayload update ->
+              object(limits, before, update.spec(), data(view, kind, id));
+          case NetworkCommand.CreateNetwork create -> object(limits, before, create.spec(), 0);
+          case NodeCommand.UpdateNode update -> object(limits, before, update.spec(), 0);
+          case SubscriptionCommand.CreateSubscription create ->
+              new Claim(
+                  tooLarge(limits, before, Size.of(create.spec())),
+                  Demand.ofSubscription(Size.of(create.spec())));
+          case ClusterCommand.UpdateSwarm update -> sized(limits, before, update.spec());
+          case AccessEvent change -> sized(limits, before, change);
+          case ContainerEntered entered -> sized(limits, before, entered);
+          case PayloadCommand.RemovePayload remove -> Claim.NOTHING;
+          case NetworkCommand.RemoveNetwork remove -> Claim.NOTHING;
+          case NodeCommand.RemoveNode remove -> Claim.NOTHING;
+          case SubscriptionCommand.RemoveSubscription remove -> Claim.NOTHING;
+          default -> null;
+        });
+  }
+
+  /** Returns why these services could not have these specs together; measures the whole swarm. */
+  public static Optional<Exceeded> against(
+      Limits limits, SwarmView view, Map<ServiceId, ServiceSpec> specs) {
+    Usage usage = new Usage(limits, view);
+    for (Map.Entry<ServiceId, ServiceSpec> each : specs.entrySet()) {
+      Claim claim = service(limits, view, each.getKey(), each.getValue());
+      Optional<Exceeded> refusal =
+          claim
+              .refusal()
+              .or(() -> usage.reserve(EntityKind.SERVICE, each.getKey().value(), claim.demand()));
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns why a service could not have this spec, whatever else is in the swarm. */
+  public static Optional<Exceeded> against(
+      Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
+    return ServiceLimits.check(
+        limits, view.service(id).map(entry -> entry.value().spec()).orElse(null), spec);
+  }
+
+  private static Claim service(Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
+    return new Claim(against(limits, view, id, spec), demand(limits, view, id, spec));
+  }
+
+  /**
+   * A service that is stored above a limit counts with the tasks that it has, so that it blocks no
+   * others.
+   */
+  private static Demand demand(Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
+    ServiceMode mode = spec.mode();
+    boolean global = mode != null && (mode.global() != null || mode.globalJob() != null);
+    long tasks = global ? view.nodes().size() : ServiceLimits.tasks(spec);
+    Size size = Size.of(spec);
+    Demand asked = Demand.ofService(size, tasks);
+    Limit count = spec.runsToCompletion() ? Limit.COMPLETIONS : Limit.REPLICAS;
+    boolean above = tasks > limits.most(count) || asked.check(limits, Demand.NONE).isPresent();
+    return above && !global && view.services().containsKey(id)
+        ? Demand.ofService(size, Math.min(tasks, view.tasksOf(id).size()))
+        : asked;
+  }
+
+  private static Claim object(
+      Limits limits, Supplier<Optional<Object>> before, Object spec, long data) {
+    Size size = Size.of(spec);
+    return new Claim(tooLarge(limits, before, size), Demand.ofObject(size.memory() + data));
+  }
+
+  private static Claim sized(Limits limits, Supplier<Optional<Object>> before, Object spec) {
+    return new Claim(tooLarge(limits, before, Size.of(spec)), Demand.NONE);
+  }
+
+  private static Optional<Exceeded> tooLarge(
+      Limits limits, Supplier<Optional<Object>> before, Size size) {
+    return limits.checkGrowth(
+        Limit.SPEC_BYTES,
+        "bytes of the spec",
+        size.bytes(),
+        () -> before.get().map(spec -> Size.of(spec).bytes()).orElse(0L));
+  }
+
+  /** What an object demands as it is. */
+  static Demand present(Limits limits, SwarmView view, EntityKind kind, String id) {
+    return spec(view, kind, id)
+        .map(
+            spec ->
+                switch (spec) {
+                  case ServiceSpec service -> demand(limits, view, new ServiceId(id), service);
+                  case SubscriptionSpec subscription -> Demand.ofSubscription(Size.of(spec));
+                  case SwarmSpec swarm -> Demand.NONE;
+                  default -> Demand.ofObject(Size.of(spec).memory() + data(view, kind, id));
+                })
+        .orElse(Demand.NONE);
+  }
+
+  private static Optional<Object> spec(SwarmView view, EntityKind kind, String id) {
+    SharedObjects shared = view.shared();
+    return switch (kind) {
+      case SERVICE -> view.service(new ServiceId(id)).map(entry -> entry.value().spec());
+      case NODE -> view.node(new NodeId(id)).map(entry -> entry.value().spec());
+      case SWARM -> Optional.ofNullable(view.cluster()).map(entry -> entry.value().spec());
+      case SECRET, CONFIG -> payload(view, kind, id).map(SealedPayload::spec);
+      case NETWORK ->
+          Optional.ofNullable(shared.networks().get(new NetworkId(id)))
+              .map(entry -> entry.value().spec());
+      case SUBSCRIPTION ->
+          Optional.ofNullable(shared.subscriptions().get(new SubscriptionId(id)))
+              .map(entry -> entry.value().spec());
+      case TASK, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> Optional.empty();
+    };
+  }
+
+  private static long data(SwarmView view, EntityKind kind, String id) {
+    return payload(view, kind, id).map(payload -> payload.sealed().bytes().length).orElse(0);
+  }
+
+  private static Optional<SealedPayload> payload(SwarmView view, EntityKind kind, String id) {
+    return Optional.ofNullable(
+            kind == EntityKind.SECRET
+                ? view.shared().secrets().get(new SecretId(id))
+                : kind == EntityKind.CONFIG ? view.shared().configs().get(new ConfigId(id)) : null)
+        .map(Versioned::value);
+  }
+}

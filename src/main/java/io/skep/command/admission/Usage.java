@@ -1,0 +1,61 @@
+package io.skep.command.admission;
+
+import io.skep.model.EntityKind;
+import io.skep.model.limit.Demand;
+import io.skep.model.limit.Exceeded;
+import io.skep.model.limit.Limits;
+import io.skep.state.SharedObjects;
+import io.skep.state.SwarmView;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What the objects of a swarm demand together, kept up to date command by command, so that a check
+ * costs the same in a swarm of any size. Not thread-safe.
+ */
+public final class Usage {
+  private final Limits limits;
+  private final Map<String, Demand> byId = new HashMap<>();
+  private Demand total = Demand.NONE;
+
+  /** Measures all objects of a view. */
+  public Usage(Limits limits, SwarmView view) {
+    this.limits = limits;
+    SharedObjects shared = view.shared();
+    view.services().keySet().forEach(id -> measure(view, EntityKind.SERVICE, id.value()));
+    view.nodes().keySet().forEach(id -> measure(view, EntityKind.NODE, id.value()));
+    shared.secrets().keySet().forEach(id -> measure(view, EntityKind.SECRET, id.value()));
+    shared.configs().keySet().forEach(id -> measure(view, EntityKind.CONFIG, id.value()));
+    shared.networks().keySet().forEach(id -> measure(view, EntityKind.NETWORK, id.value()));
+    shared
+        .subscriptions()
+        .keySet()
+        .forEach(id -> measure(view, EntityKind.SUBSCRIPTION, id.value()));
+  }
+
+  /**
+   * Reserves what a command would make an object demand, or refuses it. The reservation lasts until
+   * the object is measured again.
+   */
+  public Optional<Exceeded> reserve(EntityKind kind, String id, Demand demand) {
+    String key = kind.persistenceId(id);
+    Demand before = byId.getOrDefault(key, Demand.NONE);
+    Optional<Exceeded> refusal = total.minus(before).plus(demand).check(limits, total);
+    if (refusal.isEmpty()) {
+      set(key, before.max(demand));
+    }
+    return refusal;
+  }
+
+  /** Records what an object demands in this view. */
+  public void measure(SwarmView view, EntityKind kind, String id) {
+    set(kind.persistenceId(id), LimitRules.present(limits, view, kind, id));
+  }
+
+  private void set(String key, Demand demand) {
+    Demand before = demand.equals(Demand.NONE) ? byId.remove(key) : byId.put(key, demand);
+    total = total.minus(Objects.requireNonNullElse(before, Demand.NONE)).plus(demand);
+  }
+}
