@@ -6,6 +6,7 @@ import io.skep.model.Principal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -23,6 +24,7 @@ import org.apache.pekko.util.ByteString;
  * @param query decoded
  * @param headers as sent
  * @param body the whole body, limited in size; empty if there is none
+ * @param clientLeft tells whether nobody waits for the response any more; long work asks it
  */
 public record ApiRequest(
     String id,
@@ -36,7 +38,37 @@ public record ApiRequest(
     String rawQuery,
     Query query,
     Headers headers,
-    ByteString body) {
+    ByteString body,
+    BooleanSupplier clientLeft) {
+  /** A request whose sender waits for the response. */
+  public ApiRequest(
+      String id,
+      Principal principal,
+      Instant receivedAt,
+      ApiVersion version,
+      boolean versioned,
+      String method,
+      String path,
+      Map<String, String> variables,
+      String rawQuery,
+      Query query,
+      Headers headers,
+      ByteString body) {
+    this(
+        id,
+        principal,
+        receivedAt,
+        version,
+        versioned,
+        method,
+        path,
+        variables,
+        rawQuery,
+        query,
+        headers,
+        body,
+        () -> false);
+  }
 
   public ApiRequest {
     variables = Map.copyOf(variables);
@@ -65,7 +97,15 @@ public record ApiRequest(
         rawQuery,
         query,
         headers,
-        newBody);
+        newBody,
+        clientLeft);
+  }
+
+  /** Ends long work with an {@link ApiException} if the client has left. */
+  public void requireClient() {
+    if (clientLeft.getAsBoolean()) {
+      throw new ApiException(400, "the client has closed its side of the connection");
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.skep.api.http;
 
 import io.skep.api.http.message.SocketDuplex;
+import io.skep.model.limit.Exceeded;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -35,7 +37,11 @@ public final class ApiServer implements AutoCloseable {
   /** How long a client may keep a connection without proving who it is. */
   private static final int ANONYMOUS_SECONDS = 30;
 
+  /** How long a connection above a limit may take to send the request that is refused. */
+  private static final int REFUSED_SECONDS = 5;
+
   private final RequestFilter filter;
+  private final Allowances allowances;
   private final ApiService service;
   private final PassThrough engine;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -45,6 +51,7 @@ public final class ApiServer implements AutoCloseable {
   private ApiServer(RequestFilter filter, ApiService service, PassThrough engine) {
     this.filter = filter;
     this.service = service;
+    this.allowances = new Allowances(service.limits(), System::nanoTime);
     this.engine = engine;
   }
 
@@ -110,23 +117,31 @@ public final class ApiServer implements AutoCloseable {
     Listener listener = tls == null ? Listener.open(address) : Listener.openToAll(address);
     listeners.add(listener);
     listener.start(
-        accepted -> {
-          try {
-            serveGuarded(
+        accepted ->
+            counted(
                 accepted,
-                tls == null
-                    ? null
-                    : tls.get()
-                        .orElseThrow(
-                            () -> new IOException("this node has no certificate for its API")));
-          } catch (IOException failed) {
-            LOG.debug("no TLS with {}: {}", accepted.principal(), failed.getMessage());
-          }
-        });
+                false,
+                allowance -> {
+                  try {
+                    serveGuarded(
+                        accepted,
+                        allowance,
+                        tls == null
+                            ? null
+                            : tls.get()
+                                .orElseThrow(
+                                    () ->
+                                        new IOException(
+                                            "this node has no certificate for its API")));
+                  } catch (IOException failed) {
+                    LOG.debug("no TLS with {}: {}", accepted.principal(), failed.getMessage());
+                  }
+                }));
     return listener.address();
   }
 
-  private void serveGuarded(Listener.Accepted accepted, @Nullable SSLContext context)
+  private void serveGuarded(
+      Listener.Accepted accepted, Allowances.Connection allowance, @Nullable SSLContext context)
       throws IOException {
     AtomicReference<BooleanSupplier> identified = new AtomicReference<>(() -> false);
     CompletableFuture.delayedExecutor(ANONYMOUS_SECONDS, TimeUnit.SECONDS)
@@ -139,20 +154,37 @@ public final class ApiServer implements AutoCloseable {
     TlsDuplex tls = context == null ? null : new TlsDuplex(accepted.duplex(), context);
     ApiPeer peer = new ApiPeer(accepted.principal(), false, tls == null ? null : tls.handshake());
     ClientConnection connection =
-        new ClientConnection(tls == null ? accepted.duplex() : tls, peer, filter, service, engine);
+        new ClientConnection(
+            tls == null ? accepted.duplex() : tls, peer, filter, service, engine, allowance);
     identified.set(connection::isIdentified);
     run(accepted, connection);
   }
 
   void serve(Listener.Accepted accepted) {
-    run(
+    ApiPeer peer = new ApiPeer(accepted.principal(), true, null);
+    counted(
         accepted,
-        new ClientConnection(
-            accepted.duplex(),
-            new ApiPeer(accepted.principal(), true, null),
-            filter,
-            service,
-            engine));
+        true,
+        allowance ->
+            run(
+                accepted,
+                new ClientConnection(accepted.duplex(), peer, filter, service, engine, allowance)));
+  }
+
+  /** Serves a connection. One above a limit lasts only until its first request is refused. */
+  private void counted(
+      Listener.Accepted accepted, boolean local, Consumer<Allowances.Connection> serve) {
+    try (Allowances.Connection allowance = allowances.connect(accepted.principal(), local)) {
+      Exceeded excess = allowance.excess().orElse(null);
+      if (excess != null) {
+        if (excess.value() > excess.most() + Allowances.TOLD) {
+          return;
+        }
+        CompletableFuture.delayedExecutor(REFUSED_SECONDS, TimeUnit.SECONDS)
+            .execute(accepted.duplex()::close);
+      }
+      serve.accept(allowance);
+    }
   }
 
   private void run(Listener.Accepted accepted, ClientConnection connection) {

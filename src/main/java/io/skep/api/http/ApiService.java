@@ -1,13 +1,9 @@
 package io.skep.api.http;
 
-import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.Duplex;
-import io.skep.api.http.message.MessageInput;
 import io.skep.api.http.message.RequestHead;
-import java.io.ByteArrayOutputStream;
+import io.skep.model.limit.Limits;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,16 +18,17 @@ import org.apache.pekko.util.ByteString;
  */
 final class ApiService {
 
-  private static final int FIRST_BYTES = 4096;
-  private static final byte[] CONTINUE =
-      "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-
   private final ActorSystem<?> system;
   private final RequestHandling handling;
 
   ApiService(ActorSystem<?> system, Router router, Supplier<ApiVersion> oldest) {
     this.system = system;
     this.handling = new RequestHandling(router, system, oldest);
+  }
+
+  /** The limits of this daemon. */
+  Limits limits() {
+    return handling.limits();
   }
 
   /**
@@ -47,7 +44,7 @@ final class ApiService {
    *
    * @throws ApiException if the body is too large; the rest of it has not been read then
    */
-  ApiResponse answer(IncomingRequest request) throws IOException {
+  ApiResponse answer(IncomingRequest request, ClientInput input) throws IOException {
     ByteString body = request.body();
     RequestHead head = request.head();
     return request
@@ -55,49 +52,32 @@ final class ApiService {
         .orElseGet(
             () ->
                 request.edited(
-                    handling
-                        .answer(
-                            head.method(),
-                            request.target(),
-                            request.principal(),
-                            head.headers(),
-                            body)
-                        .toCompletableFuture()
-                        .join()));
+                    input.watching(
+                        left ->
+                            handling
+                                .answer(
+                                    head.method(),
+                                    request.target(),
+                                    request.principal(),
+                                    head.headers(),
+                                    body,
+                                    left)
+                                .toCompletableFuture()
+                                .join())));
   }
 
   /**
    * Starts to send a streaming response.
    *
    * @param readerDone completes when the thread that reads from the client has ended
+   * @throws ApiException 429 if the client has too many streams
    */
   ResponseInProgress stream(
-      RequestHead head, ApiResponse answer, Duplex client, CompletableFuture<Void> readerDone) {
-    return StreamedAnswer.start(head, answer, client, readerDone, system);
-  }
-
-  static ByteString body(RequestHead head, MessageInput input, Duplex client) throws IOException {
-    BodyFraming framing = BodyFraming.of(head);
-    if (framing.equals(BodyFraming.NONE)) {
-      return ByteString.emptyByteString();
-    }
-    if (framing instanceof BodyFraming.Length(long bytes) && bytes > RequestHandling.LARGEST_BODY) {
-      throw RequestHandling.tooLarge();
-    }
-    if (head.headers().hasToken("Expect", "100-continue")) {
-      client.write(CONTINUE);
-    }
-    ByteArrayOutputStream whole = new ByteArrayOutputStream(FIRST_BYTES);
-    input.decodeBody(framing, piece -> append(whole, piece));
-    return ByteString.fromArrayUnsafe(whole.toByteArray());
-  }
-
-  private static void append(ByteArrayOutputStream whole, ByteBuffer piece) {
-    if (whole.size() + piece.remaining() > RequestHandling.LARGEST_BODY) {
-      throw RequestHandling.tooLarge();
-    }
-    byte[] bytes = new byte[piece.remaining()];
-    piece.get(bytes);
-    whole.writeBytes(bytes);
+      RequestHead head,
+      ApiResponse answer,
+      Duplex client,
+      CompletableFuture<Void> readerDone,
+      Allowances.Connection allowance) {
+    return StreamedAnswer.start(head, answer, client, readerDone, allowance, system);
   }
 }

@@ -36,19 +36,28 @@ final class ClientConnection implements Runnable {
   private final RequestFilter filter;
   private final ApiService service;
   private final PassThrough engine;
+  private final Allowances.Connection allowance;
+  private final ClientInput received;
   private final MessageInput input;
   private final CompletableFuture<Void> readerDone = new CompletableFuture<>();
   private @Nullable ResponseInProgress current;
   private volatile boolean identified;
 
   ClientConnection(
-      Duplex client, ApiPeer peer, RequestFilter filter, ApiService service, PassThrough engine) {
+      Duplex client,
+      ApiPeer peer,
+      RequestFilter filter,
+      ApiService service,
+      PassThrough engine,
+      Allowances.Connection allowance) {
+    this.allowance = allowance;
+    this.received = new ClientInput(client);
     this.client = client;
     this.peer = peer;
     this.filter = filter;
     this.service = service;
     this.engine = engine;
-    this.input = new MessageInput(client);
+    this.input = new MessageInput(received);
   }
 
   @Override
@@ -57,6 +66,8 @@ final class ClientConnection implements Runnable {
       serve();
     } catch (MalformedMessageException malformed) {
       refuse(new ApiException(400, String.valueOf(malformed.getMessage())));
+    } catch (ApiException refusal) {
+      refuse(refusal);
     } catch (IOException gone) {
       LOG.debug("client {} disconnected: {}", peer.principal(), gone.toString());
     } finally {
@@ -72,8 +83,10 @@ final class ClientConnection implements Runnable {
     while (input.awaitBytes()) {
       switch (current == null ? ConnectionUse.KEEP : current.awaitOutcome()) {
         case KEEP -> {
-          if (!begin(input.readRequest())) {
-            return;
+          try (Allowances.Use use = allowance.request()) {
+            if (!begin(received.readHead(input, use), use)) {
+              return;
+            }
           }
         }
         case CLOSE -> input.copyRest(discarded -> {});
@@ -100,9 +113,11 @@ final class ClientConnection implements Runnable {
    * Handles a request or starts to forward it; returns false if the connection cannot be used for
    * another one.
    */
-  private boolean begin(RequestHead head) throws IOException {
-    IncomingRequest request = new IncomingRequest(peer, head, input, client);
+  private boolean begin(RequestHead head, Allowances.Use use) throws IOException {
+    IncomingRequest request =
+        new IncomingRequest(peer, head, input, client, new RequestBody(service.limits(), use));
     try {
+      allowance.requireAdmitted();
       PastRequests.check(head.method(), request.target(), head.headers());
       filter.apply(request);
       if (!request.principal().equals(peer.principal())) {
@@ -110,11 +125,12 @@ final class ClientConnection implements Runnable {
       }
       if (request.answer().isPresent()
           || (request.engine().isEmpty() && service.serves(head.method(), request.target()))) {
-        return answer(request);
+        return answer(request, use);
       }
       exchange(request, request.engine().orElse(engine));
       return true;
     } catch (ApiException refusal) {
+      use.close();
       refuse(refusal);
       return false;
     } catch (RuntimeException bug) {
@@ -150,19 +166,28 @@ final class ClientConnection implements Runnable {
             });
   }
 
-  private boolean answer(IncomingRequest request) throws IOException {
+  private boolean answer(IncomingRequest request, Allowances.Use use) throws IOException {
     current = null;
     RequestHead head = request.head();
-    ApiResponse answer = service.answer(request);
+    boolean reads = head.method().equals("GET") || head.method().equals("HEAD");
+    if (!reads) {
+      allowance.write();
+    }
+    ApiResponse answer = service.answer(request, received);
     switch (answer.body()) {
       case ApiResponse.Streamed streamed -> {
-        current = service.stream(head, answer, client, readerDone);
+        current = service.stream(head, answer, client, readerDone, allowance);
         watch(request, current);
         return true;
       }
       case ApiResponse.Whole(ByteString body) -> {
         boolean keep = head.keepsAlive() && head.protocol().equals("HTTP/1.1");
-        client.write(WholeAnswer.bytes(head.method(), answer, body, keep));
+        if (reads || (answer.status() == 200 && request.query().flag("dryRun"))) {
+          // Held for as long as the client does not read. A change that was made is always
+          // reported.
+          use.take(body.size());
+        }
+        WholeAnswer.write(client, head.method(), answer, body, keep);
         if (!keep) {
           linger();
         }

@@ -35,6 +35,7 @@ public final class ForwardedApi {
   private final RequestHandling handling;
   private final ApiService noRoutes;
   private final PassThrough engine;
+  private final Allowances tunnels;
 
   /** Whether only managers may send this header; the name must be in lower case. */
   static boolean isOfManagers(String header) {
@@ -50,6 +51,7 @@ public final class ForwardedApi {
   public ForwardedApi(Router router, PassThrough engine, ActorSystem<?> system) {
     this.engine = engine;
     this.noRoutes = new ApiService(system, Router.builder().build(), engine::oldestVersion);
+    this.tunnels = new Allowances(noRoutes.limits(), System::nanoTime);
     this.handling = RequestHandling.ofManagers(router, system);
   }
 
@@ -67,12 +69,9 @@ public final class ForwardedApi {
    * end has authorized them.
    */
   public void serveEngine(Duplex tunnel) {
-    new ClientConnection(
-            tunnel,
-            new ApiPeer(Principal.system("tunnel"), true, null),
-            RequestFilter.NONE,
-            noRoutes,
-            engine)
-        .run();
+    ApiPeer peer = new ApiPeer(Principal.system("tunnel"), true, null);
+    try (Allowances.Connection allowance = tunnels.connect(peer.principal(), true)) {
+      new ClientConnection(tunnel, peer, RequestFilter.NONE, noRoutes, engine, allowance).run();
+    }
   }
 }

@@ -27,6 +27,7 @@ public final class IncomingRequest {
   private final ApiPeer peer;
   private final MessageInput input;
   private final Duplex client;
+  private final RequestBody reader;
   private RequestHead head;
   private RequestTarget target;
   private Principal principal;
@@ -36,7 +37,9 @@ public final class IncomingRequest {
   private UnaryOperator<ApiResponse> editor = UnaryOperator.identity();
   private final List<BooleanSupplier> conditions = new ArrayList<>();
 
-  IncomingRequest(ApiPeer peer, RequestHead head, MessageInput input, Duplex client) {
+  IncomingRequest(
+      ApiPeer peer, RequestHead head, MessageInput input, Duplex client, RequestBody reader) {
+    this.reader = reader;
     this.peer = peer;
     this.head = head;
     this.input = input;
@@ -68,7 +71,7 @@ public final class IncomingRequest {
   /** Reads the whole body, once; throws {@link ApiException} if it is too large. */
   public ByteString body() throws IOException {
     if (body == null) {
-      body = ApiService.body(head, input, client);
+      body = reader.read(head, input, client);
       // A client can take as long as it likes to send it.
       if (!conditions.stream().allMatch(BooleanSupplier::getAsBoolean)) {
         throw new ApiException(

@@ -9,7 +9,6 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -23,15 +22,11 @@ final class Listener implements AutoCloseable {
 
   private static final int BACKLOG = 1024;
 
-  /** Most concurrent connections; further ones wait in the backlog. */
-  private static final int MOST_CLIENTS = 8192;
-
   private static final long PAUSE_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final ServerSocketChannel channel;
   private final ListenAddress address;
   private final PeerPrincipal principals = new PeerPrincipal();
-  private final Semaphore room = new Semaphore(MOST_CLIENTS);
 
   private Listener(ServerSocketChannel channel, ListenAddress address) {
     this.channel = channel;
@@ -94,12 +89,11 @@ final class Listener implements AutoCloseable {
 
   private void acceptAll(Consumer<Accepted> client) {
     while (channel.isOpen()) {
-      room.acquireUninterruptibly();
+
       try {
         SocketChannel accepted = channel.accept();
         Thread.ofVirtual().name("api-client").start(() -> serve(accepted, client));
       } catch (IOException failed) {
-        room.release();
         if (channel.isOpen()) {
           LOG.warn("accepting on {} failed: {}", address, failed.toString());
           LockSupport.parkNanos(PAUSE_AFTER_FAILURE);
@@ -114,8 +108,6 @@ final class Listener implements AutoCloseable {
     } catch (IOException gone) {
       LOG.debug(
           "a client of {} disconnected before its first request: {}", address, gone.toString());
-    } finally {
-      room.release();
     }
   }
 

@@ -6,6 +6,8 @@ import io.skep.access.Caller;
 import io.skep.access.Denial;
 import io.skep.api.http.message.Headers;
 import io.skep.model.Principal;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -34,10 +37,8 @@ final class RequestHandling {
 
   private static final Logger LOG = LoggerFactory.getLogger(RequestHandling.class);
 
-  /** Largest request body in bytes. */
-  static final int LARGEST_BODY = 16 << 20;
-
   private final Router router;
+  private final Limits limits;
   private final ActorSystem<?> system;
   private final Supplier<ApiVersion> oldest;
   private final boolean ofManagers;
@@ -64,9 +65,14 @@ final class RequestHandling {
   private RequestHandling(
       Router router, ActorSystem<?> system, Supplier<ApiVersion> oldest, boolean ofManagers) {
     this.router = router;
+    this.limits = Limits.of(system.settings().config());
     this.system = system;
     this.oldest = oldest;
     this.ofManagers = ofManagers;
+  }
+
+  Limits limits() {
+    return limits;
   }
 
   Optional<Router.Match> match(String method, RequestTarget target) {
@@ -118,7 +124,14 @@ final class RequestHandling {
     }
     return body(request)
         .thenCompose(
-            body -> answer(request.method().name(), target, principal, headers(request), body))
+            body ->
+                answer(
+                    request.method().name(),
+                    target,
+                    principal,
+                    headers(request),
+                    body,
+                    () -> false))
         .exceptionally(failure -> failed(request.method().name(), target, failure))
         .thenApply(Rendering::of);
   }
@@ -126,10 +139,16 @@ final class RequestHandling {
   /**
    * Handles a request.
    *
+   * @param clientLeft tells whether nobody waits for the response any more
    * @return never fails; errors become responses
    */
   CompletionStage<ApiResponse> answer(
-      String method, RequestTarget target, Principal principal, Headers headers, ByteString body) {
+      String method,
+      RequestTarget target,
+      Principal principal,
+      Headers headers,
+      ByteString body,
+      BooleanSupplier clientLeft) {
     Optional<ApiResponse> refusal = refusal(target);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
@@ -147,7 +166,7 @@ final class RequestHandling {
       return match
           .get()
           .handler()
-          .handle(decode(method, target, principal, match.get(), headers, body))
+          .handle(decode(method, target, principal, match.get(), headers, body, clientLeft))
           .exceptionally(failure -> failed(method, target, failure));
     } catch (RuntimeException thrown) {
       return CompletableFuture.completedFuture(failed(method, target, thrown));
@@ -160,7 +179,8 @@ final class RequestHandling {
       Principal principal,
       Router.Match match,
       Headers headers,
-      ByteString body) {
+      ByteString body,
+      BooleanSupplier clientLeft) {
     return new ApiRequest(
         run + "-" + requests.incrementAndGet(),
         principal,
@@ -173,18 +193,19 @@ final class RequestHandling {
         target.rawQuery(),
         Query.parse(target.rawQuery()),
         ofManagers ? headers : headers.without(ForwardedApi::isOfManagers),
-        body);
+        body,
+        clientLeft);
   }
 
   private CompletionStage<ByteString> body(HttpRequest request) {
     if (request.entity() instanceof HttpEntity.Strict strict) {
-      return strict.getData().size() <= LARGEST_BODY
+      return strict.getData().size() <= limits.most(Limit.REQUEST_BYTES)
           ? CompletableFuture.completedFuture(strict.getData())
-          : CompletableFuture.failedFuture(tooLarge());
+          : CompletableFuture.failedFuture(RequestBody.tooLarge(limits, strict.getData().size()));
     }
     return request
         .entity()
-        .withSizeLimit(LARGEST_BODY)
+        .withSizeLimit(limits.most(Limit.REQUEST_BYTES))
         .getDataBytes()
         .runFold(ByteString.emptyByteString(), ByteString::concat, system)
         // Continue on Pekko's dispatcher. Otherwise the following stages would run on the common
@@ -192,11 +213,7 @@ final class RequestHandling {
         .thenApplyAsync(Function.identity(), system.executionContext());
   }
 
-  static ApiException tooLarge() {
-    return new ApiException(413, "http: request body too large");
-  }
-
-  private static ApiResponse failed(String method, RequestTarget target, Throwable failure) {
+  private ApiResponse failed(String method, RequestTarget target, Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
@@ -204,7 +221,12 @@ final class RequestHandling {
     ApiException refusal =
         switch (cause) {
           case ApiException expected -> expected;
-          case EntityStreamSizeException large -> tooLarge();
+          case EntityStreamSizeException large ->
+              RequestBody.tooLarge(
+                  limits,
+                  large.actualSize().isDefined()
+                      ? (Long) large.actualSize().get()
+                      : large.limit() + 1);
           default -> unexpected(method, target, cause);
         };
     return ApiResponse.error(refusal.status(), refusal.words());

@@ -34,6 +34,7 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
   private final RequestHead request;
   private final ApiResponse answer;
   private final Duplex client;
+  private final Allowances.Use use;
   private final SharedKillSwitch clientGone;
   private final SinkQueueWithCancel<ByteString> pieces;
   private final CompletableFuture<Void> readerDone;
@@ -43,12 +44,14 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
       RequestHead request,
       ApiResponse answer,
       Duplex client,
+      Allowances.Use use,
       SharedKillSwitch clientGone,
       SinkQueueWithCancel<ByteString> pieces,
       CompletableFuture<Void> readerDone) {
     this.request = request;
     this.answer = answer;
     this.client = client;
+    this.use = use;
     this.clientGone = clientGone;
     this.pieces = pieces;
     this.readerDone = readerDone;
@@ -64,9 +67,17 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
       ApiResponse answer,
       Duplex client,
       CompletableFuture<Void> readerDone,
+      Allowances.Connection allowance,
       ActorSystem<?> system) {
     if (!(answer.body() instanceof ApiResponse.Streamed(var bytes))) {
       throw new IllegalArgumentException("answer: " + answer.body() + " (expected: a stream)");
+    }
+    Allowances.Use use;
+    try {
+      use = allowance.stream();
+    } catch (ApiException tooMany) {
+      bytes.runWith(Sink.cancelled(), system); // so that its source stops working
+      throw tooMany;
     }
     SharedKillSwitch clientGone = KillSwitches.shared("client-gone");
     StreamedAnswer made =
@@ -74,10 +85,16 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
             request,
             answer,
             client,
+            use,
             clientGone,
             bytes
                 .via(clientGone.flow())
                 .filter(piece -> !piece.isEmpty())
+                .map(
+                    piece -> {
+                      use.take(piece.size());
+                      return piece;
+                    })
                 .runWith(Sink.queue(), system),
             readerDone);
     Thread.ofVirtual().name("api-answer").start(made);
@@ -97,7 +114,9 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
       client.write(AnswerHead.bytes(answer, framing, keep));
       for (var piece = next(); piece.isPresent(); piece = next()) {
         client.write(chunked ? chunk(piece.get()) : piece.get().toArrayUnsafe());
+        use.give(piece.get().size());
       }
+      use.close();
       if (chunked) {
         client.write(LAST_CHUNK);
       }
@@ -109,6 +128,7 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
       LOG.debug("{} {} was cut off: {}", request.method(), request.target(), broken.toString());
       client.close();
     } finally {
+      use.close();
       verdict.complete(ConnectionUse.CLOSE);
       clientGone.shutdown();
       pieces.cancel();

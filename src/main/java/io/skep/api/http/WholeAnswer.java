@@ -1,6 +1,8 @@
 package io.skep.api.http;
 
+import io.skep.api.http.message.ByteOutput;
 import io.skep.api.http.message.Headers;
+import java.io.IOException;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
@@ -9,10 +11,14 @@ final class WholeAnswer {
   private static final int NO_CONTENT = 204;
   private static final int NOT_MODIFIED = 304;
 
+  /** The JDK copies what is written at once to memory outside the heap, and keeps that. */
+  private static final int PIECE = 256 << 10;
+
   private WholeAnswer() {}
 
-  /** Head and body. */
-  static byte[] bytes(String method, ApiResponse answer, ByteString body, boolean keep) {
+  /** Writes head and body, a short one at once. */
+  static void write(ByteOutput to, String method, ApiResponse answer, ByteString body, boolean keep)
+      throws IOException {
     boolean bodiless = answer.status() == NO_CONTENT || answer.status() == NOT_MODIFIED;
     byte[] head =
         AnswerHead.bytes(
@@ -21,8 +27,11 @@ final class WholeAnswer {
                 ? List.of()
                 : List.of(new Headers.Header("Content-Length", Integer.toString(body.size()))),
             keep);
-    return bodiless || body.isEmpty() || method.equals("HEAD")
-        ? head
-        : ByteString.fromArrayUnsafe(head).concat(body).toArrayUnsafe();
+    ByteString all =
+        ByteString.fromArrayUnsafe(head)
+            .concat(bodiless || method.equals("HEAD") ? ByteString.emptyByteString() : body);
+    for (int from = 0; from < all.size(); from += PIECE) {
+      to.write(all.slice(from, Math.min(all.size(), from + PIECE)).toArrayUnsafe());
+    }
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.model.Principal;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.StandardProtocolFamily;
@@ -180,7 +182,7 @@ final class ApiServerTest {
 
   @Test
   void aBodyWithinTheBoundIsHandedOverWhole() throws IOException {
-    int length = RequestHandling.LARGEST_BODY;
+    int length = (int) Limits.DEFAULT.most(Limit.REQUEST_BYTES);
     client.send("POST /length HTTP/1.1\r\nHost: d\r\nContent-Length: " + length + "\r\n\r\n");
     client.write(new byte[length]);
     assertThat(client.answer("POST").body()).isEqualTo("" + length);
@@ -188,7 +190,7 @@ final class ApiServerTest {
 
   @Test
   void aBodyBeyondTheBoundIsRefused() throws IOException {
-    int length = RequestHandling.LARGEST_BODY + 1;
+    int length = (int) Limits.DEFAULT.most(Limit.REQUEST_BYTES) + 1;
     client.send("POST /length HTTP/1.1\r\nHost: d\r\nContent-Length: " + length + "\r\n\r\n");
     client.write(new byte[length]);
     RawClient.Answer answer = client.answer("POST");

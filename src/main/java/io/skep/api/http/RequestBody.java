@@ -1,0 +1,106 @@
+package io.skep.api.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.skep.api.http.message.BodyFraming;
+import io.skep.api.http.message.Duplex;
+import io.skep.api.http.message.MessageInput;
+import io.skep.api.http.message.RequestHead;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reads the whole body of one request, within the limits.
+ *
+ * @param use takes the memory for it, as it arrives
+ */
+record RequestBody(Limits limits, Allowances.Use use) {
+  private static final int TOO_LARGE = 413;
+  private static final int FIRST_BYTES = 4096;
+
+  /** A body is held as bytes, in a tree, in a record and in an event. */
+  private static final long BYTE_WEIGHT = 4;
+
+  /** What a value takes in a tree and in a record, besides its text. */
+  private static final long VALUE_BYTES = 128;
+
+  private static final byte[] CONTINUE =
+      "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+  private static final JsonFactory JSON = new JsonFactory();
+
+  /** Throws {@link ApiException} at a limit; the rest of the body may be unread then. */
+  ByteString read(RequestHead head, MessageInput input, Duplex client) throws IOException {
+    BodyFraming framing = BodyFraming.of(head);
+    if (framing.equals(BodyFraming.NONE)) {
+      return ByteString.emptyByteString();
+    }
+    if (framing instanceof BodyFraming.Length(long bytes)) {
+      requireWithin(bytes);
+    }
+    if (head.headers().hasToken("Expect", "100-continue")) {
+      client.write(CONTINUE);
+    }
+    ByteArrayOutputStream whole = new ByteArrayOutputStream(FIRST_BYTES);
+    input.decodeBody(framing, piece -> append(whole, piece));
+    byte[] body = whole.toByteArray();
+    long values = values(body);
+    limits
+        .check(Limit.JSON_VALUES, "values in the JSON", values)
+        .ifPresent(
+            excess -> {
+              throw new ApiException(TOO_LARGE, excess.message());
+            });
+    use.take(values * VALUE_BYTES);
+    return ByteString.fromArrayUnsafe(body);
+  }
+
+  private void append(ByteArrayOutputStream whole, ByteBuffer piece) {
+    requireWithin((long) whole.size() + piece.remaining());
+    use.take(piece.remaining() * BYTE_WEIGHT);
+    byte[] bytes = new byte[piece.remaining()];
+    piece.get(bytes);
+    whole.writeBytes(bytes);
+  }
+
+  private void requireWithin(long bytes) {
+    if (bytes > limits.most(Limit.REQUEST_BYTES)) {
+      throw tooLarge(limits, bytes);
+    }
+  }
+
+  /** The refusal of a body of this size; it begins with Docker's words. */
+  static ApiException tooLarge(Limits limits, long bytes) {
+    return new ApiException(
+        TOO_LARGE,
+        "http: request body too large: "
+            + limits.exceeded(Limit.REQUEST_BYTES, "bytes", bytes).message());
+  }
+
+  /** Counts the values that a tree of the body would have, and checks its depth, without a tree. */
+  private long values(byte[] body) {
+    long values = 0;
+    int depth = 0;
+    try (JsonParser parser = JSON.createParser(body)) {
+      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+        values += token.isStructStart() || token.isScalarValue() ? 1 : 0;
+        if (depth > limits.most(Limit.JSON_DEPTH)) {
+          throw new ApiException(
+              400, limits.exceeded(Limit.JSON_DEPTH, "depth of the JSON", depth).message());
+        }
+        if (depth == 0) {
+          break;
+        }
+      }
+      return values;
+    } catch (IOException noJson) {
+      return values; // A handler that expects JSON says what is wrong with it.
+    }
+  }
+}
