@@ -1,6 +1,7 @@
 package io.skep.api.json;
 
 import io.skep.api.http.ApiResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -14,11 +15,14 @@ public final class ByteLists {
   /** Longer lists are streamed. */
   private static final int LONG = 20_000;
 
-  private static final int PIECE = 200;
+  /** So are lists of more bytes. */
+  private static final long LARGE = 8 << 20;
+
+  private static final long PIECE_BYTES = 128 << 10;
 
   private ByteLists() {}
 
-  /** Whether {@link #array(List, Function)} streams this list. */
+  /** Whether {@link #array(List, Function)} streams this list however small its objects are. */
   public static boolean isLong(List<?> objects) {
     return objects.size() > LONG;
   }
@@ -27,8 +31,12 @@ public final class ByteLists {
    * A response with an array. A long one is encoded piece by piece, as fast as the client reads.
    */
   public static <T> ApiResponse array(List<T> objects, Function<T, byte[]> json) {
-    if (!isLong(objects)) {
-      return array(objects.stream().map(json).toList());
+    List<byte[]> all = new ArrayList<>();
+    for (long bytes = 0; !isLong(objects) && bytes <= LARGE; bytes += all.getLast().length) {
+      if (all.size() == objects.size()) {
+        return array(all);
+      }
+      all.add(json.apply(objects.get(all.size())));
     }
     return ApiResponse.stream(
         200,
@@ -39,7 +47,7 @@ public final class ByteLists {
                 ByteString.fromString("["),
                 ByteString.fromString(","),
                 ByteString.fromString("]\n"))
-            .grouped(PIECE)
+            .groupedWeighted(PIECE_BYTES, piece -> (long) piece.size())
             .map(
                 pieces ->
                     pieces.stream().reduce(ByteString.emptyByteString(), ByteString::concat)));

@@ -23,6 +23,9 @@ public final class RenderCache<K extends Comparable<K>, T> {
   /** The cache starts anew when it has this many objects, which may have been removed long ago. */
   private static final int MOST = 25_000;
 
+  /** The JSON of larger objects is not kept, in bytes. */
+  private static final int LARGEST = 16 << 10;
+
   /** Encodes an object as JSON. */
   @FunctionalInterface
   public interface Renderer<K, T> {
@@ -48,6 +51,9 @@ public final class RenderCache<K extends Comparable<K>, T> {
       return known.bytes();
     }
     byte[] bytes = renderer.render(view, id, entry);
+    if (bytes.length > LARGEST) {
+      return bytes;
+    }
     if (rendered.size() >= MOST) {
       rendered.clear();
     }

@@ -26,9 +26,7 @@ import io.skep.model.SealedBytes;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -65,12 +63,13 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     FilterSet filters = new FilterSet(request.filters(500)).accepting(kind.filters());
     ActiveSwarm swarm = gate.manager();
-    List<byte[]> found = new ArrayList<>();
-    kind.all(source.get()).entrySet().stream()
-        .sorted(Map.Entry.comparingByKey())
-        .filter(each -> passes(filters, each.getKey(), each.getValue().value()))
-        .forEach(each -> found.add(json(swarm, each.getKey(), each.getValue())));
-    return CompletableFuture.completedFuture(ByteLists.array(found));
+    var found =
+        kind.all(source.get()).entrySet().stream()
+            .sorted(Map.Entry.comparingByKey())
+            .filter(each -> passes(filters, each.getKey(), each.getValue().value()))
+            .toList();
+    return CompletableFuture.completedFuture(
+        ByteLists.array(found, each -> json(swarm, each.getKey(), each.getValue())));
   }
 
   private boolean passes(FilterSet filters, K id, SealedPayload held) {

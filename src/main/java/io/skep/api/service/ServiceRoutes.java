@@ -21,7 +21,6 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceMode;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,17 +54,21 @@ public final class ServiceRoutes {
     FilterSet filters = new FilterSet(request.filters(400)).accepting(FILTERS);
     boolean status = request.version().atLeast(1, 41) && flag(request, "status");
     SwarmView view = source.get();
-    List<byte[]> services = new ArrayList<>();
-    for (Map.Entry<ServiceId, Versioned<Service>> each : cache.inOrder(view.services())) {
-      ServiceId id = each.getKey();
-      Service service = each.getValue().value();
-      if (passes(filters, id, service)) {
-        byte[] json =
-            NewerFields.shown(cache.bytes(view, id, each.getValue()), service, request.version());
-        services.add(status ? ServiceJson.plus(json, ServiceStatus.of(view, id, service)) : json);
-      }
-    }
-    return CompletableFuture.completedFuture(ByteLists.array(services));
+    List<Map.Entry<ServiceId, Versioned<Service>>> services =
+        cache.inOrder(view.services()).stream()
+            .filter(each -> passes(filters, each.getKey(), each.getValue().value()))
+            .toList();
+    return CompletableFuture.completedFuture(
+        ByteLists.array(
+            services,
+            each -> {
+              ServiceId id = each.getKey();
+              Service service = each.getValue().value();
+              byte[] json =
+                  NewerFields.shown(
+                      cache.bytes(view, id, each.getValue()), service, request.version());
+              return status ? ServiceJson.plus(json, ServiceStatus.of(view, id, service)) : json;
+            }));
   }
 
   private static boolean passes(FilterSet filters, ServiceId id, Service service) {

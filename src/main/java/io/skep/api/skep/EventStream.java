@@ -3,6 +3,7 @@ package io.skep.api.skep;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.limit.Size;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.history.CloudEvents;
@@ -33,6 +34,9 @@ final class EventStream {
 
   /** How many events are read for a list at most; takes some seconds. */
   private static final long MOST_READ = 100_000;
+
+  /** A list of events ends when it takes this much memory. */
+  private static final long MOST_BYTES = 16 << 20;
 
   private static final Duration SILENCE = Duration.ofSeconds(15);
 
@@ -114,17 +118,21 @@ final class EventStream {
   Batch batch(long start, long after, int limit) {
     ArrayNode batch = JsonNodeFactory.instance.arrayNode();
     long last = start;
-    while (batch.size() < limit && last - Math.max(start, after) < MOST_READ) {
+    long bytes = 0;
+    while (batch.size() < limit
+        && bytes < MOST_BYTES
+        && last - Math.max(start, after) < MOST_READ) {
       List<LoggedEvent> events = audit.history().after(last, BATCH);
       if (events.isEmpty()) {
         break;
       }
       for (LoggedEvent event : events) {
-        if (batch.size() == limit) {
+        if (batch.size() == limit || bytes >= MOST_BYTES) {
           break;
         }
         if (filter.test(event) && event.index() > after) {
           batch.add(json(event));
+          bytes += Size.of(batch.get(batch.size() - 1)).memory();
         }
         told = told == null ? null : told.apply(event);
         last = event.index();
