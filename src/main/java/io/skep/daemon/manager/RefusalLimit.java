@@ -24,6 +24,9 @@ final class RefusalLimit implements RefusalLog {
   /** How many different refusals of a client are recorded in that time; others are only counted. */
   static final int DIFFERENT = 100;
 
+  /** How many characters of a name and of a reason are recorded; both may be a client's text. */
+  static final int LONGEST = 2_000;
+
   private static final String MORE = "more commands were refused than are recorded each minute";
 
   private record Refusal(Principal principal, String kind, String target, String reason) {}
@@ -47,7 +50,7 @@ final class RefusalLimit implements RefusalLog {
   @Override
   public synchronized void refused(Meta meta, EntityKind kind, String id, String reason) {
     recordRepeated(meta.time());
-    Refusal exact = new Refusal(meta.principal(), kind.toString(), id, reason);
+    Refusal exact = new Refusal(meta.principal(), kind.toString(), cut(id), cut(reason));
     Refusal refusal =
         recent.containsKey(exact) || different(meta.principal()) < DIFFERENT
             ? exact
@@ -59,6 +62,12 @@ final class RefusalLimit implements RefusalLog {
     } else {
       recent.put(refusal, new Repeated(meta, before.times() + 1));
     }
+  }
+
+  private static String cut(String text) {
+    return text.codePointCount(0, text.length()) <= LONGEST
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, LONGEST)) + "…";
   }
 
   private long different(Principal principal) {
