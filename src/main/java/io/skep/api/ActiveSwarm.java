@@ -5,6 +5,7 @@ import io.skep.ca.ExternalAuthorities;
 import io.skep.command.Commands;
 import io.skep.diagnosis.NetworkCheck;
 import io.skep.model.IdSource;
+import io.skep.model.limit.Limits;
 import io.skep.protocol.TaskLogs;
 import io.skep.state.LiveView;
 
@@ -19,4 +20,36 @@ public record ActiveSwarm(
     ExternalAuthorities external,
     RefusalLog refusals,
     LeaderClient leader,
-    IdSource ids) {}
+    IdSource ids,
+    Questions questions) {
+  /** A manager with the default limits. */
+  public ActiveSwarm(
+      LiveView view,
+      Commands commands,
+      TaskLogs logs,
+      NetworkCheck networkCheck,
+      SwarmHistory history,
+      SecretBox secrets,
+      ExternalAuthorities external,
+      RefusalLog refusals,
+      LeaderClient leader,
+      IdSource ids) {
+    this(
+        view,
+        commands,
+        logs,
+        networkCheck,
+        history,
+        secrets,
+        external,
+        refusals,
+        leader,
+        ids,
+        new Questions(Limits.DEFAULT));
+  }
+
+  /** The limits of this manager. */
+  public Limits limits() {
+    return questions.limits();
+  }
+}

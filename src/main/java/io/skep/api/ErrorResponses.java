@@ -43,8 +43,8 @@ public final class ErrorResponses {
     }
   }
 
-  /** Throws {@link ApiException} if the spec has a fault. */
-  public static void require(Optional<SpecFault> fault) {
+  /** Throws {@link ApiException} if there is a reason to refuse. */
+  public static void require(Optional<? extends Rejection> fault) {
     fault.ifPresent(
         found -> {
           throw of(found);

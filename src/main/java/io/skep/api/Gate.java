@@ -80,7 +80,7 @@ public final class Gate {
    * and 400 if the moment has not come yet.
    */
   public CompletionStage<SwarmView> view(AsOf moment, ApiRequest request) {
-    return PastViews.at(manager(), moment, request.receivedAt());
+    return PastViews.at(manager(), moment, request);
   }
 
   /**
@@ -88,7 +88,7 @@ public final class Gate {
    * moment has not come yet.
    */
   public CompletionStage<Long> index(AsOf moment, ApiRequest request) {
-    return PastViews.index(manager(), moment, request.receivedAt());
+    return PastViews.index(manager(), moment, request);
   }
 
   private CompletionStage<ApiResponse> ofPast(

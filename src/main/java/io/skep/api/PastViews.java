@@ -2,50 +2,34 @@ package io.skep.api;
 
 import io.skep.api.event.SwarmHistory;
 import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
 import io.skep.api.http.AsOf;
 import io.skep.state.SwarmView;
 import io.skep.state.history.EventTimes;
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Restores the swarm as it was at some moment, from the event log. */
 final class PastViews {
-  /** One at a time, so that questions about the past take little from the present. */
-  private static final ExecutorService READER = reader();
-
   private PastViews() {}
-
-  private static ExecutorService reader() {
-    ThreadPoolExecutor one =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name("past").factory());
-    one.allowCoreThreadTimeOut(true);
-    return one;
-  }
 
   /**
    * Returns the view of a moment. Fails with {@link ApiException} 404 if there was no swarm then,
    * 400 if the moment has not come yet, and 410 if it is before the horizon of the retention.
    */
-  static CompletionStage<SwarmView> at(ActiveSwarm swarm, AsOf moment, Instant now) {
-    return CompletableFuture.supplyAsync(() -> restored(swarm, moment, now), READER);
+  static CompletionStage<SwarmView> at(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
+    return swarm
+        .questions()
+        .answer(Questions.Kind.PAST, request, () -> restored(swarm, moment, request));
   }
 
   /**
    * Returns the index of the last event at a moment; fails like {@link #at}, but never with 404.
    */
-  static CompletionStage<Long> index(ActiveSwarm swarm, AsOf moment, Instant now) {
-    return CompletableFuture.supplyAsync(() -> found(swarm, moment, now), READER);
+  static CompletionStage<Long> index(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
+    return swarm
+        .questions()
+        .answer(Questions.Kind.PAST, request, () -> found(swarm, moment, request.receivedAt()));
   }
 
   private static long found(ActiveSwarm swarm, AsOf moment, Instant now) {
@@ -62,11 +46,18 @@ final class PastViews {
     };
   }
 
-  private static SwarmView restored(ActiveSwarm swarm, AsOf moment, Instant now) {
-    long index = found(swarm, moment, now);
+  private static SwarmView restored(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
+    long index = found(swarm, moment, request.receivedAt());
     LostHistory.requireKept(swarm.view().current(), index);
     SwarmView view =
-        swarm.view().at(index, after -> swarm.history().after(after, SwarmHistory.PAGE));
+        swarm
+            .view()
+            .at(
+                index,
+                after -> {
+                  request.requireClient();
+                  return swarm.history().after(after, SwarmHistory.PAGE);
+                });
     LostHistory.requireKept(swarm.view().current(), index); // It may have moved on meanwhile.
     if (view.horizon().isAhead()) {
       throw new ApiException(503, "the retention is removing this moment from the history");

@@ -1,5 +1,6 @@
 package io.skep.api;
 
+import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
 import io.skep.api.network.ForwardedNetworks;
 import io.skep.api.network.MissingNetworks;
@@ -10,6 +11,7 @@ import io.skep.api.proxy.RegistryLookup;
 import io.skep.api.secret.ConfigKind;
 import io.skep.api.secret.PayloadRoutes;
 import io.skep.api.secret.SecretKind;
+import io.skep.api.service.DryRun;
 import io.skep.api.service.ImagePins;
 import io.skep.api.service.ServiceRoutes;
 import io.skep.api.swarm.MembershipRoutes;
@@ -51,6 +53,13 @@ public final class SwarmApi {
     ForwardedNetworks.add(routes, engineProxy, lifecycle);
   }
 
+  /** A dry run stays on this manager, which alone notices when the client leaves. */
+  private static Handler changing(Gate gate, Idempotency keyed, Handler handler) {
+    Handler real = gate.leading(keyed.once(handler));
+    Handler tried = gate.reading(handler);
+    return request -> (DryRun.isAsked(request) ? tried : real).handle(request);
+  }
+
   private static void addObjects(
       Router.Builder routes,
       EngineProxy engineProxy,
@@ -72,7 +81,7 @@ public final class SwarmApi {
         (method, handler) ->
             switch (method) {
               case "GET" -> gate.reading(handler);
-              case "POST" -> missing.explaining(pins.pinning(gate.leading(keyed.once(handler))));
+              case "POST" -> missing.explaining(pins.pinning(changing(gate, keyed, handler)));
               default -> gate.leading(handler);
             });
     // Only the leader has sessions with the agents, which read the logs.

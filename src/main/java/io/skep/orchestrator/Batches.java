@@ -1,5 +1,8 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.task.TaskCommand;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.limit.Size;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +14,26 @@ final class Batches {
   /** How many commands of one sender are under way at most. */
   static final int SIZE = 500;
 
+  /** The memory of the tasks that one batch creates, unless a single one is larger. */
+  private static final long MEMORY = 4 << 20;
+
   private Batches() {}
+
+  /** How many of these commands make a batch: fewer if they create tasks with large specs. */
+  static int sizeFor(List<PlannedCommand> orders) {
+    if (orders.size() > 1
+        && orders.getFirst() instanceof PlannedCommand.ToTask to
+        && to.command() instanceof TaskCommand.CreateTask(TaskEvent.TaskCreated task)) {
+      return Math.clamp(MEMORY / Size.of(task).memory(), 1, SIZE);
+    }
+    return SIZE;
+  }
+
+  /** Sends commands in batches of the usual size. */
+  static <T, R> CompletionStage<List<R>> send(
+      List<T> items, Function<T, CompletionStage<R>> command) {
+    return send(items, SIZE, command);
+  }
 
   /**
    * Sends the first batch at once, and each further one on the thread that completes the one
@@ -20,10 +42,10 @@ final class Batches {
    * @return the results, in the order of the items
    */
   static <T, R> CompletionStage<List<R>> send(
-      List<T> items, Function<T, CompletionStage<R>> command) {
+      List<T> items, int size, Function<T, CompletionStage<R>> command) {
     CompletionStage<List<R>> all = CompletableFuture.completedFuture(new ArrayList<>());
-    for (int from = 0; from < items.size(); from += SIZE) {
-      List<T> batch = items.subList(from, Math.min(items.size(), from + SIZE));
+    for (int from = 0; from < items.size(); from += size) {
+      List<T> batch = items.subList(from, Math.min(items.size(), from + size));
       all =
           all.thenCompose(
               results -> {

@@ -55,12 +55,15 @@ public final class Forecast {
   private final Instant start;
   private final List<Move> moves = new ArrayList<>();
   private final TrialSwarm swarm;
+  private final Effort effort;
   private Instant now;
 
-  private Forecast(SwarmView view, ServiceId id, Supplier<TaskId> ids, Instant start) {
+  private Forecast(
+      SwarmView view, ServiceId id, Supplier<TaskId> ids, Instant start, Effort effort) {
+    this.effort = effort;
     this.swarm = new TrialSwarm(view, this::note);
     this.id = id;
-    this.planner = new ServicePlanner(ids);
+    this.planner = new ServicePlanner(ids, effort.limits());
     this.start = start;
     this.now = start;
   }
@@ -102,14 +105,25 @@ public final class Forecast {
     }
   }
 
+  /** Predicts the effect of these events of a service with {@link Effort#FULL}. */
+  public static Outcome of(
+      SwarmView view, ServiceId id, List<ServiceEvent> change, Meta meta, Supplier<TaskId> ids) {
+    return of(view, id, change, meta, ids, Effort.FULL);
+  }
+
   /**
    * Predicts the effect of these events of a service.
    *
    * @param ids generates the ids of new tasks
    */
   public static Outcome of(
-      SwarmView view, ServiceId id, List<ServiceEvent> change, Meta meta, Supplier<TaskId> ids) {
-    Forecast forecast = new Forecast(view, id, ids, meta.time());
+      SwarmView view,
+      ServiceId id,
+      List<ServiceEvent> change,
+      Meta meta,
+      Supplier<TaskId> ids,
+      Effort effort) {
+    Forecast forecast = new Forecast(view, id, ids, meta.time(), effort);
     change.forEach(
         event -> forecast.swarm.append(EntityKind.SERVICE.persistenceId(id.value()), event, meta));
     boolean whole = forecast.run();
@@ -125,7 +139,7 @@ public final class Forecast {
    * their names. Each finds the nodes as those before it have left them.
    */
   public static Map<ServiceId, Outcome> ofDrain(
-      SwarmView view, NodeId node, Meta meta, Supplier<TaskId> ids) {
+      SwarmView view, NodeId node, Meta meta, Supplier<TaskId> ids, Effort effort) {
     NodeSpec spec = view.node(node).orElseThrow().value().spec();
     TrialSwarm drained = new TrialSwarm(view, (before, after, event) -> {});
     drained.append(
@@ -143,7 +157,7 @@ public final class Forecast {
     SwarmView next = drained.view();
     for (ServiceId service : new TreeMap<>(view.serviceNames()).values()) {
       if (concerned.contains(service)) {
-        Outcome outcome = of(next, service, List.of(), meta, ids);
+        Outcome outcome = of(next, service, List.of(), meta, ids, effort);
         outcomes.put(service, outcome);
         next = outcome.end();
       }
@@ -153,7 +167,7 @@ public final class Forecast {
 
   /** Runs until there is nothing left to do; returns false if that takes too long. */
   private boolean run() {
-    for (int round = 0; round < MOST_ROUNDS; round++) {
+    for (int round = 0; round < MOST_ROUNDS && effort.goesOn().getAsBoolean(); round++) {
       long before = swarm.view().index();
       Plan plan = planner.plan(swarm.view(), id, now);
       plan.orders().stream().filter(PlannedCommand::creates).forEach(this::carryOut);
@@ -223,7 +237,13 @@ public final class Forecast {
     swarm
         .view()
         .tasksOf(id)
-        .forEach(task -> swarm.view().task(task).ifPresent(entry -> tasks.put(task, entry)));
+        .forEach(
+            task ->
+                swarm
+                    .view()
+                    .task(task)
+                    .filter(entry -> next(entry.value()) != null)
+                    .ifPresent(entry -> tasks.put(task, entry)));
     tasks.forEach(
         (task, entry) -> {
           NodeId node = entry.value().nodeId();

@@ -2,6 +2,7 @@ package io.skep.orchestrator;
 
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
+import io.skep.model.limit.Limit;
 import io.skep.model.spec.ReplicatedJob;
 import io.skep.model.spec.TaskState;
 import io.skep.state.Versioned;
@@ -41,7 +42,10 @@ final class JobPlan {
       }
       restartSupervisor.tend(slot, false);
     }
-    long missing = Math.min(concurrent - running, total - taken.size());
+    long most =
+        Math.min(service.limits().most(Limit.COMPLETIONS), service.limits().most(Limit.TASKS));
+    long missing =
+        service.addable(Math.min(concurrent - running, Math.min(total, most) - taken.size()));
     for (long number = 0; missing > 0; number++) {
       if (taken.add(number)) {
         service.createFirst(number, null, service.desiredIndex());

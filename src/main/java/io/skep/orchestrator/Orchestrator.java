@@ -6,6 +6,7 @@ import io.skep.dispatcher.NodeMonitoring;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
 import io.skep.model.TaskId;
+import io.skep.model.limit.Limits;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.state.LiveView;
 import java.time.Duration;
@@ -31,6 +32,20 @@ public final class Orchestrator {
 
   private Orchestrator() {}
 
+  /** Creates the behavior for one term of leadership, with the default limits. */
+  public static Behavior<DispatcherMessage> create(
+      LiveView live,
+      Commands commands,
+      LongSupplier committed,
+      InstantSource clock,
+      IdSource ids,
+      long term,
+      Decrypter decrypter,
+      NodeMonitoring nodeMonitoring) {
+    return create(
+        live, commands, committed, clock, ids, term, decrypter, nodeMonitoring, Limits.DEFAULT);
+  }
+
   /**
    * Creates the behavior for one term of leadership.
    *
@@ -41,6 +56,7 @@ public final class Orchestrator {
    * @param term is sent with every assignment
    * @param decrypter decrypts the registry credentials of services
    * @param nodeMonitoring how nodes are monitored
+   * @param limits services above them get no further slots
    */
   public static Behavior<DispatcherMessage> create(
       LiveView live,
@@ -50,10 +66,11 @@ public final class Orchestrator {
       IdSource ids,
       long term,
       Decrypter decrypter,
-      NodeMonitoring nodeMonitoring) {
+      NodeMonitoring nodeMonitoring,
+      Limits limits) {
     return Behaviors.setup(
         context -> {
-          ServicePlanner services = new ServicePlanner(() -> new TaskId(ids.next()));
+          ServicePlanner services = new ServicePlanner(() -> new TaskId(ids.next()), limits);
           spawn(
               context, PlanExecutor.create(services, live, commands, committed, clock), "services");
           spawn(

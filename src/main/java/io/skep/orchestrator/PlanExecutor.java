@@ -272,7 +272,10 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
 
   /** Sends the commands; completes with whether any of them had an effect. */
   private CompletionStage<Boolean> carryOut(List<PlannedCommand> orders) {
-    return Batches.send(orders, order -> give(order).thenApply(result -> note(order, result)))
+    return Batches.send(
+            orders,
+            Batches.sizeFor(orders),
+            order -> give(order).thenApply(result -> note(order, result)))
         .thenApply(changed -> changed.contains(true));
   }
 

@@ -53,16 +53,22 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
     return task.revision() < RebalanceLabel.revision(spec, task.slot());
   }
 
-  /** Plans up to 200 moves; empty if the scheduler would not spread the service more evenly. */
+  /**
+   * Plans up to 200 moves; empty if the scheduler would not spread the service more evenly, or if
+   * the effort is used up.
+   */
   public static Optional<Rebalancing> of(
-      SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids) {
+      SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids, Effort effort) {
     Service service = view.service(id).orElseThrow().value();
     Map<Long, NodeId> before = places(view, id);
     // Resources, ports and preferences may send a task back to its node. It need not restart then.
     for (List<Long> slots = surplus(view, id, service); !slots.isEmpty(); ) {
       ServiceSpec spec = RebalanceLabel.set(service.spec(), service.revision() + 1, slots);
       Forecast.Outcome outcome =
-          Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids);
+          Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids, effort);
+      if (!effort.goesOn().getAsBoolean()) {
+        return Optional.empty();
+      }
       SwarmView end = outcome.end();
       Map<Long, NodeId> after = places(end, id);
       List<Move> moves =

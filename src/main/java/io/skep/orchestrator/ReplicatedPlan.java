@@ -24,7 +24,9 @@ final class ReplicatedPlan {
     for (SlotTasks slot : SlotTasks.byNumber(service.view(), service.id())) {
       (rollingUpdate.isOccupied(slot) ? occupied : vacant).add(slot);
     }
-    long wanted = service.service().spec().replicas().orElse(1L);
+    long asked = service.service().spec().replicas().orElse(1L);
+    long present = occupied.size() + (long) vacant.size();
+    long wanted = Math.min(asked, present + service.addable(asked - present));
     SlotChoice choice = SlotChoice.of(service.view(), service.service());
     List<SlotTasks> kept = choice.keep(occupied, wanted);
     Set<Long> keptNumbers = new HashSet<>();

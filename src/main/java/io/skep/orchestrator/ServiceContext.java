@@ -9,6 +9,8 @@ import io.skep.model.NodeId;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.limit.Limits;
+import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
@@ -25,7 +27,11 @@ record ServiceContext(
     Versioned<Service> entry,
     Instant now,
     Supplier<TaskId> ids,
+    Limits limits,
     Plan.Draft draft) {
+  /** The most slots that one plan adds; the next plan goes on from there. */
+  static final int STEP = 5_000;
+
   private static final TaskSpec EMPTY =
       new TaskSpec(null, null, null, null, null, null, null, null, 0, null);
 
@@ -38,7 +44,16 @@ record ServiceContext(
    * been removed, or another service may use its port.
    */
   Optional<Rejection> againstPrevious() {
-    return ServiceRules.goingBack(view, id).against(view);
+    return Optional.ofNullable(service().previousSpec())
+        .<Rejection>flatMap(previous -> ServiceLimits.check(limits, service().spec(), previous))
+        .or(() -> ServiceRules.goingBack(view, id).against(view));
+  }
+
+  /** Returns how many of the slots that the service lacks may be added by this plan. */
+  long addable(long missing) {
+    return missing <= 0 || ServiceLimits.hold(limits, service().spec()).isPresent()
+        ? 0
+        : Math.min(missing, STEP);
   }
 
   /** Returns the index of the last event that changed the desired state of the service. */

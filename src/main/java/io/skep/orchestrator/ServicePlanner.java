@@ -8,6 +8,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
@@ -24,14 +25,22 @@ import java.util.function.Supplier;
  */
 public final class ServicePlanner implements Planner<ServiceId> {
   private final Supplier<TaskId> ids;
+  private final Limits limits;
+
+  /** Creates the planner with the default limits. */
+  public ServicePlanner(Supplier<TaskId> ids) {
+    this(ids, Limits.DEFAULT);
+  }
 
   /**
    * Creates the planner.
    *
    * @param ids generates the ids of new tasks
+   * @param limits services above them get no further slots
    */
-  public ServicePlanner(Supplier<TaskId> ids) {
+  public ServicePlanner(Supplier<TaskId> ids, Limits limits) {
     this.ids = ids;
+    this.limits = limits;
   }
 
   @Override
@@ -47,7 +56,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
       removeOrphans(view, id, draft);
       return draft.done();
     }
-    ServiceContext service = new ServiceContext(view, id, entry, now, ids, draft);
+    ServiceContext service = new ServiceContext(view, id, entry, now, ids, limits, draft);
     ServiceMode mode = entry.value().spec().mode();
     if (mode == null || mode.replicated() != null) {
       new ReplicatedPlan(service).draft();

@@ -1,5 +1,7 @@
 package io.skep.whatif;
 
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -11,21 +13,23 @@ final class Pace {
   private final Instant start;
   private final long millis;
   private final long most;
+  private final Limits limits;
   private long events;
 
   /**
    * Creates it for one part.
    *
    * @param part counted from 0
-   * @param most the most events
+   * @param times how many times as many events it may have as the recorded time
    */
-  Pace(WhatIf.Progress progress, int part, int parts, RecordedTime time, long most) {
+  Pace(WhatIf.Progress progress, int part, int parts, RecordedTime time, Limits limits, int times) {
+    this.limits = limits;
     this.progress = progress;
     this.part = part;
     this.parts = parts;
     this.start = time.start();
     this.millis = Math.max(1, Duration.between(time.start(), time.end()).toMillis());
-    this.most = most;
+    this.most = times * limits.most(Limit.WHAT_IF_EVENTS);
   }
 
   /** Counts an event. */
@@ -39,6 +43,10 @@ final class Pace {
   void reached(Instant now) {
     long done = Math.clamp(Duration.between(start, now).toMillis() * 100 / millis, 0, 100);
     progress.reached((part * 100 + (int) done) / parts);
+  }
+
+  Limits limits() {
+    return limits;
   }
 
   long events() {

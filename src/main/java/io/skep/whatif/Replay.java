@@ -55,7 +55,7 @@ final class Replay {
     this.swarm = new TrialSwarm(view, this::follow);
     this.agents = new ReplayedAgents(swarm, time, lives);
     this.scheduler = Scheduler.of(view);
-    ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()));
+    ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()), pace.limits());
     this.services = new Planning<>(planner, swarm, time, agents, this::wake);
     this.reaper = new Planning<>(new TaskReaper(), swarm, time, agents, this::wake);
     this.nodes = new Planning<>(new ConstraintEnforcer(), swarm, time, agents, this::wake);

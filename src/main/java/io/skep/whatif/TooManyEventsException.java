@@ -1,5 +1,6 @@
 package io.skep.whatif;
 
+import io.skep.model.limit.Limit;
 import java.io.Serial;
 import java.time.Instant;
 
@@ -8,6 +9,8 @@ public final class TooManyEventsException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 
   TooManyEventsException(Instant reached, long most) {
-    super("more than %d events until %s (expected: a shorter time)".formatted(most, reached));
+    super(
+        "more than %d events until %s (expected: a shorter time; see the setting %s)"
+            .formatted(most, reached, Limit.WHAT_IF_EVENTS.setting()));
   }
 }

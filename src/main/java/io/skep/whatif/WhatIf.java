@@ -1,5 +1,7 @@
 package io.skep.whatif;
 
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
 import io.skep.whatif.Report.Moved;
 import io.skep.whatif.Report.Shortage;
 import io.skep.whatif.Report.Waiting;
@@ -11,8 +13,6 @@ import java.util.List;
  * Without changes it compares a replay with the record.
  */
 public final class WhatIf {
-  /** The most events of the recorded time; a replay may have twice as many. */
-  public static final long MOST_EVENTS = 200_000;
 
   /** The most differences of each kind in a report. */
   private static final int MOST_ROWS = 1_000;
@@ -32,12 +32,14 @@ public final class WhatIf {
   /**
    * Answers a question. This takes a while.
    *
-   * @throws TooManyEventsException if there are more than {@link #MOST_EVENTS}
+   * @throws TooManyEventsException if there are more than {@link Limit#WHAT_IF_EVENTS}, or twice as
+   *     many in a replay
    */
-  public static Report answer(RecordedTime time, Changes changes, Progress progress) {
+  public static Report answer(
+      RecordedTime time, Changes changes, Limits limits, Progress progress) {
     int parts = changes.isEmpty() ? 2 : 3;
     Names names = new Names();
-    Pace reading = new Pace(progress, 0, parts, time, MOST_EVENTS);
+    Pace reading = new Pace(progress, 0, parts, time, limits, 1);
     Recording recording = Recording.of(time, names, reading);
     Course record = recording.course();
     Course same =
@@ -46,7 +48,7 @@ public final class WhatIf {
             recording.outside(),
             recording.lives(),
             names,
-            new Pace(progress, 1, parts, time, 2 * MOST_EVENTS));
+            new Pace(progress, 1, parts, time, limits, 2));
     Report.Fidelity fidelity = new Comparison(record, same, names).fidelity();
     if (changes.isEmpty()) {
       return report(time, reading.events(), fidelity, new Comparison(record, same, names));
@@ -57,7 +59,7 @@ public final class WhatIf {
             changes.applied(time.view(), time.start(), recording.outside()),
             recording.lives(),
             names,
-            new Pace(progress, 2, parts, time, 2 * MOST_EVENTS));
+            new Pace(progress, 2, parts, time, limits, 2));
     return report(time, reading.events(), fidelity, new Comparison(same, other, names));
   }
 

@@ -29,7 +29,7 @@ final class UndoTest extends ApiBench {
 
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
-    new UndoRoutes(new Gate(world), Runnable::run).addTo(routes);
+    new UndoRoutes(new Gate(world)).addTo(routes);
     NetworkRoutes.add(routes, local, world);
     super.serve(routes, local);
   }

@@ -9,6 +9,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.api.whatif.WhatIfRoutes;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,13 +64,26 @@ final class WhatIfRoutesTest extends ApiBench {
         "{\"from\":2,\"to\":1}                      | 400 | (expected: after ",
         "{\"from\":2,\"withoutNodes\":[\"x\"]}      | 404 | node x not found",
         "{\"from\":2,\"withoutNodes\":\"x\"}        | 400 | (expected: a list)",
-        "{\"from\":2,\"addNodes\":[{\"count\":0}]}  | 400 | 0 nodes (expected: 1 to 1000 in all)",
+        "{\"from\":2,\"addNodes\":[{\"count\":0}]}  | 400 | 0 nodes (expected: 1 to 1000 in all;",
         "{\"from\":2,\"specs\":{\"x\":{}}}          | 404 | service x not found",
       })
   void whatCannotBeAnsweredIsRefused(String body, int status, String words) throws IOException {
     RawClient.Answer answer = post("/skep/v1/what-if", body);
     assertThat(answer.body()).contains(words);
     assertThat(answer.status()).isEqualTo(status);
+  }
+
+  @Test
+  void aMistypedNumberOfReplicasIsRefusedHereAndInADryRun() throws IOException {
+    assertThat(post("/services/create", SPEC.formatted(2)).status()).isEqualTo(201);
+    String typo = SPEC.formatted(100_000_000);
+    for (RawClient.Answer answer :
+        List.of(
+            post("/skep/v1/what-if", "{\"from\":2,\"specs\":{\"web\":" + typo + "}}"),
+            post("/services/create?dryRun=true", typo.replace("web", "other")))) {
+      assertThat(answer.body()).contains("replicas: 100000000", "skep.limits.replicas");
+      assertThat(answer.status()).isEqualTo(400);
+    }
   }
 
   private long index() {

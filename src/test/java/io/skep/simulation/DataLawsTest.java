@@ -24,6 +24,7 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
+import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.Rebalancing;
 import io.skep.testdata.Seeds;
@@ -357,7 +358,8 @@ final class DataLawsTest extends LawBench {
     swarm.settle(LONG);
     IdSource ids = new IdSource(Seeds.generator(1));
     Map<ServiceId, Forecast.Outcome> plan =
-        Forecast.ofDrain(swarm.view(), home, swarm.user(), () -> new TaskId(ids.next()));
+        Forecast.ofDrain(
+            swarm.view(), home, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL);
     assertThat(plan).hasSize(3);
     assertThat(plan.get(tied).moves())
         .extracting(Forecast.Move::kind)
@@ -374,7 +376,8 @@ final class DataLawsTest extends LawBench {
     start(DB.mounting(DATA));
     IdSource ids = new IdSource(Seeds.generator(1));
     Rebalancing plan =
-        Rebalancing.of(swarm.view(), db, swarm.user(), () -> new TaskId(ids.next())).orElseThrow();
+        Rebalancing.of(swarm.view(), db, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL)
+            .orElseThrow();
     ServiceSpec moved = plan.spec();
     assertThat(plan.moves()).flatMap(Rebalancing.Move::leftBehind).hasSize(1);
     assertThat(

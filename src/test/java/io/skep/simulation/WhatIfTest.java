@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.limit.Limits;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
@@ -41,7 +42,9 @@ final class WhatIfTest extends LawBench {
         story.run();
         List<LoggedEvent> log = story.log();
         Instant end = log.getLast().recorded().meta().time();
-        Report report = WhatIf.answer(after(log, log.size() / 4, end), Changes.NONE, percent -> {});
+        Report report =
+            WhatIf.answer(
+                after(log, log.size() / 4, end), Changes.NONE, Limits.DEFAULT, percent -> {});
         all += report.fidelity().placements();
         same += report.fidelity().same();
       }
@@ -153,6 +156,7 @@ final class WhatIfTest extends LawBench {
                 WhatIf.answer(
                     time,
                     Changes.NONE,
+                    Limits.DEFAULT,
                     percent -> {
                       if (percent >= 50) {
                         throw new CancellationException();
@@ -170,7 +174,7 @@ final class WhatIfTest extends LawBench {
 
   private Report ask(int from, Changes changes) {
     RecordedTime time = after(swarm.commands().log(), from, swarm.clock().instant());
-    return WhatIf.answer(time, changes, percent -> {});
+    return WhatIf.answer(time, changes, Limits.DEFAULT, percent -> {});
   }
 
   private static RecordedTime after(List<LoggedEvent> log, int from, Instant end) {

@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.ActiveSwarm;
 import io.skep.api.ErrorResponses;
 import io.skep.api.ObjectLookup;
+import io.skep.api.Questions;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.json.DockerMapper;
+import io.skep.command.admission.LimitRules;
 import io.skep.command.admission.ServiceRules;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
@@ -33,7 +35,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -65,19 +66,30 @@ public final class DryRun {
       ActiveSwarm swarm, ServiceId id, ServiceCommand command, ApiRequest request) {
     SwarmView view = swarm.view().current();
     Service before = view.service(id).map(Versioned::value).orElse(null);
+    ServiceSpec spec = ServiceRules.specAfter(view, id, command);
+    Map<ServiceId, ServiceSpec> specs = spec == null ? Map.of() : Map.of(id, spec);
+    specs
+        .values()
+        .forEach(
+            each -> ErrorResponses.require(LimitRules.against(swarm.limits(), view, id, each)));
     List<ServiceEvent> events = events(view, id, before, command);
-    return CompletableFuture.supplyAsync(
-        () -> {
-          Forecast.Outcome outcome =
-              Forecast.of(
-                  view,
-                  id,
-                  events,
-                  ErrorResponses.meta(request),
-                  () -> new TaskId(swarm.ids().next()));
-          return ApiResponse.json(200, new DryRun(view, id, before, outcome).json());
-        },
-        Thread::startVirtualThread);
+    return swarm
+        .questions()
+        .answer(
+            Questions.Kind.PLANS,
+            request,
+            () -> {
+              ErrorResponses.require(LimitRules.against(swarm.limits(), view, specs));
+              Forecast.Outcome outcome =
+                  Forecast.of(
+                      view,
+                      id,
+                      events,
+                      ErrorResponses.meta(request),
+                      () -> new TaskId(swarm.ids().next()),
+                      swarm.questions().effort(request));
+              return ApiResponse.json(200, new DryRun(view, id, before, outcome).json());
+            });
   }
 
   /** Describes what a change to something else would do to the tasks of a service. */

@@ -6,6 +6,7 @@ import io.skep.api.ActiveSwarm;
 import io.skep.api.ErrorResponses;
 import io.skep.api.Gate;
 import io.skep.api.ObjectLookup;
+import io.skep.api.Questions;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
@@ -16,15 +17,17 @@ import io.skep.model.TaskId;
 import io.skep.orchestrator.Forecast;
 import io.skep.state.SwarmView;
 import io.skep.state.history.DisplayNames;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /** {@code GET /skep/v1/nodes/{id}/drain-plan}; see {@link Forecast#ofDrain}. */
-record DrainPlanRoutes(Gate gate, Executor threads) {
+record DrainPlanRoutes(Gate gate) {
   void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/nodes/{id}/drain-plan",
-        gate.reading(request -> CompletableFuture.supplyAsync(() -> plan(request), threads)));
+        gate.reading(
+            request ->
+                gate.manager()
+                    .questions()
+                    .answer(Questions.Kind.PLANS, request, () -> plan(request))));
   }
 
   private ApiResponse plan(ApiRequest request) {
@@ -37,7 +40,12 @@ record DrainPlanRoutes(Gate gate, Executor threads) {
             .put("name", new DisplayNames(view).node(node))
             .put("viewIndex", view.index());
     ArrayNode services = json.putArray("services");
-    Forecast.ofDrain(view, node, ErrorResponses.meta(request), () -> new TaskId(swarm.ids().next()))
+    Forecast.ofDrain(
+            view,
+            node,
+            ErrorResponses.meta(request),
+            () -> new TaskId(swarm.ids().next()),
+            swarm.questions().effort(request))
         .forEach((id, outcome) -> services.add(DryRun.effects(view, id, outcome)));
     return ApiResponse.json(200, json);
   }

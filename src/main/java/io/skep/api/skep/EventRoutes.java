@@ -8,6 +8,7 @@ import io.skep.api.http.Json;
 import io.skep.api.http.Query;
 import io.skep.api.http.Router;
 import io.skep.entity.subscription.Subscription;
+import io.skep.model.limit.Limit;
 import io.skep.state.LoggedEvent;
 import io.skep.state.history.CloudEvents;
 import io.skep.state.history.EventFilter;
@@ -36,7 +37,6 @@ final class EventRoutes {
   private static final String CURSOR = "X-Skep-Cursor";
 
   private static final int DEFAULT_LIMIT = 100;
-  private static final int MOST = 1_000;
 
   private final Gate gate;
   private final Supplier<Audit> swarm;
@@ -141,11 +141,19 @@ final class EventRoutes {
     return request.headers().value("Accept").filter(accept -> accept.contains(type)).isPresent();
   }
 
-  private static int limit(Query query) {
-    String text = query.value("limit").orElse(Integer.toString(DEFAULT_LIMIT));
-    if (!text.matches("\\d{1,4}") || Integer.parseInt(text) < 1 || Integer.parseInt(text) > MOST) {
+  private int limit(Query query) {
+    long most = gate.manager().limits().most(Limit.PAGE_EVENTS);
+    String text = query.value("limit").orElse(Long.toString(Math.min(most, DEFAULT_LIMIT)));
+    if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < 1 || Integer.parseInt(text) > most) {
       throw new ApiException(
-          400, "limit: " + text + " (expected: a number from 1 to " + MOST + ")");
+          400,
+          "limit: "
+              + text
+              + " (expected: a number from 1 to "
+              + most
+              + "; see the setting "
+              + Limit.PAGE_EVENTS.setting()
+              + ")");
     }
     return Integer.parseInt(text);
   }

@@ -28,13 +28,13 @@ public final class NativeRoutes {
     new ExplainRoutes(gate, reader).addTo(routes);
     new HistoryRoutes(gate, reader).addTo(routes);
     new DiffRoutes(gate).addTo(routes);
-    new UndoRoutes(gate, reader).addTo(routes);
+    new UndoRoutes(gate).addTo(routes);
     new WhatIfRoutes(gate, reader).addTo(routes);
     new RetentionRoutes(gate).addTo(routes);
     new UpgradeRoutes(gate).addTo(routes);
     new AccessRoutes(gate).addChanges(routes);
-    new RebalanceRoutes(gate, reader).addTo(routes);
-    new DrainPlanRoutes(gate, reader).addTo(routes);
+    new RebalanceRoutes(gate).addTo(routes);
+    new DrainPlanRoutes(gate).addTo(routes);
     new TokenRoutes(gate).addTo(routes);
     new SubscriptionRoutes(gate).addTo(routes);
     new NetworkRoutes(gate).addTo(routes);

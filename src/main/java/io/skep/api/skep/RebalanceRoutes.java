@@ -6,6 +6,7 @@ import io.skep.api.ActiveSwarm;
 import io.skep.api.ErrorResponses;
 import io.skep.api.Gate;
 import io.skep.api.ObjectLookup;
+import io.skep.api.Questions;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -20,30 +21,32 @@ import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.limit.Limit;
 import io.skep.model.spec.DataPolicy;
+import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Rebalancing;
 import io.skep.state.SwarmView;
 import io.skep.state.history.DisplayNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 
 /** {@code POST /skep/v1/rebalance}; see {@link Rebalancing}. */
 final class RebalanceRoutes {
   private final Gate gate;
-  private final Executor threads;
 
-  RebalanceRoutes(Gate gate, Executor threads) {
+  RebalanceRoutes(Gate gate) {
     this.gate = gate;
-    this.threads = threads;
   }
 
   void addTo(Router.Builder routes) {
     routes.post(
         "/skep/v1/rebalance",
-        gate.leading(request -> CompletableFuture.supplyAsync(() -> rebalance(request), threads)));
+        gate.leading(
+            request ->
+                gate.manager()
+                    .questions()
+                    .answer(Questions.Kind.PLANS, request, () -> rebalance(request))));
   }
 
   private ApiResponse rebalance(ApiRequest request) {
@@ -66,10 +69,16 @@ final class RebalanceRoutes {
     for (ServiceId id : named.isEmpty() ? new TreeMap<>(start.serviceNames()).values() : named) {
       Service service = start.service(id).orElseThrow().value();
       Optional<String> obstacle = obstacle(service, !named.isEmpty());
+      Effort effort = swarm.questions().effort(request);
       Rebalancing plan =
           obstacle.isPresent() || service.spec().replicas().isEmpty()
               ? null
-              : Rebalancing.of(view, id, meta, () -> new TaskId(swarm.ids().next())).orElse(null);
+              : Rebalancing.of(view, id, meta, () -> new TaskId(swarm.ids().next()), effort)
+                  .orElse(null);
+      if (plan == null && !effort.goesOn().getAsBoolean()) {
+        obstacle =
+            Optional.of("its plan takes too long; see the setting " + Limit.PLAN_TIME.setting());
+      }
       if (plan != null && !DryRun.isAsked(request)) {
         obstacle =
             update(

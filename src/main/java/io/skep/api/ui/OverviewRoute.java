@@ -3,6 +3,7 @@ package io.skep.api.ui;
 import io.skep.access.Rights;
 import io.skep.api.ActiveSwarm;
 import io.skep.api.Gate;
+import io.skep.api.Questions;
 import io.skep.api.access.Identities;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -58,14 +59,17 @@ public final class OverviewRoute {
     Rights rights = identities.rights(request.principal());
     if (!request.query().flag("follow")
         || AsOf.of(request.query(), request.headers()).isPresent()) {
-      return CompletableFuture.supplyAsync(
-          () ->
-              ByteLists.one(
-                  Overview.EMPTY
-                      .next(view.get())
-                      .after(Overview.EMPTY, rights)
-                      .getBytes(StandardCharsets.UTF_8)),
-          threads);
+      return gate.manager()
+          .questions()
+          .answer(
+              Questions.Kind.OVERVIEWS,
+              request,
+              () ->
+                  ByteLists.one(
+                      Overview.EMPTY
+                          .next(view.get())
+                          .after(Overview.EMPTY, rights)
+                          .getBytes(StandardCharsets.UTF_8)));
     }
     ActiveSwarm swarm = gate.manager();
     Feed changes = feed(swarm.view());

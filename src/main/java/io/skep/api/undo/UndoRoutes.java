@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.ActiveSwarm;
 import io.skep.api.Gate;
 import io.skep.api.LostHistory;
+import io.skep.api.Questions;
 import io.skep.api.event.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -18,9 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /**
  * {@code GET /skep/v1/undo?request=ID}: the requests that take back what earlier ones changed. The
@@ -28,16 +27,10 @@ import java.util.concurrent.Executor;
  */
 public final class UndoRoutes {
   private final Gate gate;
-  private final Executor reader;
 
-  /**
-   * Creates the routes.
-   *
-   * @param reader runs tasks that read from disk
-   */
-  public UndoRoutes(Gate gate, Executor reader) {
+  /** Creates the routes. */
+  public UndoRoutes(Gate gate) {
     this.gate = gate;
-    this.reader = reader;
   }
 
   /** Adds the routes to the table. */
@@ -52,13 +45,16 @@ public final class UndoRoutes {
           400, "request: missing (expected: the id of a request, see the cause of its events)");
     }
     ActiveSwarm swarm = gate.manager();
-    return CompletableFuture.supplyAsync(() -> ApiResponse.json(200, plan(swarm, ids)), reader);
+    return swarm
+        .questions()
+        .answer(
+            Questions.Kind.PLANS, request, () -> ApiResponse.json(200, plan(swarm, ids, request)));
   }
 
-  private static ObjectNode plan(ActiveSwarm swarm, Set<String> ids) {
+  private static ObjectNode plan(ActiveSwarm swarm, Set<String> ids, ApiRequest request) {
     List<LoggedEvent> events = new ArrayList<>();
     for (String id : ids) {
-      List<LoggedEvent> found = eventsOf(swarm, id);
+      List<LoggedEvent> found = eventsOf(swarm, id, request);
       if (found.isEmpty()) {
         throw LostHistory.notFound(
             swarm.view().current(), "request " + id + " changed nothing, or does not exist");
@@ -87,22 +83,32 @@ public final class UndoRoutes {
    * Finds what a request did itself, from the end of the log on, as changes are mostly taken back
    * soon. The events of a request are close to each other.
    */
-  private static List<LoggedEvent> eventsOf(ActiveSwarm swarm, String id) {
+  private static List<LoggedEvent> eventsOf(ActiveSwarm swarm, String id, ApiRequest request) {
     List<LoggedEvent> found = new ArrayList<>();
     long until = swarm.view().current().index();
     while (until > 0) {
+      request.requireClient();
       long from = Math.max(0, until - SwarmHistory.PAGE);
-      long end = until;
-      List<LoggedEvent> here =
-          swarm.history().after(from, SwarmHistory.PAGE).stream()
-              .filter(event -> event.index() <= end)
-              .filter(event -> event.recorded().meta().cause().isOf(id))
-              .toList();
+
+      List<LoggedEvent> here = between(swarm, from, until, id);
       if (here.isEmpty() && !found.isEmpty()) {
         return found;
       }
       found.addAll(0, here);
       until = from;
+    }
+    return found;
+  }
+
+  /** The events of a request after one index and up to another. Pages of large events are short. */
+  private static List<LoggedEvent> between(ActiveSwarm swarm, long from, long until, String id) {
+    List<LoggedEvent> found = new ArrayList<>();
+    for (long read = from; read < until; ) {
+      List<LoggedEvent> page = swarm.history().after(read, (int) (until - read));
+      page.stream()
+          .filter(event -> event.index() <= until && event.recorded().meta().cause().isOf(id))
+          .forEach(found::add);
+      read = page.isEmpty() ? until : page.getLast().index();
     }
     return found;
   }

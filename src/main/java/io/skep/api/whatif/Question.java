@@ -1,15 +1,19 @@
 package io.skep.api.whatif;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.ErrorResponses;
 import io.skep.api.ObjectLookup;
 import io.skep.api.ObjectLookup.Found;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.AsOf;
 import io.skep.api.service.ServiceChanges;
+import io.skep.command.admission.LimitRules;
 import io.skep.entity.service.Service;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.SwarmView;
 import io.skep.whatif.Changes;
@@ -25,7 +29,6 @@ import java.util.function.BiFunction;
 
 /** The body of a request. All methods throw {@link ApiException} 400 if it is malformed. */
 record Question(JsonNode json) {
-  private static final int MOST_NODES = 1_000;
 
   AsOf from() {
     return moment("from")
@@ -48,7 +51,7 @@ record Question(JsonNode json) {
    *
    * @param version how services are written
    */
-  Changes changes(SwarmView start, SwarmView now, ApiVersion version) {
+  Changes changes(SwarmView start, SwarmView now, ApiVersion version, Limits limits) {
     Set<NodeId> without = new HashSet<>();
     for (JsonNode name : list("withoutNodes")) {
       without.add(either(start, now, name.asText(), (v, n) -> ObjectLookup.node(v, n).id()));
@@ -58,7 +61,8 @@ record Question(JsonNode json) {
       Found<ServiceId, Service> service = either(start, now, spec.getKey(), ObjectLookup::service);
       specs.put(service.id(), ServiceChanges.updated(now, service, spec.getValue(), version));
     }
-    return new Changes(without, added(), specs);
+    ErrorResponses.require(LimitRules.against(limits, now, specs));
+    return new Changes(without, added(limits.most(Limit.WHAT_IF_NODES)), specs);
   }
 
   private static <T> T either(
@@ -70,15 +74,18 @@ record Question(JsonNode json) {
     }
   }
 
-  private List<NewNodes> added() {
+  private List<NewNodes> added(long most) {
     List<NewNodes> added = new ArrayList<>();
     long count = 0;
     for (JsonNode node : list("addNodes")) {
       long some = number(node, "count", 1);
       count += some;
-      if (some < 1 || count > MOST_NODES) {
+      if (some < 1 || some > most || count > most) {
         throw new ApiException(
-            400, "addNodes: %d nodes (expected: 1 to %d in all)".formatted(some, MOST_NODES));
+            400,
+            "addNodes: %d nodes (expected: 1 to %d in all; see the setting %s)"
+                .formatted(
+                    some < 1 || some > most ? some : count, most, Limit.WHAT_IF_NODES.setting()));
       }
       added.add(
           new NewNodes((int) some, number(node, "nanoCpus", 0), number(node, "memoryBytes", 0)));

@@ -69,7 +69,10 @@ public final class WhatIfRoutes {
               return ApiResponse.stream(
                   200,
                   Optional.of("text/event-stream"),
-                  WhatIfWork.start(time, question.changes(start, now, request.version()))
+                  WhatIfWork.start(
+                          time,
+                          question.changes(start, now, request.version(), swarm.limits()),
+                          swarm.limits())
                       .progress());
             },
             reader);

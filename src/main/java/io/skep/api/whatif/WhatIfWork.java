@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.api.http.ApiException;
 import io.skep.journal.JournalUnavailableException;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
 import io.skep.whatif.Changes;
 import io.skep.whatif.RecordedTime;
 import io.skep.whatif.Report;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
 final class WhatIfWork {
   private static final Logger LOG = LoggerFactory.getLogger(WhatIfWork.class);
   private static final Semaphore ONE = new Semaphore(1);
-  private static final Duration LONGEST = Duration.ofMinutes(10);
+
   private static final long PAUSE_MILLIS = 500;
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -42,26 +44,29 @@ final class WhatIfWork {
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
           .build();
 
-  private final long deadline = System.nanoTime() + LONGEST.toNanos();
+  private final Duration longest;
+  private final long deadline;
   private final CompletableFuture<Report> report;
   private volatile int percent;
   private volatile boolean unwanted;
 
-  private WhatIfWork(RecordedTime time, Changes changes) {
+  private WhatIfWork(RecordedTime time, Changes changes, Limits limits) {
+    longest = Duration.ofSeconds(limits.most(Limit.WHAT_IF_TIME));
+    deadline = System.nanoTime() + longest.toNanos();
     report =
         CompletableFuture.supplyAsync(
-                () -> WhatIf.answer(time, changes, this::reached),
+                () -> WhatIf.answer(time, changes, limits, this::reached),
                 work -> Thread.ofPlatform().daemon().name("what-if").start(work))
             .whenComplete((done, failure) -> ONE.release());
   }
 
   /** Starts to answer; throws {@link ApiException} 429 if another question is being answered. */
-  static WhatIfWork start(RecordedTime time, Changes changes) {
+  static WhatIfWork start(RecordedTime time, Changes changes, Limits limits) {
     if (!ONE.tryAcquire()) {
       throw new ApiException(
           429, "another what-if is being answered by this manager; try again when it is done");
     }
-    return new WhatIfWork(time, changes);
+    return new WhatIfWork(time, changes, limits);
   }
 
   private void reached(int next) {
@@ -72,8 +77,8 @@ final class WhatIfWork {
     if (System.nanoTime() - deadline > 0) {
       throw new ApiException(
           503,
-          "not done after %d minutes, at %d %% (expected: a shorter time)"
-              .formatted(LONGEST.toMinutes(), next));
+          "not done after %d seconds, at %d %% (expected: a shorter time; see the setting %s)"
+              .formatted(longest.toSeconds(), next, Limit.WHAT_IF_TIME.setting()));
     }
   }
 

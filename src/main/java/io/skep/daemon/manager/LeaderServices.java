@@ -10,6 +10,7 @@ import io.skep.dispatcher.NodeMonitoring;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
 import io.skep.model.NodeId;
+import io.skep.model.limit.Limits;
 import io.skep.orchestrator.Orchestrator;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.raft.Managers;
@@ -76,6 +77,7 @@ public final class LeaderServices {
   static Behavior<Void> create(Dependencies dependencies, long term) {
     return Behaviors.setup(
         context -> {
+          Limits limits = Limits.of(dependencies.settings().all());
           PendingAnswers open = new PendingAnswers();
           ActorRef<EntityRouter.Message> router =
               context.spawn(
@@ -90,7 +92,10 @@ public final class LeaderServices {
                   router,
                   open,
                   new CommandContext(
-                      dependencies.view(), dependencies.committed(), dependencies.trouble()),
+                      dependencies.view(),
+                      dependencies.committed(),
+                      dependencies.trouble(),
+                      limits),
                   managers ->
                       dependencies.managers().isQuorum(member -> managers.test(new NodeId(member))),
                   dependencies.settings().entityMaximumWaiting());
@@ -108,7 +113,8 @@ public final class LeaderServices {
                       NodeMonitoring.gossip(
                           dependencies.unreachable(),
                           dependencies.settings().membership().failureDetector(),
-                          dependencies.clocks())),
+                          dependencies.clocks()),
+                      limits),
                   "orchestration");
           context.watch(managers);
           context.watch(

@@ -3,6 +3,7 @@ package io.skep.daemon.manager;
 import io.skep.access.Access;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.api.ActiveSwarm;
+import io.skep.api.Questions;
 import io.skep.api.event.SwarmHistory;
 import io.skep.ca.ExternalAuthorities;
 import io.skep.ca.control.ControlRoutes;
@@ -28,6 +29,7 @@ import io.skep.journal.SwarmJournal;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.limit.Limits;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.raft.GroupConfig;
 import io.skep.state.LoggedEvent;
@@ -208,7 +210,8 @@ public final class SwarmManager implements AutoCloseable {
             ExternalAuthorities.of(context.credentials()),
             refusals,
             route,
-            ids);
+            ids,
+            new Questions(Limits.of(context.settings().all())));
     this.routes = routes(context, node, journal);
     this.server = ControlOpening.open(node.actors(), context, nodeAuthorizer, routes);
     nodeDisconnector.at(server);

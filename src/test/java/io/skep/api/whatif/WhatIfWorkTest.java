@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.api.http.ApiException;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
 import io.skep.simulation.Simulation;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
 import io.skep.whatif.Changes;
 import io.skep.whatif.RecordedTime;
-import io.skep.whatif.WhatIf;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
@@ -37,8 +38,9 @@ final class WhatIfWorkTest {
   void theNextQuestionIsAnsweredOnceTheClientOfTheFirstIsGone() {
     CountDownLatch refused = new CountDownLatch(1);
     AtomicLong read = new AtomicLong();
-    WhatIfWork first = WhatIfWork.start(time(endless(refused, read)), Changes.NONE);
-    assertThatThrownBy(() -> WhatIfWork.start(time(Collections.emptyIterator()), Changes.NONE))
+    WhatIfWork first = WhatIfWork.start(time(endless(refused, read)), Changes.NONE, Limits.DEFAULT);
+    assertThatThrownBy(
+            () -> WhatIfWork.start(time(Collections.emptyIterator()), Changes.NONE, Limits.DEFAULT))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("another what-if is being answered");
 
@@ -46,8 +48,11 @@ final class WhatIfWorkTest {
     refused.countDown();
     Awaitility.await()
         .ignoreExceptionsInstanceOf(ApiException.class)
-        .until(() -> WhatIfWork.start(time(Collections.emptyIterator()), Changes.NONE) != null);
-    assertThat(read.get()).isBetween(1L, WhatIf.MOST_EVENTS - 1);
+        .until(
+            () ->
+                WhatIfWork.start(time(Collections.emptyIterator()), Changes.NONE, Limits.DEFAULT)
+                    != null);
+    assertThat(read.get()).isBetween(1L, Limits.DEFAULT.most(Limit.WHAT_IF_EVENTS) - 1);
   }
 
   private static RecordedTime time(Iterator<LoggedEvent> events) {
