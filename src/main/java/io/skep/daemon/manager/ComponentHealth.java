@@ -6,6 +6,7 @@ import io.skep.ca.Pem;
 import io.skep.ca.control.RenewalPlan;
 import io.skep.daemon.WrongClocks;
 import io.skep.daemon.swarm.SwarmNode;
+import io.skep.diagnosis.health.Troubles;
 import io.skep.entity.node.Node;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.state.SwarmView;
@@ -47,6 +48,13 @@ public final class ComponentHealth {
                     parts.put("proof", proof(manager));
                     parts.put("managers", managers(manager.system().view().current(), now));
                     parts.put("replay", manager.replay().difference().orElse(Health.OK));
+                    manager
+                        .system()
+                        .elections()
+                        .trouble(now)
+                        .ifPresent(words -> parts.put("elections", words));
+                    Troubles.ofLimits(manager.active().limits(), manager.system().view().current())
+                        .ifPresent(words -> parts.put("limits", words));
                   });
         });
     return parts;
@@ -71,6 +79,7 @@ public final class ComponentHealth {
         .journal()
         .unavailable()
         .map(why -> "This manager cannot write the swarm's events: " + why.getMessage())
+        .or(() -> Troubles.ofWrites(manager.system().journal().longestWait()))
         .orElse(Health.OK);
   }
 

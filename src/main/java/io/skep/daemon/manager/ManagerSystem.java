@@ -3,10 +3,12 @@ package io.skep.daemon.manager;
 import io.skep.api.LocalNodeStatus;
 import io.skep.command.Commands;
 import io.skep.daemon.StartupException;
+import io.skep.diagnosis.health.Elections;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.StoredEvent;
 import io.skep.journal.SwarmJournal;
+import io.skep.journal.TermOpened;
 import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipListener;
 import io.skep.raft.Managers;
@@ -15,6 +17,7 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.ViewArchive;
 import io.skep.state.history.HistoryReader;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -53,6 +56,7 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
   private final EventLog.Subscription feed;
   private final ActorRef<Leader.Message> leader;
   private final Leadership.Subscription leadership;
+  private final Elections elections = new Elections(Instant.now());
   private final AtomicBoolean handsOver = new AtomicBoolean();
 
   /**
@@ -98,6 +102,16 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
     List<LoggedEvent> logged = reader.read(events);
     follower.accept(logged);
     view.feed(logged);
+    for (StoredEvent event : events) {
+      if (event.persistenceId().equals(TermOpened.PERSISTENCE_ID)) {
+        elections.opened(event.writtenAt());
+      }
+    }
+  }
+
+  /** The terms that have begun since this manager started. */
+  Elections elections() {
+    return elections;
   }
 
   /**

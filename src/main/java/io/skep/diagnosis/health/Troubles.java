@@ -1,0 +1,55 @@
+package io.skep.diagnosis.health;
+
+import io.skep.entity.service.Service;
+import io.skep.model.limit.Limits;
+import io.skep.model.limit.ServiceLimits;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Describes what keeps a manager from doing its work, and what to do about it. */
+public final class Troubles {
+  /** Longer than an election, or than a slow disk takes for a write. */
+  private static final Duration STUCK = Duration.ofSeconds(10);
+
+  private static final int NAMED = 5;
+
+  private Troubles() {}
+
+  /** Reports writes that neither succeed nor fail, from how long the oldest one has waited. */
+  public static Optional<String> ofWrites(Duration longestWait) {
+    return longestWait.compareTo(STUCK) < 0
+        ? Optional.empty()
+        : Optional.of(
+            "This manager cannot write the swarm's events: a write has been waiting for "
+                + longestWait.toSeconds()
+                + " s. Check that a majority of the managers runs, and that their disks respond.");
+  }
+
+  /** Reports services that lack tasks because they are stored above a limit. */
+  public static Optional<String> ofLimits(Limits limits, SwarmView view) {
+    List<String> held = new ArrayList<>();
+    view.services()
+        .forEach(
+            (id, entry) -> {
+              Service service = entry.value();
+              if (view.tasksOf(id).size() < ServiceLimits.tasks(service.spec())) {
+                ServiceLimits.hold(limits, service.spec())
+                    .ifPresent(
+                        why ->
+                            held.add(
+                                "Service "
+                                    + service.name()
+                                    + " gets no further tasks; scale it down or remove it: "
+                                    + why.message()
+                                    + "."));
+              }
+            });
+    return held.isEmpty()
+        ? Optional.empty()
+        : Optional.of(held.stream().sorted().limit(NAMED).collect(Collectors.joining(" ")));
+  }
+}

@@ -1,0 +1,84 @@
+package io.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.diagnosis.health.Troubles;
+import io.skep.model.IdSource;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.ServicePlanner;
+import io.skep.testdata.Seeds;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** The orchestrator works in bounded steps, whatever is stored. */
+final class LimitLawsTest {
+  private static final Limits LIMITS =
+      Limits.DEFAULT.with(Limit.TASKS, 100_000).with(Limit.SWARM_MEMORY, 1L << 30);
+
+  private final Simulation swarm = new Simulation(Seeds.generator(26));
+  private final IdSource ids = new IdSource(new Random(1));
+
+  private List<PlannedCommand> plan(Limits limits, ServiceId id) {
+    return new ServicePlanner(() -> new TaskId(ids.next()), limits)
+        .plan(swarm.view(), id, swarm.clock().instant())
+        .orders();
+  }
+
+  /** A release stored 100,000,000 replicas, and each start ran out of memory planning them. */
+  @Test
+  void aServiceAboveTheLimitKeepsItsTasksAndGetsNoMore() {
+    swarm.join("n1", 4, Map.of());
+    ServiceId id = swarm.create(Specs.replicated("web", 3).build());
+    swarm.settle(Duration.ofMinutes(3));
+    assertThat(Troubles.ofLimits(LIMITS, swarm.view())).isEmpty();
+
+    swarm.update(id, Specs.replicated("web", 100_000_000).build());
+
+    assertThat(plan(LIMITS, id)).isEmpty();
+    assertThat(Troubles.ofLimits(LIMITS, swarm.view()).orElseThrow())
+        .contains("Service web", "100000000", "skep.limits.replicas");
+    swarm.update(id, Specs.replicated("web", 4).build());
+    assertThat(plan(LIMITS, id)).hasSize(1);
+  }
+
+  @Test
+  void aJobAboveTheLimitGetsTasksOnlyIfFewRunAtOnce() {
+    assertThat(plan(LIMITS, swarm.create(Specs.job("a", 100_000_000, 100_000_000).build())))
+        .isEmpty();
+    ServiceId slow = swarm.create(Specs.job("b", 3, 100_000_000).build());
+    assertThat(plan(LIMITS, slow)).hasSize(3);
+    assertThat(plan(LIMITS.with(Limit.COMPLETIONS, 2), slow)).hasSize(2);
+  }
+
+  @Test
+  void aLargeServiceGrowsInSteps() {
+    assertThat(plan(LIMITS, swarm.create(Specs.replicated("web", 100_000).build()))).hasSize(5_000);
+  }
+
+  @Test
+  void aForecastEndsAsIncompleteWhenItsEffortIsUsedUp() {
+    swarm.join("n1", 4, Map.of());
+    ServiceId id = swarm.create(Specs.replicated("web", 3).build());
+    AtomicInteger rounds = new AtomicInteger(1);
+    Forecast.Outcome outcome =
+        Forecast.of(
+            swarm.view(),
+            id,
+            List.of(),
+            swarm.user(),
+            () -> new TaskId(ids.next()),
+            new Effort(LIMITS, () -> rounds.getAndDecrement() > 0));
+    assertThat(outcome.whole()).isFalse();
+    assertThat(outcome.moves()).hasSize(3);
+  }
+}
