@@ -18,6 +18,7 @@ final class SettingsPageTest {
       List.of(
           new Section("skep.tls", "Remote clients"),
           new Section("skep.oidc", "Single sign-on"),
+          new Section("skep.limits", "Limits"),
           new Section("skep.nodes", "Node failures"),
           new Section("skep.autoscale", "Autoscaling"),
           new Section("skep.retention", "Retention"),
