@@ -24,6 +24,7 @@ import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,12 +57,19 @@ public final class Forecast {
   private final List<Move> moves = new ArrayList<>();
   private final TrialSwarm swarm;
   private final Effort effort;
+  private final Scheduler scheduler;
+
+  /** The tasks that have changed since their agents last looked at them. */
+  private final Set<TaskId> touched;
+
   private Instant now;
 
   private Forecast(
       SwarmView view, ServiceId id, Supplier<TaskId> ids, Instant start, Effort effort) {
     this.effort = effort;
-    this.swarm = new TrialSwarm(view, this::note);
+    this.swarm = new TrialSwarm(view, this::follow);
+    this.scheduler = Scheduler.of(view);
+    this.touched = new HashSet<>(view.tasksOf(id));
     this.id = id;
     this.planner = new ServicePlanner(ids, effort.limits());
     this.start = start;
@@ -174,7 +182,7 @@ public final class Forecast {
       plan.orders().stream()
           .filter(plannedCommand -> !plannedCommand.creates())
           .forEach(this::carryOut);
-      Scheduler scheduler = Scheduler.of(swarm.view());
+
       swarm.carryOut(scheduler.place(now), now);
       runTasks();
       if (swarm.view().index() == before) {
@@ -196,6 +204,14 @@ public final class Forecast {
 
   private void carryOut(PlannedCommand plannedCommand) {
     swarm.carryOut(plannedCommand, planner.name(), now);
+  }
+
+  private void follow(SwarmView before, SwarmView after, LoggedEvent logged) {
+    scheduler.follow(after, List.of(logged));
+    if (logged.kind() == EntityKind.TASK) {
+      touched.add(new TaskId(logged.id()));
+    }
+    note(before, after, logged);
   }
 
   /** Records an action. A task that is told to stop again was recorded before. */
@@ -234,16 +250,14 @@ public final class Forecast {
   /** Moves each task to its next state. Tasks on nodes that are not ready stay as they are. */
   private void runTasks() {
     Map<TaskId, Versioned<Task>> tasks = new TreeMap<>();
-    swarm
-        .view()
-        .tasksOf(id)
-        .forEach(
-            task ->
-                swarm
-                    .view()
-                    .task(task)
-                    .filter(entry -> next(entry.value()) != null)
-                    .ifPresent(entry -> tasks.put(task, entry)));
+    touched.forEach(
+        task ->
+            swarm
+                .view()
+                .task(task)
+                .filter(entry -> isOurs(entry.value()))
+                .ifPresent(entry -> tasks.put(task, entry)));
+    touched.clear();
     tasks.forEach(
         (task, entry) -> {
           NodeId node = entry.value().nodeId();
