@@ -31,7 +31,10 @@ final class EventStore implements AutoCloseable {
   /** How many events are compacted before others can close or replace the files. */
   private static final long COMPACTED_TOGETHER = 200_000;
 
-  /** A page of events ends after this many bytes, so that large events do not fill the heap. */
+  /** Events of more bytes are large. The others are bounded by their number. */
+  static final int LARGE = 8 << 10;
+
+  /** A page ends after this many bytes of large events, so that it does not fill the heap. */
   private static final long PAGE_BYTES = 4 << 20;
 
   private final Path directory;
@@ -130,7 +133,7 @@ final class EventStore implements AutoCloseable {
                 at.isValid() && found.size() < limit && bytes < PAGE_BYTES;
                 at.next()) {
               byte[] row = at.value();
-              bytes += row.length;
+              bytes += row.length > LARGE ? row.length : 0;
               found.add(new IndexedRow(StoreKeys.eventIndex(at.key()), EventRow.of(row)));
             }
             at.status();

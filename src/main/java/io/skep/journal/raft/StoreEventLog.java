@@ -12,8 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The {@link EventLog} of the store, with a cache of the latest events. */
 final class StoreEventLog implements EventLog {
-  /** Larger events are not cached, which bounds the memory of the cache. */
-  private static final int LARGEST_CACHED = 8 << 10;
 
   private final EventStore store;
   private final Applier applier;
@@ -81,9 +79,10 @@ final class StoreEventLog implements EventLog {
   /** Called by the thread that applies the log when new events are in the store. */
   void applied(List<EventStore.IndexedRow> events) {
     if (!subscriptions.isEmpty()) {
+      // Large events are not cached, which bounds the memory of the cache.
       recent.add(
           events.stream()
-              .filter(each -> each.row().body().payload().sealed().length <= LARGEST_CACHED)
+              .filter(each -> each.row().body().payload().sealed().length <= EventStore.LARGE)
               .map(reader::event)
               .toList());
       subscriptions.forEach(LogSubscription::wake);
