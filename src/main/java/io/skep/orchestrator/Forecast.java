@@ -211,11 +211,11 @@ public final class Forecast {
     if (logged.kind() == EntityKind.TASK) {
       touched.add(new TaskId(logged.id()));
     }
-    note(before, after, logged);
+    note(before, logged);
   }
 
   /** Records an action. A task that is told to stop again was recorded before. */
-  private void note(SwarmView before, SwarmView after, LoggedEvent logged) {
+  private void note(SwarmView before, LoggedEvent logged) {
     if (logged.kind() != EntityKind.TASK) {
       return;
     }

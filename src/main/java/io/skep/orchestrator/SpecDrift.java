@@ -4,6 +4,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
+import io.skep.model.TaskId;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
@@ -12,7 +13,9 @@ import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 public final class SpecDrift {
   private final ServiceContext service;
 
+  /** A plan asks about each task many times, and comparing specs takes most of its time. */
+  private final Map<TaskId, Boolean> known = new HashMap<>();
+
   SpecDrift(ServiceContext service) {
     this.service = service;
   }
 
   boolean isOn(SlotTask slotTask) {
-    return isOn(service.view(), service.service(), slotTask.task());
+    return slotTask.task().revision() != service.service().revision()
+        && known.computeIfAbsent(
+            slotTask.id(), id -> isOn(service.view(), service.service(), slotTask.task()));
   }
 
   /**
