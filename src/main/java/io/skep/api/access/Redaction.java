@@ -14,29 +14,41 @@ import io.skep.model.ServiceId;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.JsonFraming;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Takes out of responses what their client may not read. */
 record Redaction(ActorSystem<?> system) {
+  private static final long PIECE_BYTES = 128 << 10;
+
   void apply(IncomingRequest request, RouteRule rule, Rights rights, LiveView live) {
     if (rule.scope() == RouteRule.Scope.LIST && !rights.allow(new Action(Verb.READ, rule.kind()))) {
-      edit(
-          request,
-          list ->
-              ((ArrayNode) list)
-                  .removeIf(
-                      each ->
-                          !rights.allow(
-                              new Action(Verb.READ, rule.kind(), labels(live.current(), each)))));
+      Predicate<JsonNode> shown =
+          each -> rights.allow(new Action(Verb.READ, rule.kind(), labels(live.current(), each)));
+      request.editAnswer(
+          answer ->
+              answer.status() == 200 && answer.body() instanceof ApiResponse.Streamed(var list)
+                  ? new ApiResponse(
+                      200,
+                      answer.contentType(),
+                      answer.headers(),
+                      new ApiResponse.Streamed(only(shown, list)))
+                  : edited(answer, all -> ((ArrayNode) all).removeIf(shown.negate())));
     } else if (rule.operation().equals("swarm")
         && !rights.allow(new Action(Verb.PRIVILEGED, Kind.SWARM))) {
-      edit(
-          request,
-          swarm -> swarm.withObjectProperty("JoinTokens").put("Worker", "").put("Manager", ""));
+      request.editAnswer(
+          answer ->
+              edited(
+                  answer,
+                  swarm ->
+                      swarm.withObjectProperty("JoinTokens").put("Worker", "").put("Manager", "")));
     }
   }
 
@@ -52,24 +64,29 @@ record Redaction(ActorSystem<?> system) {
         .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().asText()));
   }
 
-  private void edit(IncomingRequest request, Consumer<JsonNode> change) {
-    request.editAnswer(
-        answer -> {
-          if (answer.status() != 200) {
-            return answer;
-          }
-          try {
-            JsonNode json = Json.tree(bytes(answer));
-            change.accept(json);
-            return new ApiResponse(
-                200,
-                answer.contentType(),
-                answer.headers(),
-                new ApiResponse.Whole(Json.line(json)));
-          } catch (IOException e) {
-            throw new ApiException(502, "the response is no JSON");
-          }
-        });
+  /** Filters a long list object by object, since a tree of all of it may not fit into memory. */
+  static Source<ByteString, ?> only(Predicate<JsonNode> shown, Source<ByteString, ?> list) {
+    return list.via(JsonFraming.objectScanner(Integer.MAX_VALUE))
+        .mapConcat(
+            object -> shown.test(Json.tree(object)) ? List.of(object) : List.<ByteString>of())
+        .intersperse(
+            ByteString.fromString("["), ByteString.fromString(","), ByteString.fromString("]\n"))
+        .groupedWeighted(PIECE_BYTES, piece -> (long) piece.size())
+        .map(pieces -> pieces.stream().reduce(ByteString.emptyByteString(), ByteString::concat));
+  }
+
+  private ApiResponse edited(ApiResponse answer, Consumer<JsonNode> change) {
+    if (answer.status() != 200) {
+      return answer;
+    }
+    try {
+      JsonNode json = Json.tree(bytes(answer));
+      change.accept(json);
+      return new ApiResponse(
+          200, answer.contentType(), answer.headers(), new ApiResponse.Whole(Json.line(json)));
+    } catch (IOException e) {
+      throw new ApiException(502, "the response is no JSON");
+    }
   }
 
   private ByteString bytes(ApiResponse answer) {
