@@ -17,7 +17,7 @@ final class Allowances {
   /** How many connections beyond a limit are told why they are refused; further ones are closed. */
   static final int TOLD = 256;
 
-  private static final int TOO_MANY = 429;
+  static final int TOO_MANY = 429;
   private static final long SECOND = 1_000_000_000;
 
   /** The memory that a request or stream may always use, so that large ones lock nobody out. */

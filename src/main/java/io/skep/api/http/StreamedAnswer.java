@@ -11,6 +11,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -30,6 +31,9 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(StreamedAnswer.class);
   private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] LINE = "\r\n".getBytes(StandardCharsets.US_ASCII);
+
+  /** How many elements are computed before the client has taken the ones before. */
+  private static final int AHEAD = 2;
 
   private final RequestHead request;
   private final ApiResponse answer;
@@ -95,7 +99,9 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
                       use.take(piece.size());
                       return piece;
                     })
-                .runWith(Sink.queue(), system),
+                .runWith(
+                    Sink.<ByteString>queue().addAttributes(Attributes.inputBuffer(AHEAD, AHEAD)),
+                    system),
             readerDone);
     Thread.ofVirtual().name("api-answer").start(made);
     return made;
@@ -139,6 +145,10 @@ final class StreamedAnswer implements ResponseInProgress, Runnable {
     try {
       return pieces.pull().toCompletableFuture().join();
     } catch (CompletionException | CancellationException failed) {
+      if (failed.getCause() instanceof ApiException refusal
+          && refusal.status() == Allowances.TOO_MANY) {
+        LOG.warn("a stream was cut off: {}", refusal.words());
+      }
       throw new IOException("the answer broke off", failed);
     }
   }

@@ -75,9 +75,14 @@ public final class StatsRoutes {
       throw new ApiException(400, "since: %s (expected: a time before %s)".formatted(since, until));
     }
     Optional<String> service = request.query().value("service");
+    request.requireClient(); // From here on the connection is watched.
     try {
       return CompletableFuture.supplyAsync(
-          () -> read(source, Period.of(complete(source, since), until, now), service), READER);
+          () -> {
+            request.requireClient();
+            return read(source, Period.of(complete(source, since), until, now), service);
+          },
+          READER);
     } catch (RejectedExecutionException busy) {
       throw new ApiException(503, WAITING + " other requests for statistics are waiting");
     }
