@@ -16,6 +16,7 @@ import io.skep.daemon.swarm.MembershipSettings;
 import io.skep.discovery.Discovery;
 import io.skep.journal.cassandra.CassandraConfig;
 import io.skep.journal.raft.RaftJournalConfig;
+import io.skep.model.limit.Limits;
 import io.skep.state.checkpoint.ViewCheckpoints;
 import io.skep.trail.TrailConfig;
 import java.nio.file.Files;
@@ -109,6 +110,7 @@ public record Settings(
       var _ = RetentionSettings.of(all.getConfig("skep"));
       var _ = ViewCheckpoints.Limits.of(all.getConfig("skep.checkpoints"));
       var _ = TrailConfig.of(all);
+      var _ = Limits.of(all);
       var _ = discovery();
       var _ = tlsAddress();
       var _ = all.getDuration("skep.autoscale.interval");

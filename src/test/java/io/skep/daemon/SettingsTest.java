@@ -110,6 +110,7 @@ final class SettingsTest {
     Set<String> known =
         ConfigFactory.parseResources("reference.conf").getConfig("skep").entrySet().stream()
             .map(entry -> entry.getKey())
+            .filter(key -> !key.startsWith("limits.")) // see LimitsPageTest
             .filter(key -> !key.matches("(raft|cassandra)(-journal|-snapshots)?\\..*"))
             .collect(Collectors.toCollection(TreeSet::new));
     assertThat(known)
