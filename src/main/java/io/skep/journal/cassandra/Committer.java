@@ -12,11 +12,13 @@ final class Committer {
   private final Tables tables;
   private final LogTail tail;
   private final LogTakeover leadership;
+  private final SizeCheck sizes;
 
   Committer(Tables tables, LogTail tail, LogTakeover leadership) {
     this.tail = tail;
     this.tables = tables;
     this.leadership = leadership;
+    this.sizes = new SizeCheck(tables.log());
   }
 
   /**
@@ -25,10 +27,13 @@ final class Committer {
    *
    * @throws WriteFencedException if another manager has taken over; that manager decides whether
    *     the batch is part of the log
+   * @throws io.skep.journal.WriteTooLargeException if the batch, which is then a single write,
+   *     cannot be stored; no row of it was written
    * @throws EventsLostException if the last event is gone
    * @throws com.datastax.oss.driver.api.core.DriverException if Cassandra does not respond
    */
   void commit(Batch batch, long term, Consumer<List<LogRow>> committed) {
+    sizes.require(batch.rows());
     var before = tail.lastPlace();
     var continues = tables.log().has(before);
     tables.entityRows().write(batch.rows());

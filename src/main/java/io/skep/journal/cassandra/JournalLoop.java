@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.DriverException;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.JournalUnavailableException.Reason;
 import io.skep.journal.WriteFencedException;
+import io.skep.journal.WriteTooLargeException;
 import io.skep.raft.LeadershipSignals;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -233,7 +234,11 @@ final class JournalLoop implements Runnable {
     }
     var next = batch;
     if (next != null) {
-      open.committer().commit(next, openTerm, this::committed);
+      try {
+        open.committer().commit(next, openTerm, this::committed);
+      } catch (WriteTooLargeException e) {
+        next.fail(e);
+      }
       batch = null;
       lastCheck = System.nanoTime();
     } else if (System.nanoTime() - lastCheck >= CHECK_NANOS) {

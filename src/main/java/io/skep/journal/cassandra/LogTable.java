@@ -44,6 +44,7 @@ final class LogTable {
   private final PreparedStatement insert;
   private final PreparedStatement select;
   private final PreparedStatement places;
+  private final PreparedStatement probe;
   private final PreparedStatement exists;
   private final PreparedStatement highest;
 
@@ -61,6 +62,11 @@ final class LogTable {
         " FROM " + keyspace + ".skep_log WHERE bucket = ? AND log_index >= ? AND log_index <= ?";
     this.select = session.prepare("SELECT *" + range);
     this.places = session.prepare("SELECT log_index, term" + range);
+    this.probe =
+        session.prepare(
+            "INSERT INTO "
+                + keyspace
+                + ".skep_log (bucket, log_index, term, payload) VALUES (-2, 0, 0, ?) USING TTL 1");
     this.exists =
         session.prepare(
             "SELECT term FROM "
@@ -135,6 +141,11 @@ final class LogTable {
   /** Like {@link #between}, but reads only the keys, and only as far as they are asked for. */
   Iterator<LogPlace> places(long from, long to) {
     return range(places, PAGE + 1, from, to, row -> new LogPlace(row.getLong(0), row.getLong(1)));
+  }
+
+  /** Writes a row of this size outside the log. It expires after a second. */
+  void probe(int bytes) {
+    session.execute(probe.bind(ByteBuffer.allocate(bytes)));
   }
 
   /** Asks whether a row exists, without waiting for the answer. */

@@ -2,6 +2,7 @@ package io.skep.journal.raft;
 
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.WriteFencedException;
+import io.skep.journal.WriteTooLargeException;
 import io.skep.raft.GroupConfig;
 import java.time.Duration;
 import java.util.ArrayList;

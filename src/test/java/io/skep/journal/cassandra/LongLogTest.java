@@ -1,8 +1,10 @@
 package io.skep.journal.cassandra;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.journal.TermOpened;
+import io.skep.journal.WriteTooLargeException;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -69,6 +71,23 @@ final class LongLogTest {
       try (var source = CassandraKeyspace.source(keyspace.settings(), new PlainCipher(1))) {
         assertThat(source.last()).isEqualTo(25);
       }
+    }
+  }
+
+  /** The server of the tests takes 4 MiB at once. */
+  @Test
+  void aWriteThatIsTooLargeFailsAlone() {
+    try (var leader = new TestManager(keyspace.server, keyspace.name, "m1").elected(1)) {
+      var forTheServer = leader.offer("a", 1, "small", "x".repeat(5 << 20));
+      var forTheJournal = leader.offer("b", 1, "x".repeat(9 << 20));
+      leader.write("c", 1, "after them");
+      assertThatThrownBy(forTheServer::join)
+          .hasCauseInstanceOf(WriteTooLargeException.class)
+          .hasMessageContaining("max_mutation_size");
+      assertThatThrownBy(forTheJournal::join).hasMessageContaining("at most 8384512");
+      leader.write("a", 1, "x".repeat(1 << 20));
+      assertThat(leader.payloadsOf("a")).hasSize(1).doesNotContain("small");
+      assertThat(leader.log().lastIndex()).isEqualTo(3);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.journal.StoredEvent;
+import io.skep.journal.WriteTooLargeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
