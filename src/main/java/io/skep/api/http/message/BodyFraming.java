@@ -19,15 +19,7 @@ public sealed interface BodyFraming {
 
   /** Determines the framing of a request's body. */
   static BodyFraming of(RequestHead head) throws MalformedMessageException {
-    boolean chunked = isChunked(head.headers());
-    List<String> lengths = head.headers().values("Content-Length").distinct().toList();
-    if (chunked && !lengths.isEmpty()) {
-      throw new MalformedMessageException("both Transfer-Encoding and Content-Length were sent");
-    }
-    if (chunked) {
-      return new Chunked();
-    }
-    return lengths.isEmpty() ? NONE : length(lengths);
+    return declared(head.protocol(), head.headers(), NONE);
   }
 
   /**
@@ -40,11 +32,24 @@ public sealed interface BodyFraming {
     if (method.equals("HEAD") || status / 100 == 1 || status == 204 || status == 304) {
       return NONE;
     }
-    if (isChunked(head.headers())) {
-      return new Chunked();
+    return declared(head.protocol(), head.headers(), new UntilClose());
+  }
+
+  /** Refuses whatever the next reader of the message could understand in another way. */
+  private static BodyFraming declared(String protocol, Headers headers, BodyFraming otherwise)
+      throws MalformedMessageException {
+    List<String> lengths = headers.values("Content-Length").distinct().toList();
+    if (!isChunked(headers)) {
+      return lengths.isEmpty() ? otherwise : length(lengths);
     }
-    List<String> lengths = head.headers().values("Content-Length").distinct().toList();
-    return lengths.isEmpty() ? new UntilClose() : length(lengths);
+    if (!lengths.isEmpty()) {
+      throw new MalformedMessageException("both Transfer-Encoding and Content-Length were sent");
+    }
+    if (protocol.equals("HTTP/1.0")) {
+      throw new MalformedMessageException(
+          "Transfer-Encoding was sent with HTTP/1.0 (expected: HTTP/1.1, or Content-Length)");
+    }
+    return new Chunked();
   }
 
   private static boolean isChunked(Headers headers) throws MalformedMessageException {
@@ -53,14 +58,15 @@ public sealed interface BodyFraming {
       return false;
     }
     if (codings.size() > 1 || !codings.getFirst().equalsIgnoreCase("chunked")) {
-      throw new MalformedMessageException("unsupported transfer encoding: " + codings);
+      throw new MalformedMessageException(
+          "unsupported transfer encoding: " + Syntax.shown(codings.toString()));
     }
     return true;
   }
 
   private static BodyFraming length(List<String> lengths) throws MalformedMessageException {
     if (lengths.size() > 1 || !lengths.getFirst().matches("\\d{1,18}")) {
-      throw new MalformedMessageException("bad Content-Length " + lengths);
+      throw new MalformedMessageException("bad Content-Length " + Syntax.shown(lengths.toString()));
     }
     return new Length(Long.parseLong(lengths.getFirst()));
   }

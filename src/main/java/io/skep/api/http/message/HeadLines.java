@@ -13,8 +13,8 @@ final class HeadLines {
     List<Headers.Header> headers = new ArrayList<>(lines.size());
     for (String line : lines.subList(1, lines.size())) {
       int colon = line.indexOf(':');
-      if (colon <= 0 || line.charAt(colon - 1) == ' ' || line.charAt(0) == ' ') {
-        throw new MalformedMessageException("malformed MIME header line: " + line);
+      if (colon < 0 || !Syntax.isToken(line.substring(0, colon)) || !Syntax.isText(line)) {
+        throw new MalformedMessageException("malformed MIME header line: " + Syntax.shown(line));
       }
       headers.add(new Headers.Header(line.substring(0, colon), line.substring(colon + 1).strip()));
     }
@@ -27,10 +27,19 @@ final class HeadLines {
         : !headers.hasToken("Connection", "close");
   }
 
+  /**
+   * Writes a head. Its parts may hold what a client has sent in another encoding, so they must not
+   * be able to end a line.
+   */
   static String render(String first, Headers headers) {
+    if (!Syntax.isText(first)) {
+      throw new IllegalArgumentException(
+          "first line: " + Syntax.shown(first) + " (expected: no control characters)");
+    }
     StringBuilder text = new StringBuilder(512).append(first).append("\r\n");
     for (Headers.Header header : headers.all()) {
-      text.append(header.name()).append(": ").append(header.value()).append("\r\n");
+      String value = header.value().replace('\r', ' ').replace('\n', ' ');
+      text.append(header.name()).append(": ").append(value).append("\r\n");
     }
     return text.append("\r\n").toString();
   }

@@ -15,6 +15,9 @@ public final class MessageInput {
   /** Largest message head in bytes, the same as in Go. */
   public static final int LARGEST_HEAD = 1 << 20;
 
+  /** Short headers need much more memory than their bytes, so their number has a limit too. */
+  static final int MOST_HEADERS = 1_000;
+
   private static final int FIRST_BUFFER = 2 * 1024;
   private static final int BUFFER = 32 * 1024;
 
@@ -75,6 +78,9 @@ public final class MessageInput {
       line.reset();
       text = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
       if (!text.isEmpty()) {
+        if (lines.size() > MOST_HEADERS) {
+          throw new MalformedMessageException("a head has more than " + MOST_HEADERS + " headers");
+        }
         lines.add(text);
       } else if (!lines.isEmpty()) {
         return lines;

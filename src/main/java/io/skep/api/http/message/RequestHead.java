@@ -12,13 +12,19 @@ public record RequestHead(String method, String target, String protocol, Headers
 
   static RequestHead parse(List<String> lines) throws MalformedMessageException {
     String[] words = lines.getFirst().split(" ", -1);
-    if (words.length != 3 || words[0].isEmpty() || words[1].isEmpty()) {
-      throw new MalformedMessageException("malformed HTTP request \"" + lines.getFirst() + "\"");
+    if (words.length != 3 || !Syntax.isToken(words[0]) || !isTarget(words[1])) {
+      throw new MalformedMessageException(
+          "malformed HTTP request \"" + Syntax.shown(lines.getFirst()) + "\"");
     }
     if (!words[2].equals("HTTP/1.1") && !words[2].equals("HTTP/1.0")) {
-      throw new MalformedMessageException("malformed HTTP version \"" + words[2] + "\"");
+      throw new MalformedMessageException(
+          "malformed HTTP version \"" + Syntax.shown(words[2]) + "\"");
     }
     return new RequestHead(words[0], words[1], words[2], HeadLines.headers(lines));
+  }
+
+  private static boolean isTarget(String text) {
+    return !text.isEmpty() && Syntax.isText(text) && text.indexOf('\t') < 0;
   }
 
   /** Returns the same request with another target. */

@@ -2,6 +2,7 @@ package io.skep.api.http.message;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The head of a response: its status line and its headers.
@@ -9,11 +10,14 @@ import java.util.List;
  * @param reason the reason phrase after the status, may be empty
  */
 public record ResponseHead(String protocol, int status, String reason, Headers headers) {
+  private static final Pattern STATUS_LINE =
+      Pattern.compile("(?s)HTTP/1\\.\\d [1-5]\\d\\d(?: .*)?");
 
   static ResponseHead parse(List<String> lines) throws MalformedMessageException {
     String[] words = lines.getFirst().split(" ", 3);
-    if (words.length < 2 || !words[0].startsWith("HTTP/1.") || !words[1].matches("[1-5]\\d\\d")) {
-      throw new MalformedMessageException("malformed HTTP response \"" + lines.getFirst() + "\"");
+    if (!STATUS_LINE.matcher(lines.getFirst()).matches() || !Syntax.isText(lines.getFirst())) {
+      throw new MalformedMessageException(
+          "malformed HTTP response \"" + Syntax.shown(lines.getFirst()) + "\"");
     }
     return new ResponseHead(
         words[0],
