@@ -36,7 +36,7 @@ final class TaskTemplates {
 
   /** Expands one field of a spec that {@link #spec} has accepted. */
   static String text(AssignedTask task, String template) {
-    return Template.expand(template, context(task).dot(), Map.of());
+    return Template.expand(template, context(task).dot());
   }
 
   /** Returns the spec with its templates expanded; throws {@link TemplateException}. */

@@ -217,7 +217,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
 
   private static String expanded(String source, TaskContext context) {
     try {
-      return Template.expand(source, context.dot(), Map.of());
+      return Template.expand(source, context.dot());
     } catch (TemplateException e) {
       return source; // It is only shown, and a fold must not fail.
     }

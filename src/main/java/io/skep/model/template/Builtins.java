@@ -2,6 +2,7 @@ package io.skep.model.template;
 
 import java.util.IllegalFormatException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,24 +25,42 @@ final class Builtins {
 
   private Builtins() {}
 
-  static Object call(String name, List<Object> arguments) {
+  static Object call(String name, List<Object> arguments, Allowance allowance) {
     return switch (name) {
-      case "index" -> index(arguments);
+      case "index" -> index(compared(arguments, allowance));
       case "len" -> length(one(name, arguments));
       case "not" -> !isTrue(one(name, arguments));
       case "and" -> firstThat(arguments, false);
       case "or" -> firstThat(arguments, true);
-      case "print" -> arguments.stream().map(Builtins::text).collect(Collectors.joining());
-      case "println" ->
-          arguments.stream().map(Builtins::text).collect(Collectors.joining(" ", "", "\n"));
-      case "printf" -> printf(arguments);
-      case "eq" -> isAny(arguments);
-      case "ne" -> compare(arguments) != 0;
-      case "lt" -> compare(arguments) < 0;
-      case "le" -> compare(arguments) <= 0;
-      case "gt" -> compare(arguments) > 0;
-      default -> compare(arguments) >= 0;
+      case "print" -> joined(arguments, "", allowance);
+      case "println" -> joined(arguments, " ", allowance) + "\n";
+      case "printf" -> printf(arguments, allowance);
+      case "eq" -> isAny(compared(arguments, allowance));
+      case "ne" -> compare(compared(arguments, allowance)) != 0;
+      case "lt" -> compare(compared(arguments, allowance)) < 0;
+      case "le" -> compare(compared(arguments, allowance)) <= 0;
+      case "gt" -> compare(compared(arguments, allowance)) > 0;
+      default -> compare(compared(arguments, allowance)) >= 0;
     };
+  }
+
+  /** Comparing texts takes as long as writing them. */
+  private static List<Object> compared(List<Object> arguments, Allowance allowance) {
+    for (Object argument : arguments) {
+      if (argument instanceof String text) {
+        allowance.count(text);
+      }
+    }
+    return arguments;
+  }
+
+  private static String joined(List<Object> values, String separator, Allowance allowance) {
+    StringBuilder out = new StringBuilder();
+    for (int at = 0; at < values.size(); at++) {
+      allowance.append(out, at == 0 ? "" : separator);
+      allowance.append(out, text(values.get(at)));
+    }
+    return out.toString();
   }
 
   private static Object one(String name, List<Object> arguments) {
@@ -53,14 +72,13 @@ final class Builtins {
   }
 
   /** Implements {@code join separator text...}; a map stands for its values. */
-  static Object join(List<Object> arguments) {
+  static Object join(List<Object> arguments, Allowance allowance) {
     if (arguments.isEmpty()) {
       throw new TemplateException("wrong number of args for join: want at least 1 got 0");
     }
-    return arguments.stream()
-        .skip(1)
-        .map(Builtins::text)
-        .collect(Collectors.joining(text(arguments.getFirst())));
+    String separator = text(arguments.getFirst());
+    allowance.count(separator);
+    return joined(arguments.subList(1, arguments.size()), separator, allowance);
   }
 
   private static Object index(List<Object> arguments) {
@@ -71,6 +89,9 @@ final class Builtins {
     for (Object key : arguments.subList(1, arguments.size())) {
       if (!(value instanceof Map<?, ?> map)) {
         throw new TemplateException("can't index item of type " + goType(value));
+      }
+      if (!(key instanceof String)) {
+        throw new TemplateException("value has type " + goType(key) + "; should be string");
       }
       value = Objects.requireNonNullElse((Object) map.get(key), "");
     }
@@ -128,11 +149,12 @@ final class Builtins {
    * Implements {@code %s}, {@code %v}, {@code %d}, {@code %q} and {@code %%}. The only flags are a
    * width and a minus.
    */
-  private static Object printf(List<Object> arguments) {
+  private static Object printf(List<Object> arguments, Allowance allowance) {
     if (arguments.isEmpty()) {
       throw new TemplateException("wrong number of args for printf: want at least 1 got 0");
     }
     String format = text(arguments.getFirst());
+    allowance.count(format);
     StringBuilder out = new StringBuilder();
     int used = 1;
     for (int i = 0; i < format.length(); i++) {
@@ -150,9 +172,9 @@ final class Builtins {
       if (verb == '%') {
         out.append('%');
       } else if (used >= arguments.size()) {
-        out.append("%!").append(verb).append("(MISSING)");
+        allowance.append(out, "%!" + verb + "(MISSING)");
       } else {
-        out.append(formatted(format.substring(from, i), verb, arguments.get(used++)));
+        allowance.append(out, formatted(format.substring(from, i), verb, arguments.get(used++)));
       }
     }
     return out.toString();
@@ -164,7 +186,7 @@ final class Builtins {
     }
     try {
       if (verb == 'd' && value instanceof Long number) {
-        return String.format(flags + "d", number);
+        return String.format(Locale.ROOT, flags + "d", number);
       }
       return verb == 'q' ? Lexer.quote(text(value)) : String.format(flags + "s", text(value));
     } catch (IllegalFormatException e) {

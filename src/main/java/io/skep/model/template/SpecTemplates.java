@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Expands the fields of a container spec in which Swarm allows templates. */
 public final class SpecTemplates {
   private final Struct dot;
+  private final Allowance allowance = Allowance.ofSpec();
 
   private SpecTemplates(TaskContext context) {
     this.dot = context.dot();
@@ -50,7 +51,11 @@ public final class SpecTemplates {
   }
 
   private @Nullable String text(@Nullable String source) {
-    return source == null ? null : Template.expand(source, dot, Map.of());
+    return source == null ? null : expanded(source);
+  }
+
+  private String expanded(String source) {
+    return Template.expand(source, dot, Map.of(), allowance);
   }
 
   private @Nullable List<String> environment(@Nullable List<String> lines) {
@@ -65,8 +70,7 @@ public final class SpecTemplates {
               ? line
               : line.substring(0, value)
                   + in(
-                      "expanding env " + Lexer.quote(line),
-                      () -> Template.expand(line.substring(value), dot, Map.of())));
+                      "expanding env " + Lexer.quote(line), () -> expanded(line.substring(value))));
     }
     return expanded;
   }
@@ -113,7 +117,7 @@ public final class SpecTemplates {
       return null;
     }
     Map<String, String> expanded = new TreeMap<>();
-    source.forEach((key, value) -> expanded.put(key, Template.expand(value, dot, Map.of())));
+    source.forEach((key, value) -> expanded.put(key, expanded(value)));
     return expanded;
   }
 }

@@ -1,5 +1,7 @@
 package io.skep.model.template;
 
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -9,8 +11,20 @@ import java.util.Map;
  * @param fields texts, numbers, maps of texts, or further structs
  */
 public record Struct(String goType, Map<String, Object> fields) {
-  /** Copies the fields. */
+  /** Copies the fields. They keep their order, in which a whole struct is printed. */
   public Struct {
-    fields = Map.copyOf(fields);
+    fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
+  }
+
+  /** Returns a struct without fields. */
+  static Struct of(String goType) {
+    return new Struct(goType, Map.of());
+  }
+
+  /** Returns the struct with one more field. */
+  Struct with(String name, Object value) {
+    Map<String, Object> more = new LinkedHashMap<>(fields);
+    more.put(name, value);
+    return new Struct(goType, more);
   }
 }

@@ -37,24 +37,27 @@ public record TaskContext(
   /** Returns the root value of the templates. */
   public Struct dot() {
     Struct platform =
-        new Struct(
-            "struct { Architecture string; OS string }",
-            Map.of("OS", os, "Architecture", architecture));
-    return new Struct(
-        "*template.Context",
-        Map.of(
-            "Service",
-            new Struct(
-                "struct { ID string; Name string; Labels map[string]string }",
-                Map.of("ID", serviceId, "Name", serviceName, "Labels", serviceLabels)),
-            "Node",
-            new Struct(
-                "struct { ID string; Hostname string; Platform struct { Architecture string; OS"
-                    + " string } }",
-                Map.of("ID", nodeId, "Hostname", hostname, "Platform", platform)),
-            "Task",
-            new Struct(
-                "struct { ID string; Name string; Slot string }",
-                Map.of("ID", taskId, "Name", taskName, "Slot", slot))));
+        Struct.of("struct { Architecture string; OS string }")
+            .with("Architecture", architecture)
+            .with("OS", os);
+    Struct service =
+        Struct.of("struct { ID string; Name string; Labels map[string]string }")
+            .with("ID", serviceId)
+            .with("Name", serviceName)
+            .with("Labels", serviceLabels);
+    Struct node =
+        Struct.of("struct { ID string; Hostname string; Platform " + platform.goType() + " }")
+            .with("ID", nodeId)
+            .with("Hostname", hostname)
+            .with("Platform", platform);
+    Struct task =
+        Struct.of("struct { ID string; Name string; Slot string }")
+            .with("ID", taskId)
+            .with("Name", taskName)
+            .with("Slot", slot);
+    return Struct.of("*template.Context")
+        .with("Service", service)
+        .with("Node", node)
+        .with("Task", task);
   }
 }

@@ -21,10 +21,12 @@ public final class Template {
   private final String source;
   private final List<TemplateNode> nodes;
   private final Map<String, Builtins.Call> functions;
+  private final Allowance allowance;
   private final StringBuilder out = new StringBuilder();
   private Object root = "";
 
-  private Template(String source, Map<String, Builtins.Call> functions) {
+  private Template(String source, Map<String, Builtins.Call> functions, Allowance allowance) {
+    this.allowance = allowance;
     this.source = source;
     this.functions = functions;
     Set<String> names = new HashSet<>(functions.keySet());
@@ -39,24 +41,45 @@ public final class Template {
   }
 
   /**
-   * Expands a template.
+   * Expands the template of a secret or config.
    *
-   * @throws TemplateException if its syntax is wrong, or if it refers to something unknown
+   * @throws TemplateException if its syntax is wrong, if it refers to something unknown, or if it
+   *     takes more than its {@link Allowance}
    */
   public static String expand(String source, Struct dot, Map<String, Function> functions) {
+    return expand(source, dot, functions, Allowance.ofPayload());
+  }
+
+  /** Expands one field of a spec, which is allowed less; throws {@link TemplateException}. */
+  public static String expand(String source, Struct dot) {
+    return expand(source, dot, Map.of(), Allowance.ofSpec());
+  }
+
+  static String expand(
+      String source, Struct dot, Map<String, Function> functions, Allowance allowance) {
     if (!source.contains("{{")) {
       return source;
     }
     Map<String, Builtins.Call> calls = new TreeMap<>();
-    calls.put("join", Builtins::join);
+    allowance.include(source);
+    calls.put("join", arguments -> Builtins.join(arguments, allowance));
     functions.forEach(
-        (name, function) ->
-            calls.put(
-                name, arguments -> function.call(arguments.stream().map(Builtins::text).toList())));
-    Template template = new Template(source, calls);
+        (name, function) -> calls.put(name, arguments -> call(function, arguments, allowance)));
+    Template template = new Template(source, calls, allowance);
     template.root = dot;
     template.run(template.nodes, dot);
     return template.out.toString();
+  }
+
+  private static String call(Function function, List<Object> arguments, Allowance allowance) {
+    List<String> texts = new ArrayList<>();
+    for (Object argument : arguments) {
+      texts.add(Builtins.text(argument));
+      allowance.count(texts.getLast());
+    }
+    String result = function.call(texts);
+    allowance.count(result);
+    return result;
   }
 
   /** Returns why the template of a secret or config cannot be parsed; empty if it can. */
@@ -73,9 +96,11 @@ public final class Template {
 
   private void run(List<TemplateNode> some, Object dot) {
     for (TemplateNode templateNode : some) {
+      allowance.step();
       switch (templateNode) {
-        case TemplateNode.Plain plain -> out.append(plain.text());
-        case TemplateNode.Show show -> out.append(Builtins.text(value(show.pipeline(), dot)));
+        case TemplateNode.Plain plain -> allowance.append(out, plain.text());
+        case TemplateNode.Show show ->
+            allowance.append(out, Builtins.text(value(show.pipeline(), dot)));
         case TemplateNode.If branch ->
             run(isTrue(value(branch.condition(), dot)) ? branch.then() : branch.otherwise(), dot);
         case TemplateNode.With with -> {
@@ -96,7 +121,10 @@ public final class Template {
     if (map.isEmpty()) {
       run(range.otherwise(), dot);
     }
-    new TreeMap<Object, Object>(map).values().forEach(value -> run(range.each(), value));
+    for (Object value : new TreeMap<Object, Object>(map).values()) {
+      allowance.step();
+      run(range.each(), value);
+    }
   }
 
   private static boolean isTrue(Object value) {
@@ -114,7 +142,9 @@ public final class Template {
     for (Command command : pipeline.commands()) {
       List<Object> values = new ArrayList<>();
       List<Operand> words = command.words();
+      allowance.step();
       for (Operand word : words.subList(1, words.size())) {
+        allowance.step();
         values.add(operand(word, dot));
       }
       if (last != null) {
@@ -157,7 +187,9 @@ public final class Template {
   private Object call(TemplateNode.Function function, List<Object> arguments) {
     try {
       Builtins.Call own = functions.get(function.name());
-      return own == null ? Builtins.call(function.name(), arguments) : own.call(arguments);
+      return own == null
+          ? Builtins.call(function.name(), arguments, allowance)
+          : own.call(arguments);
     } catch (TemplateException e) {
       throw failed(
           function.at(), function.name(), "error calling " + function.name() + ": " + e.words());
@@ -167,6 +199,7 @@ public final class Template {
   private Object field(TemplateNode.Field field, Object from) {
     Object value = from;
     for (String name : field.names()) {
+      allowance.count(name);
       switch (value) {
         case Struct struct -> {
           Object next = struct.fields().get(name);

@@ -3,7 +3,12 @@ package io.skep.model.template;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.api.json.DockerMapper;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.validation.PayloadSpecs;
 import io.skep.model.template.Template.Function;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +48,7 @@ final class TemplateTest {
         "[{{index .Service.Labels \"none\"}}]~[]",
         "{{.Service.Labels.k}}~v",
         "{{.Service.Labels}}~map[empty: k:v]",
+        "{{.Node}}~{nid host {x86_64 linux}}",
         "{{secret \"a\"}}~s-a",
         "{{\"a\" | secret}}~s-a",
         "{{secret `raw`}}~s-raw",
@@ -81,6 +87,8 @@ final class TemplateTest {
             + " argument for comparison",
         "{{printf \"%9999d\" 1}}~template: expansion:1:2: executing \"expansion\" at <printf>: error"
             + " calling printf: a width beyond 99 in %9999d",
+        "{{index .Service.Labels 1}}~template: expansion:1:2: executing \"expansion\" at <index>:"
+            + " error calling index: value has type int; should be string",
         "{{(true}}~template: expansion:1: unclosed left paren",
         "{{define \"x\"}}{{end}}~template: expansion:1: {{define}} is not supported by Skep",
       })
@@ -88,6 +96,40 @@ final class TemplateTest {
     assertThatThrownBy(() -> expand(source))
         .isInstanceOf(TemplateException.class)
         .hasMessage(words);
+  }
+
+  @Test
+  void workIsBounded() {
+    String loops = "{{range $.Service.Labels}}".repeat(50) + "{{end}}".repeat(50);
+    String doubling = "{{with print . .}}".repeat(50) + "{{end}}".repeat(50);
+
+    assertThatThrownBy(() -> expand(loops)).hasMessageContaining("too many steps (expected: <= 50");
+    assertThatThrownBy(() -> expand(doubling))
+        .hasMessageEndingWith("too much text (expected: <= 16777216 characters)");
+  }
+
+  @Test
+  void aConfigOfTheGreatestSizeExpands() {
+    String line = "a={{.Task.Slot}}\n";
+    int lines = PayloadSpecs.CONFIG_LIMIT / line.length();
+
+    assertThat(expand(line.repeat(lines))).isEqualTo("a=1\n".repeat(lines));
+  }
+
+  @Test
+  void theFieldsOfASpecShareOneLimit() {
+    String large =
+        "A={{with 1}}" + "{{with print . .}}".repeat(19) + "{{.}}" + "{{end}}".repeat(20);
+
+    assertThat(SpecTemplates.expand(withEnvironment(List.of(large)), TASK).env())
+        .containsExactly("A=" + "1".repeat(1 << 19));
+    assertThatThrownBy(
+            () -> SpecTemplates.expand(withEnvironment(Collections.nCopies(9, large)), TASK))
+        .hasMessageEndingWith("too much text (expected: <= 4194304 characters)");
+  }
+
+  private static ContainerSpec withEnvironment(List<String> lines) {
+    return DockerMapper.read(DockerMapper.tree(Map.of("Env", lines)), ContainerSpec.class);
   }
 
   @Test
