@@ -13,6 +13,7 @@ import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.Frame.Assign;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -76,12 +77,45 @@ public final class FrameCodec {
       Frame frame = READER.readValue(text);
       if (frame == null) {
         LOG.info("ignored a frame of unknown type: {}", beginning(text));
+        return Optional.empty();
       }
-      return Optional.ofNullable(frame);
+      if (required(frame).anyMatch(Objects::isNull)) {
+        throw new FrameException(
+            "not a frame: " + frame.getClass().getSimpleName() + " lacks a field");
+      }
+      return Optional.of(frame);
     } catch (JsonProcessingException e) {
       // Do not log the text: it may contain credentials.
       throw new FrameException("not a frame: " + e.getClass().getSimpleName(), e);
     }
+  }
+
+  /** The fields without which a frame means nothing. Lists are checked as they are copied. */
+  private static Stream<?> required(Frame frame) {
+    return switch (frame) {
+      case Frame.Register each -> Stream.of(each.node(), each.description());
+      case Frame.Describe each -> Stream.of(each.description());
+      case Frame.Reports each ->
+          each.reports().stream().flatMap(report -> Stream.of(report.id(), report.status()));
+      case Frame.Networks each -> Stream.of(each.update());
+      case Frame.Role each -> Stream.of(each.role());
+      case Frame.Logs each -> Stream.of(each.id(), each.task(), each.options());
+      case Frame.LogsEnd each -> Stream.of(each.id());
+      case Frame.Tunnel each -> Stream.of(each.id(), each.manager());
+      // A question or an answer of a later release is read as null.
+      case Frame.Ask _, Frame.Answer _ -> Stream.empty();
+      case Frame.Heartbeat _,
+          Frame.Pace _,
+          Frame.Leave _,
+          Frame.Stop _,
+          Frame.Assign _,
+          Frame.NetworksApplied _,
+          Frame.Stored _,
+          Frame.Again _,
+          Frame.Managers _,
+          Frame.Clocks _ ->
+          Stream.empty();
+    };
   }
 
   private static String beginning(String text) {

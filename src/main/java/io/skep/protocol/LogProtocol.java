@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogProtocol {
   private static final int HEAD = 1 + 8 + 4 + 4;
   private static final int LARGEST = 4 << 20;
+  private static final int NANOS_PER_SECOND = 1_000_000_000;
   private static final byte NOTHING = 0;
   private static final byte STDOUT = 1;
   private static final byte STDERR = 2;
@@ -55,6 +56,12 @@ public final class LogProtocol {
   public static final class Reader {
     private final Consumer<LogLine> lines;
     private ByteString rest = ByteString.emptyByteString();
+
+    /**
+     * How long the rest must be before it is worth reading, so that a piece is copied only once.
+     */
+    private int wanted = HEAD;
+
     private boolean ended;
     private @Nullable String error;
 
@@ -69,7 +76,12 @@ public final class LogProtocol {
      * @throws FrameException if they are invalid
      */
     public void read(ByteString bytes) {
-      ByteString all = rest.concat(bytes);
+      rest = rest.concat(bytes);
+      if (rest.size() < wanted) {
+        return;
+      }
+      ByteString all = rest.compact();
+      wanted = HEAD;
       int at = 0;
       while (all.size() - at >= HEAD) {
         ByteBuffer head = all.slice(at, at + HEAD).asByteBuffer();
@@ -77,11 +89,16 @@ public final class LogProtocol {
         long seconds = head.getLong();
         int nanos = head.getInt();
         int size = head.getInt();
-        if (kind < NOTHING || kind > END || size < 0 || size > LARGEST || nanos < 0) {
+        if (kind < NOTHING || kind > END || size < 0 || size > LARGEST) {
           throw new FrameException(
               "invalid piece of a log: kind %d, %d bytes".formatted(kind, size));
         }
+        if (!LogLine.isTime(seconds) || nanos < 0 || nanos >= NANOS_PER_SECOND) {
+          throw new FrameException(
+              "invalid time in a log: " + seconds + " s and " + nanos + " ns since 1970");
+        }
         if (all.size() - at - HEAD < size) {
+          wanted = HEAD + size;
           break;
         }
         byte[] data = all.slice(at + HEAD, at + HEAD + size).toArray();

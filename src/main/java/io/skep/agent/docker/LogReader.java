@@ -2,6 +2,7 @@ package io.skep.agent.docker;
 
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.LogSink;
+import io.skep.protocol.LogLine;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Parses a container's output in the engine's format, with timestamps: frames with an 8-byte header
@@ -20,6 +22,7 @@ import java.util.Arrays;
 final class LogReader {
   private static final int BUFFER = 1 << 16;
   private static final int LARGEST_FRAME = 1 << 24;
+  private static final int SHORTEST_TIME = "2026-01-31T10:00:00Z".length();
   private static final int STDERR = 2;
   private static final int ENGINE_ERROR = 3;
 
@@ -75,15 +78,28 @@ final class LogReader {
     while (space < stamped.length && space < 40 && stamped[space] != ' ') {
       space++;
     }
-    try {
-      last = Instant.parse(new String(stamped, 0, space, StandardCharsets.US_ASCII));
-      sink.piece(
-          stderr,
-          last,
-          Arrays.copyOfRange(stamped, Math.min(space + 1, stamped.length), stamped.length));
-    } catch (DateTimeParseException e) {
+    Optional<Instant> time = time(new String(stamped, 0, space, StandardCharsets.US_ASCII));
+    if (time.isEmpty()) {
       // The engine splits long lines at its buffer size; only the first part has a timestamp.
       sink.piece(stderr, last, stamped);
+      return;
+    }
+    last = time.get();
+    sink.piece(
+        stderr,
+        last,
+        Arrays.copyOfRange(stamped, Math.min(space + 1, stamped.length), stamped.length));
+  }
+
+  /** A container chooses how the later parts of a line begin, so this may be any text. */
+  private static Optional<Instant> time(String text) {
+    if (text.length() < SHORTEST_TIME) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Instant.parse(text)).filter(time -> LogLine.isTime(time.getEpochSecond()));
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
     }
   }
 }

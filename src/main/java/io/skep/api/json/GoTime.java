@@ -53,6 +53,6 @@ public final class GoTime {
 
   private static StringBuilder pad(StringBuilder text, int number, int width) {
     String digits = Integer.toString(number);
-    return text.repeat('0', width - digits.length()).append(digits);
+    return text.repeat('0', Math.max(0, width - digits.length())).append(digits);
   }
 }
