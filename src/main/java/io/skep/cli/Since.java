@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Since {
 
-  private static final Pattern AGO = Pattern.compile("(\\d+d)?(\\d+h)?(\\d+m)?(\\d+s)?");
+  private static final Pattern AGO =
+      Pattern.compile("(\\d{1,10}d)?(\\d{1,10}h)?(\\d{1,10}m)?(\\d{1,10}s)?");
   private static final Pattern WORDS =
       Pattern.compile("(\\d+) ?(days?|hours?|minutes?|mins?|seconds?|secs?|[dhms]) ago");
-  private static final Pattern SECONDS = Pattern.compile("\\d+(\\.\\d{1,9})?");
+  private static final Pattern SECONDS = Pattern.compile("\\d{1,15}(\\.\\d{1,9})?");
 
   private Since() {}
 

@@ -2,6 +2,7 @@ package io.skep.api.event;
 
 import io.skep.api.http.ApiException;
 import io.skep.api.http.Query;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -43,6 +44,8 @@ record EventSpan(Optional<Instant> since, Optional<Instant> until) {
       return Optional.of(Instant.ofEpochSecond(Long.parseLong(seconds), nanos));
     } catch (NumberFormatException malformed) {
       throw new ApiException(400, "strconv.ParseInt: parsing \"" + text + "\": invalid syntax");
+    } catch (DateTimeException | ArithmeticException tooLarge) {
+      throw new ApiException(400, "time: " + text + " (expected: seconds since 1970)");
     }
   }
 }

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 public record RequestTarget(
     Optional<ApiVersion> version, String versionText, String path, String rawQuery) {
 
-  private static final Pattern VERSIONED = Pattern.compile("/v([0-9.]+)(/.*)");
-  private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://[^/?]*(.*)");
+  private static final Pattern VERSIONED = Pattern.compile("(?s)/v([0-9.]+)(/.*)");
+  private static final Pattern ABSOLUTE = Pattern.compile("(?is)https?://[^/?]*(.*)");
 
   /** Parses the target of a request line. If it is an absolute URL, scheme and host are dropped. */
   public static RequestTarget parse(String target) {

@@ -18,7 +18,7 @@ public final class JsonType {
 
   private static final String TOKEN = "[!#$%&'*+.^_`|~0-9A-Za-z{}-]+";
   private static final Pattern PARAMETER =
-      Pattern.compile("\\s*;\\s*" + TOKEN + "\\s*=\\s*(?:" + TOKEN + "|\"(?:[^\"\\\\]|\\\\.)*\")");
+      Pattern.compile("\\s*;\\s*" + TOKEN + "\\s*=\\s*(?:" + TOKEN + "|\"(?:[^\"\\\\]|\\\\.)*+\")");
 
   private JsonType() {}
 

@@ -67,7 +67,7 @@ record LogQuery(
     try {
       String nanos = (fraction + "0".repeat(NANO_DIGITS)).substring(0, NANO_DIGITS);
       return Instant.ofEpochSecond(Long.parseLong(seconds), Long.parseLong(nanos));
-    } catch (NumberFormatException | java.time.DateTimeException malformed) {
+    } catch (NumberFormatException | java.time.DateTimeException | ArithmeticException malformed) {
       throw new ApiException(
           500,
           "could not parse since timestamp: strconv.ParseInt: parsing \""

@@ -28,7 +28,7 @@ public final class GoDuration {
     Matcher part = PART.matcher(text);
     BigDecimal nanos = BigDecimal.ZERO;
     int end = 0;
-    while (part.find() && part.start() == end) {
+    while (part.region(end, text.length()).lookingAt()) {
       BigDecimal unit = BigDecimal.valueOf(NANOS.getOrDefault(part.group(2), 0L));
       nanos = nanos.add(new BigDecimal(part.group(1)).multiply(unit));
       end = part.end();
