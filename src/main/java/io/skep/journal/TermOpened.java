@@ -1,5 +1,6 @@
 package io.skep.journal;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -26,8 +27,16 @@ public record TermOpened(long term, String node) {
    * 0.
    */
   public static TermOpened read(byte[] bytes) {
-    var in = ByteBuffer.wrap(bytes);
-    if (bytes[0] == 0) {
+    try {
+      return read(ByteBuffer.wrap(bytes));
+    } catch (BufferUnderflowException e) {
+      throw new EventUnreadableException(
+          "TermOpened is cut off after " + bytes.length + " bytes", e);
+    }
+  }
+
+  private static TermOpened read(ByteBuffer in) {
+    if (in.hasRemaining() && in.get(0) == 0) {
       return new TermOpened(in.getLong(), rest(in));
     }
     long term = number(in);

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /**
  * What the tree records of an event: a leaf. Everything is in it but the payload, of which it has
@@ -34,6 +35,7 @@ public record EventRecord(
     String manifest,
     String payload) {
   private static final JsonFactory JSON = new JsonFactory();
+  private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
   /** The SHA-256 of a payload, hex. */
   public static String digest(byte[] payload) {
@@ -75,12 +77,14 @@ public record EventRecord(
               Instant.parse(text(in, "time")),
               text(in, "entity"),
               number(in, "number"),
-              (int) number(in, "serializer"),
+              Math.toIntExact(number(in, "serializer")),
               text(in, "manifest"),
               text(in, "payload"));
       require(in.nextToken() == JsonToken.END_OBJECT);
+      require(DIGEST.matcher(read.payload()).matches());
+      var _ = read.time().toEpochMilli(); // as a journal stores it
       return read;
-    } catch (IOException | DateTimeException e) {
+    } catch (IOException | DateTimeException | ArithmeticException e) {
       throw new IllegalArgumentException("not an event of version 1", e);
     }
   }

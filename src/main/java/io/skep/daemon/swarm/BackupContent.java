@@ -1,0 +1,109 @@
+package io.skep.daemon.swarm;
+
+import com.exceptionfactory.jagged.PayloadException;
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.skep.daemon.StartupException;
+import io.skep.daemon.swarm.Backup.Header;
+import io.skep.journal.copy.CopiedEvent;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads what a {@link Backup} has inside its encryption. Whoever knows a recipient's public key can
+ * write such a file, so that it opens says nothing about its content. All methods throw {@link
+ * StartupException} if the content is not that of a backup.
+ */
+final class BackupContent {
+  private static final int KEY_BYTES = 32;
+  private static final int BATCH = 1_000;
+  private static final int BATCH_BYTES = 16 << 20;
+
+  private final Path file;
+  private final JsonParser in;
+  private final Header header;
+
+  /**
+   * Reads the header.
+   *
+   * @param file for messages
+   */
+  BackupContent(Path file, JsonParser in) throws IOException {
+    this.file = file;
+    this.in = in;
+    this.header = next(file, in, Header.class, "the header");
+    StoredFormat.requireReadable(file, header.format());
+    NodeKeys.Shared keys = header.keys();
+    if (keys == null || !isKey(keys.vault()) || !isKey(keys.journal()) || keys.payloads() == null) {
+      throw damaged(file, "the header lacks the keys of the swarm");
+    }
+    if (header.events() < 0) {
+      throw damaged(file, "the header announces " + header.events() + " events");
+    }
+  }
+
+  private static boolean isKey(byte @Nullable [] key) {
+    return key != null && key.length == KEY_BYTES;
+  }
+
+  Header header() {
+    return header;
+  }
+
+  /** Passes on all events in order, some at a time. */
+  void events(Consumer<List<CopiedEvent>> to) throws IOException {
+    List<CopiedEvent> batch = new ArrayList<>();
+    long bytes = 0;
+    for (long index = 1; index <= header.events(); index++) {
+      CopiedEvent event = event(index);
+      batch.add(event);
+      bytes += event.sealed().length;
+      if (batch.size() == BATCH || bytes >= BATCH_BYTES || index == header.events()) {
+        to.accept(List.copyOf(batch));
+        batch.clear();
+        bytes = 0;
+      }
+    }
+  }
+
+  private CopiedEvent event(long index) throws IOException {
+    String name = "event " + index + " of " + header.events();
+    CopiedEvent event = next(file, in, CopiedEvent.class, name);
+    if (event.index() != index) {
+      throw damaged(file, name + " has the index " + event.index());
+    }
+    if (event.persistenceId() == null
+        || event.writer() == null
+        || event.adapterManifest() == null
+        || event.manifest() == null
+        || event.sealed() == null) {
+      throw damaged(file, name + " is incomplete");
+    }
+    return event;
+  }
+
+  private static <T> T next(Path file, JsonParser in, Class<T> type, String name)
+      throws IOException {
+    try {
+      if (in.nextToken() != JsonToken.START_OBJECT) {
+        throw damaged(file, name + " is missing");
+      }
+      return in.readValueAs(type);
+    } catch (JacksonException | PayloadException | ZipException | EOFException e) {
+      // The library's message could quote a key.
+      throw damaged(file, name + " cannot be read");
+    }
+  }
+
+  static StartupException damaged(Path file, String what) {
+    return new StartupException(
+        file + " is damaged: " + what + " (expected: an unchanged file of 'skep backup')");
+  }
+}
