@@ -340,6 +340,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Runs in JVMs of its own, so its agent never meets other tests; see docs/fuzzing.md. -->
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+      <version>0.30.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>

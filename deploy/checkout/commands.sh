@@ -10,6 +10,7 @@ In this checkout (see CONTRIBUTING.md):
   test-again    Run test classes again, without a build.
   package       Build the packages.
   simulate      Simulate swarms under a virtual clock, one for each seed.
+  fuzz          Fuzz the parsers: 'fuzz [TARGET] [SECONDS]'; see docs/fuzzing.md.
   compare       Run the same stacks on Skep and on Docker Swarm.
   chaos, chaos-maintenance, chaos-networks
                 Inject faults into a swarm of simulated hosts.
@@ -40,6 +41,7 @@ program_of() {
     chaos-maintenance) echo io.skep.multijvm.Maintenance ;;
     chaos-networks) echo io.skep.multijvm.NetworkChaos ;;
     compare) echo io.skep.multijvm.stacks.Compare ;;
+    fuzz) echo io.skep.fuzz.Fuzz ;;
     simulate) echo io.skep.simulation.Simulate ;;
     try-example) echo io.skep.multijvm.ExampleStack ;;
     try-tutorial) echo io.skep.multijvm.tutorial.TryTutorial ;;
@@ -137,6 +139,7 @@ run_program() {
   case $program in
     *.jmh.*) exec "$java" $(daemon_flags) "$@" ;;
     *.Simulate) exec "$java" -Xmx2g -XX:+UseParallelGC -XX:+UseCompactObjectHeaders "$@" ;;
+    *.Fuzz) cd "$home" && exec "$java" -Xmx256m -XX:+UseSerialGC $native "$@" ;;
     *.DaemonBench) exec "$java" -Xmx512m "$@" ;;
     *.JournalBenchmark) exec "$java" $native "$@" ;;
     io.skep.multijvm.*)

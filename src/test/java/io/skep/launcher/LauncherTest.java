@@ -64,6 +64,7 @@ final class LauncherTest {
     "simulate --seeds 3, io.skep.simulation.Simulate --seeds 3",
     "bench PlacementBenchmark, org.openjdk.jmh.Main PlacementBenchmark",
     "bench-daemon, io.skep.bench.DaemonBench",
+    "fuzz template 5, io.skep.fuzz.Fuzz template 5",
     "chaos --rounds 2, io.skep.multijvm.Chaos --rounds 2",
     "try-upgrade old/skep, io.skep.multijvm.Upgrade old/skep"
   })

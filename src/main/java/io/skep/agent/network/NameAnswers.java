@@ -46,6 +46,15 @@ final class NameAnswers {
 
   private NameAnswers() {}
 
+  /** Parses a query; empty if the bytes are none. */
+  static Optional<Message> query(byte[] wire) {
+    try {
+      return Optional.of(new Message(wire));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
   /**
    * Answers a client in these networks; empty if the question is for other name servers. As in
    * Docker, those also get the questions for TXT, SRV and the like about the swarm's names: a host

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
-import org.xbill.DNS.WireParseException;
 
 /**
  * Answers the names of services and tasks to containers on this node; each learns those of its own
@@ -89,10 +88,8 @@ final class NameServer implements Closeable {
 
   private byte[] answer(byte[] query, InetAddress from, boolean overTcp)
       throws InterruptedException, IOException {
-    Message asked;
-    try {
-      asked = new Message(query);
-    } catch (WireParseException e) {
+    Message asked = NameAnswers.query(query).orElse(null);
+    if (asked == null) {
       return new byte[0];
     }
     Record question = asked.getQuestion();

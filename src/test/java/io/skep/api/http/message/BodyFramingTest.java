@@ -60,6 +60,7 @@ final class BodyFramingTest {
             request("Content-Length: 5", "Transfer-Encoding: chunked"),
             request("Content-Length: 5", "Content-Length: 6"),
             request("Content-Length: +5"),
+            new RequestHead("POST", "/", "HTTP/1.0", headers("Transfer-Encoding: chunked")),
             request("Transfer-Encoding: gzip, chunked"))) {
       assertThatThrownBy(() -> BodyFraming.of(smuggled))
           .isInstanceOf(MalformedMessageException.class);

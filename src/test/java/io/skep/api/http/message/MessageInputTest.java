@@ -1,5 +1,6 @@
 package io.skep.api.http.message;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class MessageInputTest {
@@ -38,6 +40,55 @@ final class MessageInputTest {
     MessageInput input = new MessageInput(Bytes.of(chunk, 4096));
     assertThatThrownBy(() -> input.copyBody(new BodyFraming.Chunked(), nothing -> {}))
         .isInstanceOf(IOException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "1 1~x~0~~|\"1\" (expected: a semicolon or CRLF after the chunk length)",
+        "1~xyz~0~~|\"y\" (expected: CRLF after the data of a chunk)",
+        "0~GET / HTTP/1.1~~|\" \" (expected: the name of a trailer, and a colon)"
+      })
+  void aChunkThatReadersCouldEndElsewhereIsRefused(String lines, String words) {
+    MessageInput input = new MessageInput(Bytes.of(lines.replace("~", "\r\n"), 4096));
+    assertThatThrownBy(() -> input.copyBody(new BodyFraming.Chunked(), nothing -> {}))
+        .hasMessage("malformed chunked encoding: " + words);
+  }
+
+  @Test
+  void theNumberOfHeadersAndOfTrailersIsLimited() throws IOException {
+    String most = "a: b\r\n".repeat(MessageInput.MOST_HEADERS);
+    MessageInput input = new MessageInput(Bytes.of("GET / HTTP/1.1\r\n" + most + "\r\n", 4096));
+    assertThat(input.readRequest().headers().all()).hasSize(1_000);
+
+    String more = most + "a: b\r\n\r\n";
+    assertThatThrownBy(new MessageInput(Bytes.of("GET / HTTP/1.1\r\n" + more, 4096))::readRequest)
+        .hasMessage("a head has more than 1000 headers");
+    MessageInput body = new MessageInput(Bytes.of("0\r\n" + more, 4096));
+    assertThatThrownBy(() -> body.copyBody(new BodyFraming.Chunked(), nothing -> {}))
+        .hasMessage("a chunked body has more than 1000 trailers");
+  }
+
+  @Test
+  void noPartOfAWrittenHeadEndsALine() {
+    RequestHead head = new RequestHead("GET", "/", "HTTP/1.1", Headers.NONE.with("A", "b\r\nC: d"));
+
+    assertThat(head.bytes()).asString(UTF_8).isEqualTo("GET / HTTP/1.1\r\nA: b  C: d\r\n\r\n");
+    assertThatThrownBy(head.withTarget("/a\r\nC:d")::bytes)
+        .hasMessageContaining("expected: no control characters");
+  }
+
+  @Test
+  void theLibraryOfTheFuzzTargetsReadsTheirSeeds() throws IOException {
+    for (boolean ofRequests : new boolean[] {true, false}) {
+      MessageTarget target = ofRequests ? MessageTarget.requests() : MessageTarget.responses();
+      for (byte[] seed : target.seeds()) {
+        String text = new String(seed, UTF_8);
+        assertThat(LibraryFraming.first(text, ofRequests))
+            .contains(target.read(text, 5).orElseThrow().reading());
+      }
+    }
   }
 
   @Test
@@ -83,7 +134,11 @@ final class MessageInputTest {
         "GET /a b HTTP/1.1\r\n\r\n",
         "GET / HTTP/1.1\r\nno colon\r\n\r\n",
         "GET / HTTP/1.1\r\nA: b\r\n folded\r\n\r\n",
-        "GET / HTTP/1.1\r\nA : b\r\n\r\n"
+        "GET / HTTP/1.1\r\nA : b\r\n\r\n",
+        "GET / HTTP/1.1\r\nA: b\r\n\tContent-Length: 1\r\n\r\n",
+        "GET / HTTP/1.1\r\nA: b\rContent-Length: 1\r\n\r\n",
+        "GET / HTTP/1.1\r\nContent-Length\t: 1\r\n\r\n",
+        "GET /\ta HTTP/1.1\r\n\r\n"
       })
   void aMalformedHeadIsRefused(String head) {
     assertThatThrownBy(() -> new MessageInput(Bytes.of(head, 4096)).readRequest())
