@@ -2,6 +2,7 @@ package io.skep.fuzz;
 
 import io.skep.agent.docker.EngineLogTarget;
 import io.skep.agent.network.DnsTarget;
+import io.skep.api.automation.ScheduleTarget;
 import io.skep.api.event.EventSpanTarget;
 import io.skep.api.http.SpecTarget;
 import io.skep.api.http.UrlTarget;
@@ -39,6 +40,7 @@ final class Targets {
               Map.entry("node-log", NodeLogTarget::new),
               Map.entry("proof-part", ProofPartTarget::new),
               Map.entry("raft-entry", LogEntryTarget::new),
+              Map.entry("schedule", ScheduleTarget::new),
               Map.entry("service-spec", SpecTarget::services),
               Map.entry("template", TemplateTarget::new),
               Map.entry("url", UrlTarget::new),

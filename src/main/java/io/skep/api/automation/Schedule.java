@@ -30,9 +30,7 @@ record Schedule(String text, ExecutionTime times, ZoneId zone) {
                 CronType type = text.split("\\s+").length == 5 ? CronType.UNIX : CronType.SPRING53;
                 return new Schedule(
                     text,
-                    ExecutionTime.forCron(
-                        new CronParser(CronDefinitionBuilder.instanceDefinitionFor(type))
-                            .parse(text)),
+                    times(type, text),
                     ZoneId.of(spec.label(LABEL + ".timezone").orElse("UTC")));
               } catch (IllegalArgumentException | DateTimeException e) {
                 throw new IllegalArgumentException(
@@ -41,6 +39,16 @@ record Schedule(String text, ExecutionTime times, ZoneId zone) {
                     e);
               }
             });
+  }
+
+  private static ExecutionTime times(CronType type, String text) {
+    try {
+      return ExecutionTime.forCron(
+          new CronParser(CronDefinitionBuilder.instanceDefinitionFor(type)).parse(text));
+    } catch (IndexOutOfBoundsException e) {
+      // The library does not check that something follows a sign, as in "1-3/" or "5#".
+      throw new IllegalArgumentException("a field is incomplete", e);
+    }
   }
 
   /** The first time after this one. */
