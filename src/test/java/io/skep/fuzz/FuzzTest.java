@@ -8,6 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class FuzzTest {
   private static final long SEED = Long.getLong("skep.fuzz.seed", 1);
 
+  /** Twice that of the daemon, as the size of a frame depends on what is compiled by then. */
+  private static final int STACK = 1 << 20;
+
   static List<String> targets() {
     return Targets.names();
   }
@@ -24,6 +30,14 @@ final class FuzzTest {
   @ParameterizedTest
   @MethodSource("targets")
   void keepsItsLaws(String name) throws Exception {
+    // The stack, and what an exception allocates, must not depend on what has started the test.
+    ThreadFactory threads = Thread.ofPlatform().daemon().stackSize(STACK).factory();
+    try (ExecutorService thread = Executors.newSingleThreadExecutor(threads)) {
+      thread.submit(() -> check(name)).get();
+    }
+  }
+
+  private static Void check(String name) throws Exception {
     FuzzTarget target = Targets.named(name);
     List<byte[]> seeds = target.seeds();
     for (byte[] seed : seeds) {
@@ -38,6 +52,7 @@ final class FuzzTest {
       accepted += accepts(target, mutator.next(), "round " + round + " of seed " + SEED) ? 1 : 0;
     }
     assertThat(accepted).as("not every changed input is valid").isLessThan(target.rounds());
+    return null;
   }
 
   private static boolean accepts(FuzzTarget target, byte[] input, String origin) {

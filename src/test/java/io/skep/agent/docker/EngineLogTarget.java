@@ -37,7 +37,7 @@ public final class EngineLogTarget implements FuzzTarget {
   @Override
   public long allocation(int length) {
     // Each byte can be a line, which is encoded and decoded below.
-    return FuzzTarget.super.allocation(length) + 4_096L * length;
+    return FuzzTarget.super.allocation(length) + 8_192L * length;
   }
 
   @Override

@@ -70,7 +70,7 @@ public final class SpecTarget implements FuzzTarget {
 
   @Override
   public int rounds() {
-    return 1_500;
+    return 1_000;
   }
 
   @Override

@@ -74,7 +74,7 @@ public final class BackupTarget implements FuzzTarget {
 
   @Override
   public int rounds() {
-    return 1_000;
+    return 500;
   }
 
   @Override

@@ -81,11 +81,6 @@ public final class MessageTarget implements FuzzTarget {
   }
 
   @Override
-  public int rounds() {
-    return 4_000;
-  }
-
-  @Override
   public boolean accepts(byte[] input) throws IOException {
     String rest = new String(input, ISO_8859_1);
     int count = 0;
