@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,10 @@ final class BackupContent {
         bytes = 0;
       }
     }
+    // Only reading on checks the last block of the encryption, and the checksum of gzip.
+    if (read(file, "its end", () -> Optional.ofNullable(in.nextToken())).isPresent()) {
+      throw damaged(file, "something follows event " + header.events() + ", the last one");
+    }
   }
 
   private CopiedEvent event(long index) throws IOException {
@@ -91,11 +96,19 @@ final class BackupContent {
 
   private static <T> T next(Path file, JsonParser in, Class<T> type, String name)
       throws IOException {
+    if (!read(file, name, () -> in.nextToken() == JsonToken.START_OBJECT)) {
+      throw damaged(file, name + " is missing");
+    }
+    return read(file, name, () -> in.readValueAs(type));
+  }
+
+  private interface Reading<T> {
+    T get() throws IOException;
+  }
+
+  private static <T> T read(Path file, String name, Reading<T> reading) throws IOException {
     try {
-      if (in.nextToken() != JsonToken.START_OBJECT) {
-        throw damaged(file, name + " is missing");
-      }
-      return in.readValueAs(type);
+      return reading.get();
     } catch (JacksonException | PayloadException | ZipException | EOFException e) {
       // The library's message could quote a key.
       throw damaged(file, name + " cannot be read");

@@ -45,6 +45,8 @@ final class BackupContentTest {
         .hasMessageStartingWith("b.age is damaged: event 2 of 2 has the index 3");
     assertThatThrownBy(() -> read(header, Map.of("index", 1)))
         .hasMessageStartingWith("b.age is damaged: event 1 of 2 is incomplete");
+    assertThatThrownBy(() -> read(header, event(1, 1), event(2, 1), event(3, 1)))
+        .hasMessageStartingWith("b.age is damaged: something follows event 2");
   }
 
   @Test
