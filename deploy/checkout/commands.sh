@@ -129,7 +129,11 @@ run_program() {
   esac
   find_java
   : "${java:?}"
-  case $program in io.skep.multijvm.*) phase='-Dquick package' ;; *) phase=test-compile ;; esac
+  case $program in
+    io.skep.multijvm.*) phase='-Dquick package' ;;
+    *.Fuzz) phase='-Dquick test-compile' ;;
+    *) phase=test-compile ;;
+  esac
   # shellcheck disable=SC2086 # several words
   maven -q -DskipTests $phase dependency:build-classpath \
     -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=test
