@@ -20,6 +20,9 @@ final class ExportReader {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int GZIP = 0x1f;
 
+  /** A tile has 11,000 characters. As a tree, JSON needs many times the memory of its text. */
+  private static final int LONGEST_OTHER = 1 << 20;
+
   /** Latin-1 keeps each byte, so that a line can be hashed as it is in the file. */
   private final BufferedReader in;
 
@@ -57,12 +60,13 @@ final class ExportReader {
     this.unpacked = first >= 0 && first != GZIP;
     try {
       this.in =
-          unpacked
-              ? TextFile.reader(bytes)
-              : new BufferedReader(
-                  new InputStreamReader(
-                      new GZIPInputStream(bytes, 1 << 16), StandardCharsets.ISO_8859_1),
-                  1 << 16);
+          new BufferedReader(
+              new LineLimit(
+                  unpacked
+                      ? TextFile.reader(bytes)
+                      : new InputStreamReader(
+                          new GZIPInputStream(bytes, 1 << 16), StandardCharsets.ISO_8859_1)),
+              1 << 16);
     } catch (ZipException | EOFException e) {
       throw new ForgedException(
           "not an export of Skep: "
@@ -86,7 +90,7 @@ final class ExportReader {
     try {
       String line = unpacked ? savedLine() : in.readLine();
       return line == null ? None.END : parse(line);
-    } catch (ZipException | EOFException e) {
+    } catch (ZipException | EOFException | LineLimit.ExceededException e) {
       throw new ForgedException(
           "the file is damaged or cut off after event " + events + ": " + e.getMessage());
     }
@@ -119,7 +123,9 @@ final class ExportReader {
         events++;
         return event;
       }
-      return new Other(JSON.readTree(bytes(line)));
+      return line.length() > LONGEST_OTHER
+          ? None.UNREADABLE
+          : new Other(JSON.readTree(bytes(line)));
     } catch (IOException | IllegalArgumentException e) {
       return None.UNREADABLE;
     }

@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import com.exceptionfactory.jagged.PayloadException;
 import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
@@ -18,7 +19,7 @@ import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
-import io.skep.journal.copy.EventTarget;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.channels.Channels;
@@ -29,8 +30,10 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
 
 /**
  * A file with all that a swarm is restored from. It is encrypted with <a
@@ -38,13 +41,12 @@ import java.util.zip.GZIPOutputStream;
  * Inside is a gzipped sequence of CBOR values: a {@link Header}, then each {@link CopiedEvent}.
  */
 final class Backup implements PastSource {
-  private static final ObjectMapper CBOR =
+  static final ObjectMapper CBOR =
       CBORMapper.builder()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
           .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
           .build();
-  private static final int BATCH = 1_000;
 
   /**
    * What precedes the events.
@@ -70,9 +72,8 @@ final class Backup implements PastSource {
     this.keys = List.of(keys.strip().split("\\s+"));
     try (FileChannel channel = FileChannel.open(file);
         JsonParser in = decrypt(channel)) {
-      this.header = in.readValueAs(Header.class);
+      this.header = new BackupContent(file, in).header();
     }
-    StoredFormat.requireReadable(file, header.format());
   }
 
   /** Writes a backup to a file that does not exist. */
@@ -117,6 +118,8 @@ final class Backup implements PastSource {
           file
               + " does not open with this key (expected: a file of 'skep backup', and its AGE-SECRET-KEY-1...)",
           e);
+    } catch (PayloadException | ZipException | EOFException e) {
+      throw BackupContent.damaged(file, "its beginning cannot be read");
     }
   }
 
@@ -127,28 +130,25 @@ final class Backup implements PastSource {
 
   @Override
   public EventSource events(Config all, Path work) throws IOException {
-    return TemporaryJournal.fill(work, this::read);
+    return TemporaryJournal.fill(work, journal -> read(journal::add));
   }
 
-  private void read(EventTarget journal) throws IOException {
+  /** Passes on all events in order, some at a time. */
+  void read(Consumer<List<CopiedEvent>> to) throws IOException {
     try (FileChannel channel = FileChannel.open(file);
         JsonParser in = decrypt(channel)) {
-      in.readValueAs(Header.class);
-      List<CopiedEvent> batch = new ArrayList<>();
-      for (long index = 1; index <= header.events(); index++) {
-        batch.add(in.readValueAs(CopiedEvent.class));
-        if (batch.size() == BATCH || index == header.events()) {
-          journal.add(batch);
-          batch.clear();
-        }
-      }
+      new BackupContent(file, in).events(to);
     }
   }
 
   @Override
   public NodeKeys keysFor(Path restored, SecureRandom random) throws IOException {
     NodeKeys keys = NodeKeys.empty(restored);
-    keys.share(header.keys());
+    try {
+      keys.share(header.keys());
+    } catch (IllegalArgumentException e) {
+      throw BackupContent.damaged(file, "the keys of secrets and configs cannot be read");
+    }
     keys.replaceJournalKey(random);
     return keys;
   }
