@@ -112,7 +112,7 @@ add_documents() {
   cp "$home"/deploy/skep*.service "$home"/deploy/skep*.timer "$tree/systemd"
   cp "$home/deploy/package/default" "$tree/etc/default/skep"
   {
-    sed -E '/^# Events are always/,$d; s/^( *)([^ #].* = )/\1#\2/' "$home/src/main/resources/reference.conf"
+    sed -E '/^# How the journals and serializers/,$d; s/^( *)([^ #].* = )/\1#\2/' "$home/src/main/resources/reference.conf"
     echo 'skep.api.socket-group = skep'
   } >"$tree/etc/skep/skep.conf"
 }

@@ -35,6 +35,7 @@ final class HealthCommand implements Callable<Integer> {
             .path("parts")
             .properties()
             .forEach(part -> out.printf("%-12s %s%n", part.getKey(), part.getValue().asText()));
+        health.path("warnings").forEach(each -> out.printf("%-12s %s%n", "warning", each.asText()));
       }
       out.flush();
       return health.path("status").asText().equals(OK) ? 0 : 1;

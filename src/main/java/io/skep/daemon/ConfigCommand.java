@@ -1,6 +1,7 @@
 package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.settings.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -39,7 +40,16 @@ final class ConfigCommand {
 
     @Override
     public Integer call() throws IOException {
-      Map<String, String> changed = Settings.load(file).checked().changed();
+      Settings settings = Settings.load(file).checked();
+      PrintWriter err = spec.commandLine().getErr();
+      for (Finding finding : settings.findings()) {
+        err.println((finding.isError() ? "skep: " : "skep: warning: ") + finding.text());
+      }
+      err.flush();
+      if (settings.findings().stream().anyMatch(Finding::isError)) {
+        return 1;
+      }
+      Map<String, String> changed = settings.changed();
       PrintWriter out = spec.commandLine().getOut();
       if (json) {
         out.println(new ObjectMapper().writeValueAsString(changed));

@@ -159,6 +159,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   private void start() {
+    options.settings().warnings().forEach(warning -> LOG.warn("{}", warning));
     InstantSource clock = InstantSource.system();
     DataDirectory data = DataDirectory.lock(options.dataDir());
     started.push(data);
@@ -168,7 +169,7 @@ public final class Daemon implements AutoCloseable {
     SwarmHost host = new SwarmHost(options, data, clock, system);
     started.push(host);
     EngineProxy engineProxy = EngineProxy.at(options.engine());
-    Metrics metrics = new Metrics(new DaemonMetrics(host::membership));
+    Metrics metrics = new Metrics(new DaemonMetrics(host::membership, options.settings()));
     ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
     host.onManaging(
         observers(metrics)
@@ -273,7 +274,7 @@ public final class Daemon implements AutoCloseable {
         ids::translating,
         creation -> sockets.passingOn(attachable.attaching(creation)));
     SwarmApi.addTo(routes, engineProxy, host, keyMemory);
-    new HealthRoutes(health, metrics).addTo(routes);
+    new HealthRoutes(health, metrics, new Warnings(options.settings(), host)::all).addTo(routes);
     Executor readers = Executors.newVirtualThreadPerTaskExecutor();
     NativeRoutes.add(routes, host, keyMemory, readers);
     new AuditRoutes(host, () -> manager(host).map(Daemon::audit), readers).addTo(routes);

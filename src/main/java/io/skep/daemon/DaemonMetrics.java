@@ -18,9 +18,16 @@ import java.util.function.Supplier;
 /** Provides the swarm's data for this daemon's metrics. */
 final class DaemonMetrics implements MetricsSource {
   private final Supplier<Optional<SwarmNode>> in;
+  private final boolean nodesByState;
 
-  DaemonMetrics(Supplier<Optional<SwarmNode>> in) {
+  DaemonMetrics(Supplier<Optional<SwarmNode>> in, Settings settings) {
     this.in = in;
+    this.nodesByState = settings.all().getBoolean("skep.metrics.nodes-by-state");
+  }
+
+  @Override
+  public boolean nodesByState() {
+    return nodesByState;
   }
 
   @Override

@@ -94,6 +94,7 @@ final class Doctor {
     parts.forEach(
         (name, words) ->
             checks.add(words.equals(Health.OK) ? well(name) : Check.error(name, words)));
+    options.settings().warnings().forEach(words -> checks.add(Check.warning("settings", words)));
     checks.add(kernel());
     checks.add(disk("disk", options.dataDir()));
     host.membership()

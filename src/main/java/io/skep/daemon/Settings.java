@@ -3,9 +3,6 @@ package io.skep.daemon;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigOrigin;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.skep.agent.AgentSettings;
 import io.skep.api.http.ListenAddress;
@@ -17,11 +14,16 @@ import io.skep.discovery.Discovery;
 import io.skep.journal.cassandra.CassandraConfig;
 import io.skep.journal.raft.RaftJournalConfig;
 import io.skep.model.limit.Limits;
+import io.skep.settings.Finding;
+import io.skep.settings.SettingNames;
+import io.skep.settings.SettingValues;
+import io.skep.settings.SettingsFile;
 import io.skep.state.checkpoint.ViewCheckpoints;
 import io.skep.trail.TrailConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param renewal when a node renews its certificate
  * @param agent timeouts of the agent
  * @param membership failure detection and sessions
+ * @param findings the slips in the file; values that are errors are not in {@code all}
  */
 public record Settings(
     Config all,
@@ -59,7 +62,8 @@ public record Settings(
     ControlSettings control,
     RenewalSettings renewal,
     AgentSettings agent,
-    MembershipSettings membership) {
+    MembershipSettings membership,
+    List<Finding> findings) {
 
   /** Where the swarm's events are stored. */
   public enum JournalKind {
@@ -77,15 +81,22 @@ public record Settings(
   public static Settings load(@Nullable Path file) {
     try {
       Config own = file == null ? ConfigFactory.empty() : parse(file);
-      return read(
-          ConfigFactory.defaultOverrides()
-              .withFallback(own)
-              .withFallback(ConfigFactory.parseResources("skep-pekko.conf"))
-              .withFallback(ConfigFactory.defaultReferenceUnresolved())
-              .resolve());
-    } catch (ConfigException e) {
+      List<Finding> findings =
+          new ArrayList<>(SettingNames.unknown(own, ConfigFactory.defaultReference()));
+      SettingValues.Usable usable =
+          SettingValues.of(
+              ConfigFactory.defaultOverrides().withFallback(own).withFallback(defaults()).resolve(),
+              ConfigFactory.defaultReference());
+      findings.addAll(usable.findings());
+      return read(usable.all(), findings);
+    } catch (ConfigException | IllegalArgumentException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** What a daemon with these settings tells its operator. */
+  List<String> warnings() {
+    return findings.stream().map(Finding::inEffect).toList();
   }
 
   /** The places that know the addresses of managers. */
@@ -101,7 +112,8 @@ public record Settings(
   }
 
   /**
-   * Also reads what only managers need, so that a wrong value shows before a promotion.
+   * Also reads what only managers need, so that a wrong value shows before a promotion, and what
+   * the daemon reads later in its start.
    *
    * @throws StartupException with the value and what was expected
    */
@@ -113,13 +125,16 @@ public record Settings(
       var _ = Limits.of(all);
       var _ = discovery();
       var _ = tlsAddress();
-      var _ = all.getDuration("skep.autoscale.interval");
-      var _ = all.getStringList("skep.tls.names");
+      String traces = all.getString("skep.traces.endpoint");
+      if (!traces.isEmpty()) {
+        new Tracing(traces).close();
+      }
       var _ = CassandraConfig.of(all);
       var _ =
           RaftJournalConfig.of(
               ConfigFactory.parseString("dir = unused")
                   .withFallback(all.getConfig("skep.raft-journal")));
+      PekkoTrial.run(all, defaults().resolve());
       return this;
     } catch (ConfigException | IllegalArgumentException e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
@@ -139,36 +154,19 @@ public record Settings(
     return changed;
   }
 
+  private static Config defaults() {
+    return ConfigFactory.parseResources("skep-pekko.conf")
+        .withFallback(ConfigFactory.defaultReferenceUnresolved());
+  }
+
   private static Config parse(Path file) {
-    if (!Files.isReadable(file)) {
+    if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new StartupException("--config: " + file + " (expected: a readable file)");
     }
-    Config own =
-        ConfigFactory.parseFile(
-            file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
-    Config known = ConfigFactory.defaultReferenceUnresolved();
-    for (Map.Entry<String, ConfigValue> entry : own.entrySet()) {
-      requireKnown(entry.getKey(), entry.getValue().origin(), known);
-    }
-    return own;
+    return SettingsFile.parse(file);
   }
 
-  /**
-   * Throws if a key is unknown. Keys outside {@code skep} may belong to Pekko or plugins, so they
-   * are only rejected if they resemble one of ours.
-   */
-  private static void requireKnown(String key, ConfigOrigin origin, Config known) {
-    Optional<String> meant = SettingNames.meant(key, known);
-    boolean ours = key.startsWith("skep.");
-    if (known.hasPathOrNull(key)
-        || (!ours && (meant.isEmpty() || known.hasPathOrNull(ConfigUtil.splitPath(key).get(0))))) {
-      return;
-    }
-    String hint = meant.map(each -> "did you mean " + each + "?").orElse("see reference.conf");
-    throw new StartupException(origin.description() + ": unknown key " + key + " (" + hint + ")");
-  }
-
-  private static Settings read(Config all) {
+  private static Settings read(Config all, List<Finding> findings) {
     Config skep = all.getConfig("skep");
     return new Settings(
         all,
@@ -183,7 +181,8 @@ public record Settings(
         control(skep.getConfig("control")),
         renewal(skep.getConfig("renewal")),
         agent(skep.getConfig("agent")),
-        MembershipSettings.read(skep));
+        MembershipSettings.read(skep),
+        List.copyOf(findings));
   }
 
   private static ControlSettings control(Config control) {

@@ -15,6 +15,9 @@ public record Release(String version, int format) {
   /** The last one that did not tell its version to other nodes. */
   public static final Release FIRST = new Release("0.1.0", 1);
 
+  /** The release that introduced format 2. */
+  public static final Release SECOND = new Release("0.2.0", 2);
+
   /** This one. Its version is that of the pom. */
   public static final Release CURRENT = new Release(builtVersion(), 3);
 

@@ -31,7 +31,7 @@ record Setting(String key, String value, String comment) {
       }
       if (line.equals("}")) {
         blocks.pop();
-      } else if (!line.isEmpty()) {
+      } else if (!line.isEmpty() && !line.startsWith("include ")) {
         String[] parts = line.split(" = | \\{$", 2);
         String key = blocks.isEmpty() ? parts[0] : blocks.peek() + "." + parts[0];
         Setting setting = new Setting(key, parts[1], String.join(" ", comment));

@@ -9,14 +9,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** {@code GET /skep/v1/health} and {@code GET /skep/v1/metrics}. */
 public final class HealthRoutes {
   private final Health health;
   private final Metrics metrics;
+  private final Supplier<List<String>> warnings;
 
-  /** Serves the health and the metrics of this daemon. */
+  /** Serves the health and the metrics of a daemon that has no warnings. */
   public HealthRoutes(Health health, Metrics metrics) {
+    this(health, metrics, List::of);
+  }
+
+  /**
+   * Serves the health and the metrics of this daemon.
+   *
+   * @param warnings what an operator should know, although the node works; they leave the status ok
+   */
+  public HealthRoutes(Health health, Metrics metrics, Supplier<List<String>> warnings) {
+    this.warnings = warnings;
     this.health = health;
     this.metrics = metrics;
   }
@@ -47,6 +59,7 @@ public final class HealthRoutes {
               }
               ObjectNode each = json.putObject("parts");
               parts.forEach(each::put);
+              warnings.get().forEach(warning -> json.withArrayProperty("warnings").add(warning));
               return ApiResponse.json(wrong.isEmpty() ? 200 : 503, json);
             });
   }

@@ -135,6 +135,10 @@ public final class Metrics {
   }
 
   private void nodes() {
+    if (!measured.nodesByState()) {
+      gauge("skep_nodes", "Nodes in the swarm", it -> it.view().nodes().size());
+      return;
+    }
     GaugeWithCallback.builder()
         .name("skep_nodes")
         .help("Nodes in the swarm by state")

@@ -20,6 +20,11 @@ public interface MetricsSource {
   /** How many network settings of this host were corrected since the start. */
   long networkRepairs();
 
+  /** Whether {@code skep_nodes} has a series for each state, or one for all as in 0.1.0. */
+  default boolean nodesByState() {
+    return true;
+  }
+
   /**
    * Values that only managers have.
    *

@@ -1,0 +1,70 @@
+package io.skep.state;
+
+import io.skep.entity.network.NetworkEvent;
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.subscription.SubscriptionEvent;
+import io.skep.model.EmptiedEvent;
+import io.skep.model.Release;
+import io.skep.model.spec.NetworkSpec;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether Skep 0.1.0 can read a log of format 1. It may not, because Skep 0.2.0 wrote some events
+ * of format 2 before an upgrade was finished. No release has written events of format 3 early.
+ *
+ * @param read the index of the last event that was looked at
+ * @param closedBy the first event that 0.1.0 cannot read
+ */
+public record WayBack(long read, Optional<Obstacle> closedBy) {
+  /** Before the first event. */
+  public static final WayBack OPEN = new WayBack(0, Optional.empty());
+
+  /** An event that closed the way back, and the feature that it belongs to. */
+  public record Obstacle(long index, String feature) {}
+
+  /** Returns the result after these further events. */
+  public WayBack after(List<LoggedEvent> events) {
+    return new WayBack(
+        events.isEmpty() ? read : events.getLast().index(),
+        closedBy.or(() -> events.stream().flatMap(each -> obstacle(each).stream()).findFirst()));
+  }
+
+  private static Optional<Obstacle> obstacle(LoggedEvent logged) {
+    return feature(logged.recorded().event()).map(feature -> new Obstacle(logged.index(), feature));
+  }
+
+  private static Optional<String> feature(Object event) {
+    return switch (event) {
+      case SubscriptionEvent _ -> Optional.of("a subscription");
+      case NetworkEvent.ContainerAttached _, NetworkEvent.ContainerDetached _ ->
+          Optional.of("a plain container in a network");
+      case NetworkEvent.NetworkCreated created when hasNewFields(created.spec()) ->
+          Optional.of("a network with --config-from or --aux-address");
+      case NodeEvent.NetworksRepaired _ -> Optional.of("a repair of a node's networks");
+      case HistoryRemoved _, EmptiedEvent _ -> Optional.of("removed history");
+      default -> Optional.empty();
+    };
+  }
+
+  /** Whether 0.1.0 would drop parts of this spec, and so have another network. */
+  public static boolean hasNewFields(NetworkSpec spec) {
+    String from = spec.configFrom();
+    List<NetworkSpec.IpamPool> pools = spec.pools();
+    return (from != null && !from.isEmpty())
+        || (pools != null
+            && pools.stream()
+                .map(NetworkSpec.IpamPool::auxiliaryAddresses)
+                .anyMatch(reserved -> reserved != null && !reserved.isEmpty()));
+  }
+
+  /** The oldest release that can read the log of a swarm with this format. */
+  public Release oldest(int format) {
+    int needed = closedBy.isPresent() ? Math.max(format, Release.SECOND.format()) : format;
+    return List.of(Release.FIRST, Release.SECOND).stream()
+        .filter(release -> release.format() >= needed)
+        .findFirst()
+        .orElse(Release.CURRENT);
+  }
+}
