@@ -81,12 +81,12 @@ public record Settings(
   public static Settings load(@Nullable Path file) {
     try {
       Config own = file == null ? ConfigFactory.empty() : parse(file);
-      List<Finding> findings =
-          new ArrayList<>(SettingNames.unknown(own, ConfigFactory.defaultReference()));
+      Config known = defaults().resolve();
+      List<Finding> findings = new ArrayList<>(SettingNames.unknown(own, known));
       SettingValues.Usable usable =
           SettingValues.of(
               ConfigFactory.defaultOverrides().withFallback(own).withFallback(defaults()).resolve(),
-              ConfigFactory.defaultReference());
+              known);
       findings.addAll(usable.findings());
       return read(usable.all(), findings);
     } catch (ConfigException | IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.skep.docs;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Files;
@@ -38,6 +39,9 @@ final class Names {
 
   Names() {
     Setting.all().forEach(setting -> settings.add(setting.key()));
+    Config wiring = ConfigFactory.parseResources("skep-plugins.conf").withOnlyPath("skep");
+    wiring.entrySet().forEach(key -> settings.add(key.getKey()));
+    wiring.getObject("skep").keySet().forEach(plugin -> settings.add("skep." + plugin));
     // System properties and Cassandra's tables have the form of settings.
     settings.addAll(
         Sources.find(
