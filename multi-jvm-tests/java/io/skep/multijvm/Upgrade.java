@@ -3,6 +3,8 @@ package io.skep.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.testbed.CassandraHost;
+import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
@@ -19,14 +21,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code skep try-upgrade LAUNCHER}: three managers and a worker of the version with this launcher
- * are upgraded, go back, and are upgraded for good, while a client writes. The managers of 0.1.0
- * are first upgraded together, the only way in which they keep their containers.
+ * {@code skep try-upgrade LAUNCHER [raft|cassandra]}: three managers and a worker of the version
+ * with this launcher are upgraded, go back, and are upgraded for good, while a client writes. The
+ * managers of 0.1.0 are first upgraded together, the only way in which they keep their containers.
  */
 public final class Upgrade {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
@@ -48,8 +51,14 @@ public final class Upgrade {
 
   /** Runs it; needs root. */
   public static void main(String[] arguments) {
-    assertThat(arguments).as("the launcher of the previous version").hasSize(1);
+    assertThat(arguments)
+        .as("the launcher of the previous version, and optionally the journal")
+        .hasSizeBetween(1, 2);
+    String journal = arguments.length == 2 ? arguments[1] : "raft";
+    assertThat(journal).as("the journal").isIn("raft", "cassandra");
     Lan lan = Lan.start();
+    Function<EngineHost, String[]> options =
+        journal.equals("cassandra") ? onCassandra(lan) : _ -> new String[0];
     List<EngineHost> hosts =
         Stream.of("m0", "m1", "m2", "w").map(name -> EngineHost.start(name, lan, "", 0)).toList();
     try (HostSwarm swarm =
@@ -57,10 +66,19 @@ public final class Upgrade {
             lan,
             hosts,
             hosts.stream()
-                .map(host -> SkepDaemon.prepared(host, host.folder().resolve("data")))
+                .map(
+                    host ->
+                        SkepDaemon.prepared(
+                            host, host.folder().resolve("data"), options.apply(host)))
                 .toList())) {
       new Upgrade(swarm).run(Path.of(arguments[0]).toAbsolutePath());
     }
+  }
+
+  private static Function<EngineHost, String[]> onCassandra(Lan lan) {
+    String address = CassandraHost.shared().plug(lan);
+    String keyspace = CassandraHost.keyspace();
+    return host -> CassandraHost.options(host, address, keyspace);
   }
 
   private void run(Path previous) {
@@ -90,6 +108,7 @@ public final class Upgrade {
       if (!isFirst) {
         roll("upgraded", null, WORKER, 0, 1, 2);
       }
+      useNewFeatures(isFirst);
       roll("back", previous, WORKER, 0, 1, 2);
       roll("upgraded", null, WORKER, 0, 1);
       assertThat(whyNotFinished()).contains("not upgraded yet: ");
@@ -103,6 +122,7 @@ public final class Upgrade {
       roll("upgraded", null, 2);
       OUT.print(swarm.daemon(2).skep("upgrade", "finish").orThrow());
     }
+    swarm.daemon(2).skep("subscription", "create", "late").orThrow();
     for (SkepDaemon daemon : managers()) {
       assertThat(daemon.docker().lines("config", "ls", "--format", "{{.Name}}"))
           .containsAll(acknowledged);
@@ -112,6 +132,25 @@ public final class Upgrade {
     OUT.printf(
         "%d of %d writes were acknowledged; none is lost%s%n",
         acknowledged.size(), sent.get(), isFirst ? "" : ", no container was replaced");
+  }
+
+  /** Whatever is allowed before the end of the upgrade must leave the way back open. */
+  private void useNewFeatures(boolean isFirst) {
+    DockerCli docker = swarm.docker(0);
+    docker.ok("network", "create", "--driver", "overlay", "--attachable", "shared");
+    docker.ok("exec", docker.lines("ps", "-q").getFirst(), "true");
+    List<Ran> tried =
+        List.of(
+            swarm.daemon(0).skep("subscription", "create", "early"),
+            docker.run("run", "--rm", "--network", "shared", "busybox", "true"));
+    for (Ran each : tried) {
+      if (isFirst) {
+        assertThat(each.err()).contains("skep upgrade finish");
+      } else {
+        each.orThrow();
+      }
+    }
+    assertThat(swarm.daemon(0).skep("upgrade").orThrow()).contains("Nodes can go back");
   }
 
   private void upgradeTogether() {

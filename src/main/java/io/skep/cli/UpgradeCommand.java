@@ -2,6 +2,7 @@ package io.skep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
+import io.skep.model.Release;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -46,8 +47,24 @@ final class UpgradeCommand implements Callable<Integer> {
     out.printf(
         "The swarm writes format %d. %s%n",
         format,
-        format < status.path("newest").asInt()
-            ? "Nodes can go back until you run 'skep upgrade finish'."
-            : "There is nothing to finish.");
+        format < status.path("newest").asInt() ? wayBack(status) : "There is nothing to finish.");
+    status.path("suspended").forEach(each -> out.println(each.asText()));
+  }
+
+  private static String wayBack(JsonNode status) {
+    String oldest = status.path("oldestVersion").asText();
+    JsonNode closedBy = status.path("closedBy");
+    if (oldest.isEmpty()) {
+      return "This manager is too old to tell whether there is a way back: ask an upgraded one.";
+    }
+    return closedBy.isObject()
+        ? ("There is no way back to Skep %s, which does not know event %d (%s). Skep %s can read"
+                + " the swarm until you run 'skep upgrade finish'.")
+            .formatted(
+                Release.FIRST.version(),
+                closedBy.path("index").asLong(),
+                closedBy.path("feature").asText(),
+                oldest)
+        : "Nodes can go back until you run 'skep upgrade finish', as far as Skep " + oldest + ".";
   }
 }

@@ -8,6 +8,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Router;
+import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.model.Cause;
@@ -87,10 +88,26 @@ public final class AccessLog {
       swarm.refusals().refused(meta, EntityKind.ACCESS, note.request(), note.refusal());
       return CompletableFuture.completedFuture(ApiResponse.empty(204));
     }
+    if (note.entered() != null && swarm.view().current().format() < AccessEvent.FORMAT) {
+      noteEarly(swarm, meta, note.entered());
+    }
     return (note.entered() != null
             ? swarm.commands().exec(swarm.ids().next(), note.entered(), meta)
             : swarm.commands().access(Objects.requireNonNull(note.asked()), meta))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(done -> ApiResponse.empty(204));
+  }
+
+  /** Format 1 has no event for entering a container, but it can say that the record was refused. */
+  private static void noteEarly(ActiveSwarm swarm, Meta meta, ContainerEntered entered) {
+    String what = cut((entered.action() + " " + String.join(" ", entered.command())).strip());
+    swarm
+        .refusals()
+        .refused(
+            meta,
+            EntityKind.EXEC,
+            cut(entered.container()),
+            "the record of '%s', which may have run: it needs 'skep upgrade finish'"
+                .formatted(what));
   }
 }

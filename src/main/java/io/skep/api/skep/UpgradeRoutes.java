@@ -1,23 +1,50 @@
 package io.skep.api.skep;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.skep.api.ActiveSwarm;
 import io.skep.api.ErrorResponses;
 import io.skep.api.Gate;
+import io.skep.api.event.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.command.admission.FormatRules;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.model.Release;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
 import io.skep.state.UpgradeStatus;
+import io.skep.state.WayBack;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /skep/v1/upgrade}: the versions of all nodes, and the step after which none can go back.
  */
 final class UpgradeRoutes {
   private final Gate gate;
+
+  /** What the log of the swarm with this history has shown so far, so that it is read once. */
+  private record Searched(SwarmHistory history, WayBack found) {}
+
+  private volatile @Nullable Searched searched;
+
+  /**
+   * The response.
+   *
+   * @param oldestVersion the oldest release that can read the swarm's events
+   * @param closedBy the event that the release of the swarm's format cannot read, if there is one
+   * @param suspended what does not happen until the upgrade is finished
+   */
+  private record Status(
+      @JsonUnwrapped UpgradeStatus upgrade,
+      String oldestVersion,
+      @JsonInclude(JsonInclude.Include.NON_NULL) WayBack.@Nullable Obstacle closedBy,
+      List<String> suspended) {}
 
   UpgradeRoutes(Gate gate) {
     this.gate = gate;
@@ -30,8 +57,37 @@ final class UpgradeRoutes {
   }
 
   private CompletionStage<ApiResponse> status(ApiRequest request) {
-    return CompletableFuture.completedFuture(
-        ApiResponse.json(200, UpgradeStatus.of(gate.manager().view().current())));
+    ActiveSwarm swarm = gate.manager();
+    return CompletableFuture.supplyAsync(
+        () -> ApiResponse.json(200, statusOf(swarm)), Thread::startVirtualThread);
+  }
+
+  private Status statusOf(ActiveSwarm swarm) {
+    SwarmView view = swarm.view().current();
+    WayBack way =
+        view.format() == Release.FIRST.format()
+            ? search(swarm.history(), view.index())
+            : WayBack.OPEN;
+    return new Status(
+        UpgradeStatus.of(view),
+        way.oldest(view.format()).version(),
+        way.closedBy().orElse(null),
+        FormatRules.suspended(view));
+  }
+
+  private WayBack search(SwarmHistory history, long last) {
+    Searched before = searched;
+    WayBack way =
+        before != null && before.history().equals(history) ? before.found() : WayBack.OPEN;
+    while (way.closedBy().isEmpty() && way.read() < last) {
+      List<LoggedEvent> page = history.after(way.read(), SwarmHistory.PAGE);
+      if (page.isEmpty()) {
+        break;
+      }
+      way = way.after(page);
+      searched = new Searched(history, way);
+    }
+    return way;
   }
 
   /** Checks before the leader is asked, which may be of a release without this route. */

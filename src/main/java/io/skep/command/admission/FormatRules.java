@@ -28,7 +28,7 @@ public final class FormatRules {
 
     @Override
     public String message() {
-      return "%s would close the way back to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
+      return "%s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
           .formatted(feature, Release.FIRST.version());
     }
   }

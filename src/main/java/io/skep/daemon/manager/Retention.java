@@ -1,5 +1,6 @@
 package io.skep.daemon.manager;
 
+import io.skep.command.admission.FormatRules;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;
 import io.skep.state.LiveView;
@@ -22,6 +23,7 @@ final class Retention implements AutoCloseable {
   private static final int REST = 4;
 
   private final SwarmJournal journal;
+  private final LiveView view;
   private final LeaderCommands commands;
   private final RefusalLimit limit;
   private final InstantSource clock;
@@ -40,6 +42,7 @@ final class Retention implements AutoCloseable {
       RetentionSettings settings,
       InstantSource clock) {
     this.journal = journal;
+    this.view = view;
     this.commands = commands;
     this.limit = limit;
     this.clock = clock;
@@ -70,7 +73,9 @@ final class Retention implements AutoCloseable {
       LockSupport.parkNanos(PERIOD.toNanos());
       if (commands.hasLeader()) {
         limit.recordRepeated(clock.instant());
-        lead();
+        if (!FormatRules.keepsFirstFormat(view.current())) {
+          lead();
+        }
       }
     }
   }

@@ -1,0 +1,138 @@
+package io.skep.command.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.cluster.ClusterEvent;
+import io.skep.entity.network.NetworkCommand;
+import io.skep.entity.network.NetworkEvent;
+import io.skep.entity.node.NodeCommand;
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.subscription.EventSelection;
+import io.skep.entity.subscription.SubscriptionCommand;
+import io.skep.entity.subscription.SubscriptionEvent;
+import io.skep.entity.subscription.SubscriptionSpec;
+import io.skep.model.Cause;
+import io.skep.model.ClusterId;
+import io.skep.model.ContainerEndpoint;
+import io.skep.model.EmptiedEvent;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.Recorded;
+import io.skep.model.Rejection;
+import io.skep.model.Release;
+import io.skep.model.Sealed;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.node.TlsInfo;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.WayBack;
+import io.skep.testdata.Specs;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What Skep 0.1.0 cannot read is refused in its format, and found if it was written anyway. */
+final class FormatRulesTest {
+  private static final SubscriptionSpec FEED =
+      new SubscriptionSpec("feed", new EventSelection(null, null, null, false), null);
+  private static final ContainerEndpoint PLAIN =
+      new ContainerEndpoint("c", new NodeId("n"), "plain", List.of(), "10.0.1.2/24");
+  private static final NetworkSpec CONFIGURED =
+      new NetworkSpec(
+          "net", null, "macvlan", null, false, false, false, false, null, null, null, false, "own");
+
+  record Feature(Object command, Object event) {}
+
+  static Stream<Feature> features() {
+    return Stream.of(
+        new Feature(
+            new SubscriptionCommand.CreateSubscription(FEED, 0, null),
+            new SubscriptionEvent.SubscriptionCreated(FEED, 0, null)),
+        new Feature(
+            new NetworkCommand.AttachContainer(PLAIN), new NetworkEvent.ContainerAttached(PLAIN)),
+        new Feature(
+            new NetworkCommand.CreateNetwork(CONFIGURED),
+            new NetworkEvent.NetworkCreated(CONFIGURED)),
+        new Feature(
+            new NodeCommand.ReportRepairs(List.of("a route")),
+            new NodeEvent.NetworksRepaired(List.of("a route"))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("features")
+  void aFeatureWaitsForTheSecondFormat(Feature feature) {
+    assertThat(FormatRules.against(swarm(1), feature.command()).map(Rejection::message))
+        .hasValueSatisfying(words -> assertThat(words).contains("0.1.0", "skep upgrade finish"));
+    assertThat(FormatRules.against(swarm(2), feature.command())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("features")
+  void aSwarmWithoutAWayBackKeepsItsFeatures(Feature feature) {
+    SwarmView subscribed =
+        swarm(1)
+            .apply(
+                logged(
+                    2, "subscription|s", new SubscriptionEvent.SubscriptionCreated(FEED, 0, null)));
+    assertThat(FormatRules.against(subscribed, feature.command())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("features")
+  void itsEventClosesTheWayBack(Feature feature) {
+    WayBack way =
+        WayBack.OPEN
+            .after(List.of(logged(7, "network|n", feature.event())))
+            .after(List.of(logged(8, "task|t", new EmptiedEvent("00"))));
+    assertThat(way.closedBy().map(WayBack.Obstacle::index)).contains(7L);
+    assertThat(way.oldest(1)).isEqualTo(Release.SECOND);
+  }
+
+  @Test
+  void whatTheFirstReleaseKnowsLeavesTheWayOpen() {
+    NetworkSpec ingress = NetworkSpec.initial().getFirst();
+    assertThat(FormatRules.against(swarm(1), new NetworkCommand.CreateNetwork(ingress))).isEmpty();
+    WayBack way =
+        WayBack.OPEN.after(
+            List.of(logged(2, "network|n", new NetworkEvent.NetworkCreated(ingress))));
+    assertThat(Stream.of(1, 2, 3).map(way::oldest))
+        .containsExactly(Release.FIRST, Release.SECOND, Release.CURRENT);
+  }
+
+  @Test
+  void removedContentClosesTheWayBack() {
+    assertThat(
+            WayBack.OPEN.after(List.of(logged(2, "refusal|r", new EmptiedEvent("00")))).oldest(1))
+        .isEqualTo(Release.SECOND);
+    assertThat(FormatRules.keepsFirstFormat(swarm(1))).as("the retention waits").isTrue();
+  }
+
+  private static SwarmView swarm(int format) {
+    Sealed sealed = new Sealed("x");
+    return SwarmView.empty()
+        .apply(
+            logged(
+                1,
+                "swarm|swarm",
+                new ClusterEvent.SwarmInitialized(
+                    new ClusterId("swarm"),
+                    Specs.swarm("a"),
+                    new TlsInfo(null, null, null),
+                    sealed,
+                    sealed,
+                    sealed,
+                    null,
+                    24,
+                    4789,
+                    format)));
+  }
+
+  private static LoggedEvent logged(long index, String entity, Object event) {
+    Meta meta = new Meta(Instant.EPOCH, Principal.system("test"), Cause.command("r", "test"));
+    return new LoggedEvent(index, entity, new Recorded<>(meta, event));
+  }
+}
