@@ -1,20 +1,20 @@
 #!/bin/bash
-# Keeps the data directory of a small swarm, for ReleasesTest. Its keys protect nothing.
-# Arguments: the version, and the class path of that version's tests.
+# Records a release for PromisesTest and ReleasesTest: a data directory, whose keys protect nothing,
+# the settings file, and the lists of what programs can use.
+# Arguments: the release's commit, and a checkout of it that is built. Needs a JDK 25 in JAVA_HOME.
+# TEST_CLASSPATH is that of this checkout's tests; Maven builds them if it is not set.
 set -euo pipefail
+[ $# = 2 ] || { echo "usage: $0 COMMIT CHECKOUT" >&2 && exit 1; }
+kept=$(cd "$(dirname "$0")" && pwd)
+home=$(cd "$kept/../../../.." && pwd)
+old=$(cd "$2" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-coproc java -cp "$2" io.skep.bench.ScaleManager "$work/data"
-daemon=$COPROC_PID
-api() { curl -fsS --unix-socket "$work/data.sock" "http://skep$1" ${2:+--json "$2"}; }
-until [ -S "$work/data.sock" ]; do sleep 1; done
-api /swarm/init '{"ListenAddr":"127.0.0.77:23777","AdvertiseAddr":"127.0.0.77",
-  "Spec":{"CAConfig":{"NodeCertExpiry":600000000000000000}}}'
-api /configs/create '{"Name":"page","Data":"eA=="}'
-api /secrets/create '{"Name":"word","Data":"eA=="}'
-api /services/create '{"Name":"web","TaskTemplate":{"ContainerSpec":{"Image":"a:1"}}}'
-api "/services/web/update?version=$(api /services/web | grep -oP '"Index":\K\d+')" \
-  '{"Name":"web","TaskTemplate":{"ContainerSpec":{"Image":"a:2"}}}'
-until api /services/web | grep -q UpdateStatus; do sleep 1; done
-kill -KILL "$daemon"
-tar -C "$work" -czf "$(dirname "$0")/$1.tar.gz" data
+if [ -z "${TEST_CLASSPATH:-}" ]; then
+  mvn -q -f "$home" -Dquick test-compile dependency:build-classpath "-Dmdep.outputFile=$work/libraries"
+  TEST_CLASSPATH=$home/target/test-classes:$home/target/classes:$(cat "$work/libraries")
+fi
+mkdir -p "$kept/$1"
+cd "$old"
+"$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED -cp "$TEST_CLASSPATH" io.skep.releases.Recorder \
+  "$kept/$1" "$work" "$old/target/skep.jar:$home/target/test-classes"

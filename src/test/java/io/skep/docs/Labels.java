@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the names of Skep's labels in the source. */
-final class Labels {
+public final class Labels {
   private static final String NAME = "io\\.skep\\.[a-z][a-z.-]*";
 
   private Labels() {}
 
-  static SortedSet<String> inSource() {
+  public static SortedSet<String> inSource() {
     SortedSet<String> labels = new TreeSet<>();
     for (Path file : Sources.files("src/main/java")) {
       String source = Sources.read(file);

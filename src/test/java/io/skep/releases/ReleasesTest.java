@@ -1,17 +1,15 @@
-package io.skep.daemon;
+package io.skep.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.skep.entity.access.AccessEvent;
 import io.skep.journal.EventNames;
 import io.skep.journal.TermOpened;
 import io.skep.model.Release;
 import io.skep.proof.ExportedEvent;
 import io.skep.proof.ForgedException;
 import io.skep.testbed.LocalDaemon;
-import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,36 +29,60 @@ import org.junit.jupiter.params.provider.MethodSource;
  * wrote.
  */
 final class ReleasesTest {
-  private static final Path KEPT = Path.of("src/test/resources/releases");
+  private static final String FINISH = "skep upgrade finish";
 
   @TempDir Path folder;
 
-  static Stream<String> releases() {
-    return Stream.of(KEPT.toFile().list()).filter(name -> name.endsWith(".tar.gz"));
+  static Stream<Kept> releases() {
+    return Kept.all();
+  }
+
+  /** Builds between the first two releases wrote format 1 too, and more files. */
+  @Test
+  void theDataOfALaterBuildOfTheFirstFormatOpens() throws IOException {
+    try (LocalDaemon daemon =
+        new LocalDaemon(Kept.unpack(Kept.ALL.resolve("0.1.0.tar.gz"), folder))) {
+      assertThat(daemon.get("/configs/page").at("/Spec/Data").asText()).isEqualTo("eA==");
+      assertThat(daemon.get("/skep/v1/services/web/revisions").path("revisions")).hasSize(2);
+    }
   }
 
   @ParameterizedTest
   @MethodSource("releases")
-  void onlyOldEventsAreWrittenUntilTheUpgradeIsFinished(String release) throws IOException {
-    Ran.of(LocalDaemon.SOON, List.of("tar", "-xf", KEPT + "/" + release, "-C", folder.toString()))
-        .orThrow();
-    Path data = folder.resolve("data");
-    try (LocalDaemon daemon = new LocalDaemon(data)) {
-      assertThat(daemon.get("/configs/page").at("/Spec/Data").asText()).isEqualTo("eA==");
-      assertThat(daemon.get("/skep/v1/services/web/revisions").path("revisions")).hasSize(2);
+  void theDataOpensWholeAndStaysReadableUntilTheUpgradeIsFinished(Kept release) throws IOException {
+    Path data = release.data(folder);
+    try (EmptyEngine engine = new EmptyEngine();
+        LocalDaemon daemon = new LocalDaemon(data, engine.address());
+        Exchanges api = new Exchanges(daemon.host())) {
+      for (Kept.Exchange each : release.exchanges("stored.txt")) {
+        api.run(
+            each.request(),
+            answer ->
+                PromisesTest.requireAll(
+                    each.request(), each.answer(), Shapes.values(answer.json())));
+      }
       int format = daemon.get("/skep/v1/upgrade").path("format").asInt();
+      assertThat(manifests(format))
+          .filteredOn(name -> !name.equals("term-opened/1"))
+          .containsExactlyInAnyOrderElementsOf(release.lines("events.txt"));
       daemon.create("new");
       daemon.skep("rollback", "web").orThrow();
       await()
           .atMost(LocalDaemon.SOON)
           .until(() -> daemon.skep("upgrade").out().contains(Release.CURRENT.version()));
-      if (format < AccessEvent.FORMAT) {
-        assertThat(daemon.skep("access", "enable").err()).contains("skep upgrade finish");
+      if (format == Release.FIRST.format()) {
+        requireNewFeaturesRefused(daemon, api);
       }
-      assertThat(written(daemon)).contains("service-rolled-back/1").isSubsetOf(manifests(format));
+      assertThat(daemon.skep("upgrade").out())
+          .contains("Nodes can go back", "as far as Skep 0." + format + ".0.");
+      assertThat(written(daemon))
+          .contains("service-rolled-back/1")
+          .isSubsetOf(release.lines("events.txt"));
       daemon.skep("upgrade", "finish").orThrow();
       assertThat(daemon.get("/skep/v1/upgrade").path("format").asInt())
           .isEqualTo(Release.CURRENT.format());
+      daemon.skep("subscription", "create", "later").orThrow();
+      assertThat(daemon.skep("health").out()).doesNotContain(FINISH);
     }
     assertThat(data.resolve("swarm/format")).hasContent("" + Release.CURRENT.format());
     try (Stream<Path> files = Files.list(data.resolve("swarm/journal/store"))) {
@@ -76,6 +98,23 @@ final class ReleasesTest {
     }
     Files.writeString(data.resolve("swarm/format"), "99");
     assertThatThrownBy(() -> new LocalDaemon(data)).hasMessageContaining("has format 99");
+  }
+
+  /** A subscription once closed the way back to 0.1.0, while {@code skep upgrade} promised it. */
+  private static void requireNewFeaturesRefused(LocalDaemon daemon, Exchanges api) {
+    assertThat(daemon.skep("access", "enable").err()).contains(FINISH);
+    assertThat(daemon.skep("subscription", "create", "early").err()).contains(FINISH);
+    String reserving =
+        "POST /networks/create {'Name':'n','Driver':'overlay','IPAM':{'Config':"
+            + "[{'Subnet':'10.9.0.0/24','AuxiliaryAddresses':{'a':'10.9.0.9'}}]}}";
+    assertThat(api.send(reserving.replace('\'', '"')).text()).contains(FINISH);
+    assertThat(daemon.skep("health").out()).contains("docker exec", "retention", FINISH);
+    api.run(
+        "GET /tasks?filters={\"service\":{\"new\":true}} | until /0/Status/State running", _ -> {});
+    api.send("POST /containers/new.1/exec {\"Cmd\":[\"date\"]}");
+    await()
+        .atMost(LocalDaemon.SOON)
+        .untilAsserted(() -> assertThat(daemon.skep("log").out()).contains("'exec date'"));
   }
 
   @Test
@@ -106,7 +145,7 @@ final class ReleasesTest {
   private static List<String> manifests(int format) throws IOException {
     List<String> all = new ArrayList<>();
     for (int each = 1; each <= format; each++) {
-      all.addAll(Files.readAllLines(KEPT.resolve("format-" + each + ".txt")));
+      all.addAll(Files.readAllLines(Kept.ALL.resolve("format-" + each + ".txt")));
     }
     return all;
   }
