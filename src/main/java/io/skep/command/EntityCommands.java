@@ -1,6 +1,7 @@
 package io.skep.command;
 
 import io.skep.command.admission.AdmissionRule;
+import io.skep.command.admission.FormatRules;
 import io.skep.command.admission.ManagerRules;
 import io.skep.command.admission.NetworkRules;
 import io.skep.command.admission.PayloadUseRules;
@@ -31,12 +32,14 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
+import io.skep.model.Rejection;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
 import io.skep.model.TaskId;
 import io.skep.state.SwarmView;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
@@ -300,6 +303,10 @@ public final class EntityCommands implements Commands {
   /** Completes once the view holds the outcome, without a timeout. */
   private CompletableFuture<CommandResult> seen(
       EntityKind kind, String id, Object command, Meta meta) {
+    Optional<Rejection> tooNew = FormatRules.against(view(), command);
+    if (tooNew.isPresent()) {
+      return CompletableFuture.completedFuture(new CommandResult.Refused(tooNew.get()));
+    }
     CompletableFuture<CommandResult> answer = open.open();
     router.tell(new EntityRouter.Route(kind, id, command, meta, answer));
     return answer
