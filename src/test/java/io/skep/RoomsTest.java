@@ -50,6 +50,8 @@ final class RoomsTest {
     allow("access", "model");
     allow("timer");
     allow("text");
+    allow("settings");
+    allow("app", "daemon");
     allow("entity", "model");
     for (String kind : KINDS) {
       allow(kind, "model", "entity");

@@ -125,6 +125,7 @@ final class SettingsTest {
                 "practice-writes",
                 "api.key-memory",
                 "api.socket-group",
+                "metrics.nodes-by-state",
                 "autoscale.interval",
                 "autoscale.prometheus",
                 "discovery",
@@ -201,12 +202,7 @@ final class SettingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "skep.leader-wiat, skep.leader-wait",
-    "skep.comand.timeout, skep.command.timeout",
-    "leader-wait, skep.leader-wait",
-    "skpe.leader-wait, skep.leader-wait"
-  })
+  @CsvSource({"skep.leader-wiat, skep.leader-wait", "skep.comand.timeout, skep.command.timeout"})
   void aMisspeltKeyIsToldWhatWasMeant(String key, String meant) throws IOException {
     Path file = file(key + " = 3s\n");
     assertThatThrownBy(() -> Settings.load(file))

@@ -33,19 +33,6 @@ final class SettingsPageTest {
           new Section("skep.renewal", "Certificate renewal"),
           new Section("skep.entity", "Entities"));
 
-  /** Keys and blocks that connect the journals to Pekko, or that the daemon sets itself. */
-  private static final List<String> LEFT_OUT =
-      List.of(
-          "skep.raft-journal.class",
-          "skep.raft-journal.plugin-dispatcher",
-          "skep.raft-journal.dir",
-          "skep.raft-journal.node",
-          "skep.raft-journal.replay-filter",
-          "skep.raft-journal.write-response-global-order",
-          "skep.raft-journal.circuit-breaker",
-          "skep.raft-snapshots",
-          "skep.cassandra-journal");
-
   private final List<Setting> all = Setting.all();
 
   @Test
@@ -73,21 +60,23 @@ final class SettingsPageTest {
 
   @Test
   void everyBlockHasASection() {
-    assertThat(all.stream().filter(block -> block.isBlock() && !isLeftOut(block)))
-        .allMatch(SettingsPageTest::hasSection, "is in SECTIONS or LEFT_OUT");
+    assertThat(all.stream().filter(Setting::isBlock))
+        .allMatch(SettingsPageTest::hasSection, "is in SECTIONS");
   }
 
   @Test
   void theKeysAreThoseThatTheDaemonSees() {
     assertThat(all.stream().filter(key -> !key.isBlock()).map(Setting::key))
         .containsExactlyInAnyOrderElementsOf(
-            ConfigFactory.parseFile(Setting.FILE.toFile()).withOnlyPath("skep").entrySet().stream()
+            ConfigFactory.parseString(Sources.read(Setting.FILE).replaceAll("(?m)^include .*", ""))
+                .entrySet()
+                .stream()
                 .map(Map.Entry::getKey)
                 .toList());
   }
 
   private List<Setting> shown() {
-    return all.stream().filter(key -> !key.isBlock() && !isLeftOut(key)).toList();
+    return all.stream().filter(key -> !key.isBlock()).toList();
   }
 
   private static List<String> items(List<Setting> keys) {
@@ -104,10 +93,6 @@ final class SettingsPageTest {
 
   private static boolean hasSection(Setting setting) {
     return SECTIONS.stream().anyMatch(section -> isIn(setting, section.block()));
-  }
-
-  private static boolean isLeftOut(Setting setting) {
-    return LEFT_OUT.stream().anyMatch(path -> isIn(setting, path));
   }
 
   private static boolean isIn(Setting setting, String path) {
