@@ -48,18 +48,38 @@ public final class CassandraHost {
   }
 
   private static CassandraHost start() {
+    Process namespace = namespace();
+    return new CassandraHost(namespace, CassandraServer.inside(namespace.pid()));
+  }
+
+  /**
+   * Adds a network namespace without a server to a LAN.
+   *
+   * @return a process in it; the namespace ends with that process and all others in it
+   */
+  public static Process namespaceOn(Lan lan, String name) {
+    Process namespace = namespace();
+    lan.plug(name, namespace.pid());
+    return namespace;
+  }
+
+  private static Process namespace() {
     try {
       // The namespace ends together with this JVM, when its standard input is closed.
       Process namespace =
           new ProcessBuilder(
-                  "unshare", "--net", "sh", "-c", "ip link set lo up; echo ready; cat >/dev/null")
+                  "unshare",
+                  "--net",
+                  "sh",
+                  "-c",
+                  "ip link set lo up; echo ready; exec cat >/dev/null")
               .redirectErrorStream(true)
               .start();
       String first = namespace.inputReader(StandardCharsets.UTF_8).readLine();
       if (!"ready".equals(first)) {
         throw new IllegalStateException("no namespace for Cassandra: " + first);
       }
-      return new CassandraHost(namespace, CassandraServer.inside(namespace.pid()));
+      return namespace;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -123,18 +143,25 @@ public final class CassandraHost {
    * @param address the result of {@link #link} or {@link #plug}
    */
   public static String[] options(EngineHost host, String address, String keyspace) {
+    return options(
+        host,
+        keyspace,
+        """
+        skep.journal = cassandra
+        skep.cassandra.contact-points = ["%s"]
+        skep.cassandra.keyspace = "%s"
+        skep.cassandra.create-schema = on
+        skep.cassandra.replication-factor = 1
+        """
+            .formatted(address, keyspace)
+            .lines()
+            .toList());
+  }
+
+  /** Returns the options for a daemon with these lines of settings. */
+  public static String[] options(EngineHost host, String keyspace, List<String> settings) {
     try {
-      Path config = host.folder().resolve(keyspace + ".conf");
-      Files.writeString(
-          config,
-          """
-          skep.journal = cassandra
-          skep.cassandra.contact-points = ["%s"]
-          skep.cassandra.keyspace = "%s"
-          skep.cassandra.create-schema = on
-          skep.cassandra.replication-factor = 1
-          """
-              .formatted(address, keyspace));
+      Path config = Files.write(host.folder().resolve(keyspace + ".conf"), settings);
       return new String[] {"--config", config.toString()};
     } catch (IOException e) {
       throw new UncheckedIOException(e);

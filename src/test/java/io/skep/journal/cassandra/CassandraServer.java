@@ -1,8 +1,10 @@
 package io.skep.journal.cassandra;
 
 import io.skep.testbed.FreePorts;
+import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Assumptions;
  * {@code -Dskep.test.cassandra=HOST:PORT} uses a running server as the shared one.
  */
 public final class CassandraServer implements AutoCloseable {
-  private static final Path MODULE = Path.of("src/test/cassandra/pom.xml").toAbsolutePath();
+  private static final Path MODULE = Path.of("deploy/launcher/cassandra/pom.xml").toAbsolutePath();
   private static final Path LIBRARIES = Path.of("target/cassandra-lib").toAbsolutePath();
   private static final Duration START = Duration.ofMinutes(3);
   private static final List<String> EXPORTS =
@@ -39,13 +41,13 @@ public final class CassandraServer implements AutoCloseable {
   private static @Nullable CassandraServer shared;
 
   private final Path home;
-  private final int port;
+  private final String contactPoint;
   private final List<String> command;
   private @Nullable Process process;
 
-  private CassandraServer(Path home, int port, List<String> command) {
+  private CassandraServer(Path home, String contactPoint, List<String> command) {
     this.home = home;
-    this.port = port;
+    this.contactPoint = contactPoint;
     this.command = command;
   }
 
@@ -55,8 +57,7 @@ public final class CassandraServer implements AutoCloseable {
    * @param namespace the pid of a process in the namespace, as seen by this JVM
    */
   public static CassandraServer inside(long namespace) {
-    var enter = List.of("nsenter", "-t", Long.toString(namespace), "-n");
-    return make(enter, 9042, 7000, "");
+    return started(enter(namespace), CassandraNode.alone(9042, 7000), "");
   }
 
   /** Returns the server that all tests share; they must not stop it. */
@@ -68,7 +69,7 @@ public final class CassandraServer implements AutoCloseable {
           given == null
               ? ofItsOwn()
               : new CassandraServer(
-                  Path.of(""), Integer.parseInt(given.replaceAll(".*:", "")), List.of());
+                  Path.of(""), "127.0.0.1:" + given.replaceAll(".*:", ""), List.of());
       shared = running;
     }
     return running;
@@ -81,34 +82,61 @@ public final class CassandraServer implements AutoCloseable {
 
   /** Starts a server with additional lines in {@code cassandra.yaml}. */
   static CassandraServer ofItsOwn(String further) {
-    return make(List.of(), FreePorts.next(), FreePorts.next(), further);
+    return started(List.of(), CassandraNode.alone(FreePorts.next(), FreePorts.next()), further);
   }
 
-  private static CassandraServer make(List<String> enter, int port, int storage, String further) {
+  /** The words that run a command in the network namespace of this process. */
+  static List<String> enter(long namespace) {
+    return List.of("nsenter", "-t", Long.toString(namespace), "-n");
+  }
+
+  private static CassandraServer started(List<String> enter, CassandraNode node, String further) {
+    var server = prepared(enter, node, further);
+    server.start();
+    return server;
+  }
+
+  /** Writes the files of a server, without starting it. */
+  static CassandraServer prepared(List<String> enter, CassandraNode node, String further) {
     var java = Jdk17.find();
     Assumptions.assumeTrue(
         java.isPresent(),
         "no JDK 17 found (JAVA17_HOME, PATH, /usr/lib/jvm): Cassandra is left out");
     try {
       var home = Files.createTempDirectory("skep-cassandra");
-      Files.writeString(home.resolve("cassandra.yaml"), settings(home, port, storage) + further);
-      var server = new CassandraServer(home, port, command(enter, java.get(), home));
+      node.writeFiles(home, further);
+      var server =
+          new CassandraServer(home, node.contactPoint(), command(enter, java.get(), home, node));
       Runtime.getRuntime().addShutdownHook(new Thread(server::close));
       copyLibraries();
-      server.start();
       return server;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
+  /** Makes the libraries available in a folder, under the name that the launcher looks for. */
+  public static void linkLibraries(Path folder) throws IOException {
+    copyLibraries();
+    try (var jars = Files.newDirectoryStream(LIBRARIES, "cassandra-all-*.jar")) {
+      var name = jars.iterator().next().getFileName().toString().replaceAll("-all|\\.jar$", "");
+      Files.createSymbolicLink(Files.createDirectories(folder).resolve(name), LIBRARIES);
+    }
+  }
+
   /** Returns its address, in the format of {@code skep.cassandra.contact-points}. */
   public String contactPoint() {
-    return "127.0.0.1:" + port;
+    return contactPoint;
   }
 
   /** Starts the server with its existing data, and waits until it responds. */
   public void start() {
+    launch();
+    awaitListening();
+  }
+
+  /** Starts the process, without waiting for it. */
+  void launch() {
     try {
       process =
           new ProcessBuilder(command)
@@ -119,6 +147,9 @@ public final class CassandraServer implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  void awaitListening() {
     Awaitility.await()
         .alias("Cassandra starts: " + home.resolve("server.log"))
         .atMost(START)
@@ -126,7 +157,7 @@ public final class CassandraServer implements AutoCloseable {
         .until(this::listens);
   }
 
-  /** Kills the server, like a power failure. */
+  /** Kills the process. What it has written stays, whether or not it was synced. */
   public void kill() {
     var running = process;
     if (running != null) {
@@ -151,6 +182,58 @@ public final class CassandraServer implements AutoCloseable {
     signal("CONT");
   }
 
+  /**
+   * Takes what the server has written so far as all that is on its disk, for {@link #losePower}.
+   */
+  public void markSynced() {
+    pause();
+    try {
+      copyDisk();
+    } finally {
+      resume();
+    }
+  }
+
+  /** The same for a server that is paused already. */
+  void copyDisk() {
+    run("rm", "-rf", home + "/synced");
+    run("cp", "-a", "--sparse=always", home + "/disk", home + "/synced");
+  }
+
+  /**
+   * Kills the server and takes back all that it has written since {@link #markSynced}, as a power
+   * cut does to a commit log that is synced periodically. The caller starts it again.
+   */
+  public void losePower() {
+    if (!Files.isDirectory(home.resolve("synced"))) {
+      throw new IllegalStateException("markSynced was not called");
+    }
+    kill();
+    run("rm", "-rf", home + "/disk");
+    run("mv", home + "/synced", home + "/disk");
+  }
+
+  /** Sets how the commit log is synced from the next start on: batch or periodic. */
+  public void syncCommitLog(String mode) {
+    var file = home.resolve("cassandra.yaml");
+    var period = mode.equals("periodic") ? "commitlog_sync_period: 10000ms\n" : "";
+    try {
+      var others = Files.readString(file).replaceAll("(?m)^commitlog_sync.*\n", "");
+      Files.writeString(file, others + "commitlog_sync: " + mode + "\n" + period);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** What the server has logged since its last start. */
+  public String log() {
+    try {
+      return new String(Files.readAllBytes(home.resolve("server.log")), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @Override
   public void close() {
     kill();
@@ -163,6 +246,10 @@ public final class CassandraServer implements AutoCloseable {
         throw new UncheckedIOException(e);
       }
     }
+  }
+
+  private static void run(String... command) {
+    Ran.of(START, List.of(command)).orThrow();
   }
 
   private void signal(String name) {
@@ -178,9 +265,8 @@ public final class CassandraServer implements AutoCloseable {
   }
 
   /** Checks its output, as a server in another namespace cannot be reached from here. */
-  private boolean listens() throws IOException {
-    return Files.readString(home.resolve("server.log"))
-        .contains("Starting listening for CQL clients");
+  private boolean listens() {
+    return log().contains("Starting listening for CQL clients");
   }
 
   private static synchronized void copyLibraries() throws IOException {
@@ -209,7 +295,8 @@ public final class CassandraServer implements AutoCloseable {
     Files.move(fresh, LIBRARIES);
   }
 
-  private static List<String> command(List<String> enter, Path java, Path home) {
+  private static List<String> command(
+      List<String> enter, Path java, Path home, CassandraNode node) {
     var command = new ArrayList<>(enter);
     command.add(java.toString());
     EXPORTS.forEach(one -> command.addAll(List.of("--add-exports", one + "=ALL-UNNAMED")));
@@ -221,44 +308,17 @@ public final class CassandraServer implements AutoCloseable {
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-Dcassandra.config=" + home.resolve("cassandra.yaml").toUri(),
+            "-Dcassandra-rackdc.properties=" + home.resolve("rackdc.properties").toUri(),
+            "-Dlogback.configurationFile=" + home.resolve("logback.xml"),
             "-Dcassandra.storagedir=" + home,
             "-Dcassandra-foreground=true",
             "-Dcassandra.skip_wait_for_gossip_to_settle=0",
-            "-Dcassandra.ring_delay_ms=1",
-            "-Dcassandra.superuser_setup_delay_ms=0",
+            "-Dcassandra.ring_delay_ms=" + node.patienceMillis(),
+            "-Dcassandra.superuser_setup_delay_ms=" + node.patienceMillis(),
             "-cp",
             LIBRARIES + "/*",
             "org.apache.cassandra.service.CassandraDaemon"));
     return List.copyOf(command);
-  }
-
-  private static String settings(Path home, int port, int storagePort) {
-    return """
-    cluster_name: skep-test
-    num_tokens: 1
-    partitioner: org.apache.cassandra.dht.Murmur3Partitioner
-    endpoint_snitch: SimpleSnitch
-    seed_provider:
-      - class_name: org.apache.cassandra.locator.SimpleSeedProvider
-        parameters:
-          - seeds: "127.0.0.1:%2$d"
-    listen_address: 127.0.0.1
-    rpc_address: 0.0.0.0
-    broadcast_rpc_address: 127.0.0.1
-    native_transport_port: %1$d
-    storage_port: %2$d
-    data_file_directories: [%3$s/data]
-    commitlog_directory: %3$s/commitlog
-    saved_caches_directory: %3$s/caches
-    hints_directory: %3$s/hints
-    cdc_raw_directory: %3$s/cdc
-    commitlog_sync: batch
-    commitlog_segment_size: 8MiB
-    memtable_heap_space: 64MiB
-    memtable_offheap_space: 64MiB
-    auto_snapshot: false
-    """
-        .formatted(port, storagePort, home);
   }
 
   private static int await(Process process) {

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The Cassandra that tests run against, with its own libraries: CassandraServer has Maven copy them.
+<!-- The Cassandra of "skep quickstart" and of the tests, which have Maven copy its libraries.
      Not a module: the server runs in a JVM of its own, on a JDK 17, and shares no library with Skep. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
