@@ -100,6 +100,7 @@ final class CassandraFailoverTest {
     Awaitility.await()
         .atMost(SOON)
         .pollInterval(Duration.ofMillis(100))
+        .ignoreException(IOException.class)
         .until(() -> locks(follower));
     follower.stop();
     swarm.docker(leader).ok("config", "create", "while-locked", "/etc/hostname");
@@ -140,6 +141,7 @@ final class CassandraFailoverTest {
     Awaitility.await(shown.name() + " as shown by " + asked.name())
         .atMost(SOON)
         .pollInterval(Duration.ofMillis(200))
+        .ignoreException(IOException.class)
         .until(() -> swarm.node(asked, shown.name()).filter(as).isPresent());
   }
 

@@ -43,6 +43,13 @@ public final class Chaos implements Callable<Integer> {
   private int workers;
 
   @Option(
+      names = "--cassandra-nodes",
+      defaultValue = "1",
+      description =
+          "With --on cassandra; several use TLS and a password (default: ${DEFAULT-VALUE}).")
+  private int cassandraNodes;
+
+  @Option(
       names = "--faults",
       split = ",",
       description = "The faults (default: all): ${COMPLETION-CANDIDATES}.")
@@ -60,7 +67,7 @@ public final class Chaos implements Callable<Integer> {
         "chaos on %s: %d rounds, seed %d, %d managers, %d workers%n",
         kind, rounds, seed, managers, workers);
     Map<Fault, List<Result>> results = new EnumMap<>(Fault.class);
-    Swarm swarm = Swarm.start(kind, managers, workers);
+    Swarm swarm = start();
     try {
       Rounds played = Rounds.on(swarm, seed);
       for (Fault fault : order(swarm)) {
@@ -74,7 +81,7 @@ public final class Chaos implements Callable<Integer> {
         results.computeIfAbsent(fault, key -> new ArrayList<>()).add(result);
         if (!result.isConverged()) {
           swarm.close();
-          swarm = Swarm.start(kind, managers, workers);
+          swarm = start();
           played = Rounds.on(swarm, seed + results.size());
         }
       }
@@ -90,6 +97,12 @@ public final class Chaos implements Callable<Integer> {
             .flatMap(List::stream)
             .anyMatch(result -> !result.violations().isEmpty());
     return broken ? 1 : 0;
+  }
+
+  private Swarm start() {
+    return kind == Member.Kind.CASSANDRA && cassandraNodes > 1
+        ? Swarm.onCassandraCluster(cassandraNodes, managers, workers)
+        : Swarm.start(kind, managers, workers);
   }
 
   /** Every fault once before any comes a second time, each time in another order. */

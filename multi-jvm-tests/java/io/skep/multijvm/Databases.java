@@ -1,5 +1,6 @@
 package io.skep.multijvm;
 
+import io.skep.journal.cassandra.CassandraCluster;
 import io.skep.journal.cassandra.CassandraServer;
 import io.skep.testbed.CassandraHost;
 
@@ -12,7 +13,7 @@ final class Databases {
   private Databases() {}
 
   static boolean isThere(Swarm swarm) {
-    return swarm.kind() == Member.Kind.CASSANDRA;
+    return swarm.kind() == Member.Kind.CASSANDRA && swarm.cluster().isEmpty();
   }
 
   static void silent(Round round) {
@@ -29,6 +30,7 @@ final class Databases {
 
   /** Ends what a round that broke off has left. */
   static void heal(Swarm swarm) {
+    swarm.cluster().ifPresent(CassandraCluster::heal);
     if (isThere(swarm)) {
       if (server().isAlive()) {
         server().resume();

@@ -25,6 +25,13 @@ enum Fault {
   NO_MAJORITY("partition: every manager alone", Partitions::noMajority),
   CASSANDRA_SILENT("Cassandra answers nothing", Databases::silent, Databases::isThere),
   CASSANDRA_DIES("kill -9 of Cassandra", Databases::dies, Databases::isThere),
+  CASSANDRA_NODE_DIES("kill -9 of one Cassandra node", Replicas::oneDies, Replicas::areThere),
+  CASSANDRA_NODE_FREEZES("SIGSTOP of one Cassandra node", Replicas::oneFreezes, Replicas::areThere),
+  CASSANDRA_NODE_CUT_OFF(
+      "partition: one Cassandra node alone", Replicas::oneIsCutOff, Replicas::areThere),
+  CASSANDRA_TWO_DOWN("two Cassandra nodes down", Replicas::twoAreDown, Replicas::areThere),
+  CASSANDRA_LEADERS_DEPOSED(
+      "two leaders deposed while they write", Replicas::leadersAreDeposed, Replicas::areThere),
   LOSS("15 % of all packets lost", Trouble::loss),
   SLOW_LINK("a link of 512 kbit/s to the leader", Trouble::slowLink),
   FULL_DISK("the leader's disk is full", Trouble::fullDisk),

@@ -1,8 +1,11 @@
 package io.skep.multijvm;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.journal.cassandra.CassandraCluster;
+import io.skep.journal.cassandra.CassandraCluster.Access;
 import io.skep.testbed.CassandraHost;
 import io.skep.testbed.DockerCli;
+import io.skep.testbed.EngineHost;
 import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import java.io.IOException;
@@ -16,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 
 /** A swarm of hosts on one LAN, made by the stock {@code docker} command. */
@@ -30,16 +34,34 @@ final class Swarm implements AutoCloseable {
   private final String cassandra;
   private final Lan lan = Lan.start();
   private final Map<String, Member> members = new ConcurrentSkipListMap<>();
+  private final Optional<CassandraCluster> cluster;
 
-  private Swarm(Member.Kind kind) {
+  private Swarm(Member.Kind kind, Function<Lan, Optional<CassandraCluster>> cassandraCluster) {
     this.kind = kind;
     this.keyspace = CassandraHost.keyspace();
-    this.cassandra = kind == Member.Kind.CASSANDRA ? CassandraHost.shared().plug(lan) : "";
+    this.cluster = cassandraCluster.apply(lan);
+    this.cassandra =
+        kind == Member.Kind.CASSANDRA && cluster.isEmpty() ? CassandraHost.shared().plug(lan) : "";
   }
 
   /** Starts the hosts, m1 to mN and w1 to wN, and the swarm of them. */
   static Swarm start(Member.Kind kind, int managers, int workers) {
-    Swarm swarm = new Swarm(kind);
+    return start(new Swarm(kind, lan -> Optional.empty()), managers, workers);
+  }
+
+  /** The same with the events in Cassandra nodes of its own, which ask for TLS and a password. */
+  static Swarm onCassandraCluster(int nodes, int managers, int workers) {
+    return onCassandraCluster(nodes, Access.TLS_AND_PASSWORD, managers, workers);
+  }
+
+  static Swarm onCassandraCluster(int nodes, Access access, int managers, int workers) {
+    Swarm swarm =
+        new Swarm(
+            Member.Kind.CASSANDRA, lan -> Optional.of(CassandraCluster.on(lan, nodes, access)));
+    return start(swarm, managers, workers);
+  }
+
+  private static Swarm start(Swarm swarm, int managers, int workers) {
     try {
       List<String> names = new ArrayList<>();
       for (int i = 1; i <= managers; i++) {
@@ -75,16 +97,17 @@ final class Swarm implements AutoCloseable {
     Member member =
         switch (kind) {
           case SKEP -> SkepMember.start(lan, name, STATE_MEGABYTES, host -> new String[0]);
-          case CASSANDRA ->
-              SkepMember.start(
-                  lan,
-                  name,
-                  STATE_MEGABYTES,
-                  host -> CassandraHost.options(host, cassandra, keyspace));
+          case CASSANDRA -> SkepMember.start(lan, name, STATE_MEGABYTES, this::cassandraOptions);
           case DOCKER -> DockerMember.start(lan, name, STATE_MEGABYTES);
         };
     members.put(name, member);
     return member;
+  }
+
+  private String[] cassandraOptions(EngineHost host) {
+    return cluster
+        .map(nodes -> CassandraHost.options(host, keyspace, nodes.settings(keyspace)))
+        .orElseGet(() -> CassandraHost.options(host, cassandra, keyspace));
   }
 
   /** Lets a host join; returns once a manager shows it ready. */
@@ -110,6 +133,7 @@ final class Swarm implements AutoCloseable {
     Awaitility.await(name + " to be ready")
         .atMost(JOIN_LIMIT)
         .pollInterval(Duration.ofMillis(100))
+        .ignoreException(IOException.class)
         .until(() -> node(through, name).filter(Node::isReady).isPresent());
   }
 
@@ -120,6 +144,11 @@ final class Swarm implements AutoCloseable {
 
   Member.Kind kind() {
     return kind;
+  }
+
+  /** The Cassandra nodes of this swarm alone; empty if it has none or uses the shared one. */
+  Optional<CassandraCluster> cluster() {
+    return cluster;
   }
 
   Lan lan() {
@@ -242,6 +271,7 @@ final class Swarm implements AutoCloseable {
   @Override
   public void close() {
     each(Member::close);
+    cluster.ifPresent(CassandraCluster::close);
     lan.close();
   }
 }
