@@ -3,12 +3,20 @@
 #   skep daemon --config try.conf ...
 # with these lines in try.conf:
 #     skep.journal = cassandra
-#     skep.cassandra { create-schema = on, replication-factor = 1 }
+#     skep.cassandra { create-schema = on, replication-factor = 1, require-sync = on }
 # In production, use at least three nodes, authentication and TLS (see docs/cassandra.md).
 services:
   cassandra:
     image: cassandra:5.0
     restart: unless-stopped
+    # By default, Cassandra acknowledges a write up to 10 s before it is on disk. The image has no
+    # variable for this setting.
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        sed -i -e '/^commitlog_sync_period/d' -e 's/^commitlog_sync:.*/commitlog_sync: batch/' /etc/cassandra/cassandra.yaml
+        exec docker-entrypoint.sh cassandra -f
     environment:
       CASSANDRA_CLUSTER_NAME: skep
       CASSANDRA_DC: datacenter1

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  * @param keyspace the keyspace with the tables; each swarm needs its own
  * @param createSchema whether to create a missing keyspace and missing tables
  * @param replicationFactor the number of replicas in the datacenter, for a new keyspace
+ * @param requireSync whether to refuse a cluster that acknowledges writes before they are on disk
  * @param credentialsFile the file with user name and password; if empty, they come from the
  *     environment
  * @param tls the TLS settings; empty if TLS is off
@@ -34,6 +35,7 @@ public record CassandraConfig(
     String keyspace,
     boolean createSchema,
     int replicationFactor,
+    boolean requireSync,
     Optional<Path> credentialsFile,
     Optional<TlsFiles> tls,
     Duration requestTimeout,
@@ -82,6 +84,7 @@ public record CassandraConfig(
           own.getString("keyspace"),
           own.getBoolean("create-schema"),
           own.getInt("replication-factor"),
+          own.getBoolean("require-sync"),
           path(own, "credentials-file"),
           TlsFiles.of(own.getConfig("tls")),
           own.getDuration("request-timeout"),
@@ -142,6 +145,7 @@ public record CassandraConfig(
         otherKeyspace,
         createSchema,
         replicationFactor,
+        requireSync,
         credentialsFile,
         tls,
         otherTimeout,

@@ -2,17 +2,12 @@ package io.skep.journal.cassandra;
 
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
-import com.datastax.oss.driver.api.core.ssl.ProgrammaticSslEngineFactory;
-import com.datastax.oss.driver.internal.core.connection.ExponentialReconnectionPolicy;
-import com.datastax.oss.driver.internal.core.session.throttling.ConcurrencyLimitingRequestThrottler;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -26,27 +21,20 @@ import scala.jdk.javaapi.FutureConverters;
 /**
  * Creates Cassandra sessions with the settings of {@code skep.cassandra}. The plugin's settings
  * refer to this class, so the plugin and the journal share a session.
- *
- * <p>All reads and writes use consistency level QUORUM over all datacenters. This cannot be
- * configured, since the correctness of the journal depends on it.
  */
 public final class CassandraSessions implements CqlSessionProvider {
-  private static final String QUORUM = "QUORUM";
-  private static final int IN_FLIGHT = 900;
-  private static final int QUEUED = 200_000;
   private static final long RETRY_MILLIS = 1_000;
-  private static final List<String> PLUGIN_PROFILES =
-      List.of(
-          "pekko-persistence-cassandra-profile", "pekko-persistence-cassandra-snapshot-profile");
 
   private final CassandraConfig config;
   private final boolean mayFound;
   private final ActorSystem system;
   private final Consumer<String> failed;
+  private final ClusterWatch watch;
 
   /** Called by the plugin for each session. */
   public CassandraSessions(ActorSystem system, Config plugin) {
     this.system = system;
+    this.watch = ClusterWatch.get(system);
     this.failed = CassandraJournalExtension.get(system)::notConnected;
     this.config = CassandraConfig.of(system.settings().config());
     this.mayFound = system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found");
@@ -66,7 +54,7 @@ public final class CassandraSessions implements CqlSessionProvider {
   private void attempt(CompletableFuture<CqlSession> connected) {
     CompletionStage<CqlSession> tried;
     try {
-      tried = connect(config, mayFound);
+      tried = connect(config, mayFound, config.requireSync(), watch::begin);
     } catch (IOException | RuntimeException e) {
       tried = CompletableFuture.failedFuture(e);
     }
@@ -106,87 +94,79 @@ public final class CassandraSessions implements CqlSessionProvider {
   }
 
   /**
-   * Opens a session.
+   * Opens a session for the journal's tables.
    *
    * @param mayFound whether the keyspace is for a new swarm. Only then may tables be created: those
    *     of an existing swarm must already be there
    */
   static CompletionStage<CqlSession> connect(CassandraConfig config, boolean mayFound)
       throws IOException {
-    return config.createSchema() && mayFound ? connect(config, Schema.JOURNAL) : open(config);
+    // Events may be copied out of a cluster that does not sync.
+    return connect(config, mayFound, mayFound && config.requireSync(), survey -> {});
+  }
+
+  private static CompletionStage<CqlSession> connect(
+      CassandraConfig config, boolean mayFound, boolean requireSync, Consumer<ClusterSurvey> ready)
+      throws IOException {
+    var tls = tls(config);
+    var outages = new NodeOutages(tls);
+    return open(config, tls, outages)
+        .thenApplyAsync(
+            session -> {
+              try {
+                var survey = new ClusterSurvey(session, config, outages);
+                if (requireSync) {
+                  survey.refusal().ifPresent(CassandraSessions::refuse);
+                }
+                if (mayFound && config.createSchema()) {
+                  Schema.create(session, config, Schema.JOURNAL).toCompletableFuture().join();
+                }
+                ready.accept(survey);
+                return session;
+              } catch (RuntimeException e) {
+                session.closeAsync();
+                throw e;
+              }
+            },
+            Thread.ofVirtual().name("cassandra-connect")::start);
+  }
+
+  private static void refuse(String reason) {
+    throw new IllegalStateException("refused by skep.cassandra.require-sync: " + reason);
   }
 
   /**
-   * Opens a session for other tables than those of the journal. Missing ones are created if the
-   * configuration permits it.
+   * Opens a session for other tables than those of the journal, and creates none.
    *
-   * @param script the resource with the statements that create them
    * @throws IOException if the files for TLS cannot be read
    */
-  public static CompletionStage<CqlSession> connect(CassandraConfig config, String script)
-      throws IOException {
-    return config.createSchema()
-        ? open(config).thenCompose(session -> withTables(session, config, script))
-        : open(config);
+  public static CompletionStage<CqlSession> open(CassandraConfig config) throws IOException {
+    var tls = tls(config);
+    return open(config, tls, new NodeOutages(tls));
   }
 
-  private static CompletionStage<CqlSession> withTables(
-      CqlSession session, CassandraConfig config, String script) {
-    return Schema.create(session, config, script)
-        .whenComplete(
-            (made, error) -> {
-              if (error != null) {
-                session.closeAsync();
-              }
-            })
-        .thenApply(made -> session);
+  /** The statements of a script among the resources, for the configured keyspace and replicas. */
+  public static List<String> statements(CassandraConfig config, String script) {
+    return Schema.statements(config, script);
   }
 
-  private static CompletionStage<CqlSession> open(CassandraConfig config) throws IOException {
+  private static CompletionStage<CqlSession> open(
+      CassandraConfig config, Optional<NodeTls> tls, NodeOutages outages) {
     var environment = System.getenv();
-    var builder = CqlSession.builder().withConfigLoader(settings(config));
+    var builder =
+        CqlSession.builder()
+            .withConfigLoader(DriverSettings.of(config))
+            .addNodeStateListener(outages);
     if (CassandraCredentials.isGiven(config.credentialsFile(), environment)) {
       builder.withAuthProvider(new CassandraCredentials(config.credentialsFile(), environment));
     }
-    if (config.tls().isPresent()) {
-      var tls = config.tls().get();
-      builder.withSslEngineFactory(
-          new ProgrammaticSslEngineFactory(tls.context(), null, tls.checkHost()));
-    }
+    tls.ifPresent(builder::withSslEngineFactory);
     return builder.buildAsync();
   }
 
-  private static DriverConfigLoader settings(CassandraConfig config) {
-    var loader =
-        DriverConfigLoader.programmaticBuilder()
-            .withStringList(DefaultDriverOption.CONTACT_POINTS, config.contactPoints())
-            // With early resolution the driver would ignore names that cannot be resolved yet,
-            // connect to 127.0.0.1 if none is left, and not notice when the address of a name
-            // changes.
-            .withBoolean(DefaultDriverOption.RESOLVE_CONTACT_POINTS, false)
-            .withString(DefaultDriverOption.LOAD_BALANCING_LOCAL_DATACENTER, config.datacenter())
-            .withString(DefaultDriverOption.SESSION_NAME, "skep")
-            // The journal itself logs connection errors, and only once.
-            .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
-            .withClass(
-                DefaultDriverOption.RECONNECTION_POLICY_CLASS, ExponentialReconnectionPolicy.class)
-            .withDuration(DefaultDriverOption.RECONNECTION_BASE_DELAY, Duration.ofMillis(250))
-            .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, Duration.ofSeconds(4))
-            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, config.requestTimeout())
-            .withString(DefaultDriverOption.REQUEST_CONSISTENCY, QUORUM)
-            .withString(DefaultDriverOption.REQUEST_SERIAL_CONSISTENCY, "SERIAL")
-            .withBoolean(DefaultDriverOption.REQUEST_DEFAULT_IDEMPOTENCE, true)
-            .withClass(
-                DefaultDriverOption.REQUEST_THROTTLER_CLASS,
-                ConcurrencyLimitingRequestThrottler.class)
-            .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS, IN_FLIGHT)
-            .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_QUEUE_SIZE, QUEUED);
-    for (var profile : PLUGIN_PROFILES) {
-      loader
-          .startProfile(profile)
-          .withString(DefaultDriverOption.REQUEST_CONSISTENCY, QUORUM)
-          .endProfile();
-    }
-    return loader.build();
+  private static Optional<NodeTls> tls(CassandraConfig config) throws IOException {
+    return config.tls().isPresent()
+        ? Optional.of(new NodeTls(config.tls().get(), config.contactPoints()))
+        : Optional.empty();
   }
 }

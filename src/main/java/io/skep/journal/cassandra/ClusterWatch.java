@@ -1,0 +1,92 @@
+package io.skep.journal.cassandra;
+
+import com.datastax.oss.driver.api.core.DriverException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows the risks of the cluster that holds the journal of an actor system. It looks when the
+ * journal connects and then once a minute, since nodes restart with other settings, and logs each
+ * new risk. Thread-safe.
+ */
+public final class ClusterWatch implements Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
+  private static final Duration PERIOD = Duration.ofMinutes(1);
+  private static final AbstractExtensionId<ClusterWatch> ID =
+      new AbstractExtensionId<>() {
+        @Override
+        public ClusterWatch createExtension(ExtendedActorSystem system) {
+          return new ClusterWatch();
+        }
+      };
+
+  private volatile @Nullable ClusterSurvey survey;
+  private volatile List<ClusterRisk> known = List.of();
+
+  private ClusterWatch() {}
+
+  /** The watch of an actor system. Without a journal in Cassandra, it knows of no risks. */
+  public static ClusterWatch get(ClassicActorSystemProvider system) {
+    return ID.get(system);
+  }
+
+  /** The risks that were last seen; does not block. */
+  public List<ClusterRisk> known() {
+    return known;
+  }
+
+  /**
+   * Asks the cluster, which takes seconds if nodes are silent.
+   *
+   * @return empty if there is no connection or no answer
+   */
+  public Optional<List<ClusterRisk>> look() {
+    var open = survey;
+    if (open == null) {
+      return Optional.empty();
+    }
+    try {
+      var risks = open.risks();
+      remember(risks);
+      return Optional.of(risks);
+    } catch (DriverException | IllegalStateException e) {
+      // The journal reports an outage. The second exception comes from a closed session.
+      LOG.debug("Cassandra does not describe itself", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Looks for the first time, and goes on in the background until the session is closed. */
+  void begin(ClusterSurvey connected) {
+    survey = connected;
+    var _ = look();
+    var thread = Thread.ofVirtual().name("cassandra-watch").start(this::repeat);
+    var _ = connected.session().closeFuture().thenRun(thread::interrupt);
+  }
+
+  private void repeat() {
+    try {
+      while (true) {
+        Thread.sleep(PERIOD);
+        var _ = look();
+      }
+    } catch (InterruptedException closed) {
+      survey = null;
+    }
+  }
+
+  private synchronized void remember(List<ClusterRisk> risks) {
+    risks.stream()
+        .filter(risk -> !known.contains(risk))
+        .forEach(risk -> LOG.warn("{}", risk.words()));
+    known = risks;
+  }
+}

@@ -1,0 +1,72 @@
+package io.skep.journal.cassandra;
+
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.internal.core.connection.ExponentialReconnectionPolicy;
+import com.datastax.oss.driver.internal.core.session.throttling.ConcurrencyLimitingRequestThrottler;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The settings of Cassandra's driver. The plugin's profiles inherit them.
+ *
+ * <p>All reads and writes use consistency level QUORUM over all datacenters. This cannot be
+ * configured, since the correctness of the journal depends on it.
+ */
+final class DriverSettings {
+  private static final String QUORUM = "QUORUM";
+  private static final int IN_FLIGHT = 900;
+  private static final int QUEUED = 200_000;
+  private static final int NODES_OF_ANOTHER_DATACENTER = 64;
+  private static final List<String> PLUGIN_PROFILES =
+      List.of(
+          "pekko-persistence-cassandra-profile", "pekko-persistence-cassandra-snapshot-profile");
+
+  private DriverSettings() {}
+
+  static DriverConfigLoader of(CassandraConfig config) {
+    var loader =
+        DriverConfigLoader.programmaticBuilder()
+            .withStringList(DefaultDriverOption.CONTACT_POINTS, config.contactPoints())
+            // With early resolution the driver would ignore names that cannot be resolved yet,
+            // connect to 127.0.0.1 if none is left, and not notice when the address of a name
+            // changes.
+            .withBoolean(DefaultDriverOption.RESOLVE_CONTACT_POINTS, false)
+            .withString(DefaultDriverOption.LOAD_BALANCING_LOCAL_DATACENTER, config.datacenter())
+            // They are asked only after the local ones.
+            .withInt(
+                DefaultDriverOption.LOAD_BALANCING_DC_FAILOVER_MAX_NODES_PER_REMOTE_DC,
+                NODES_OF_ANOTHER_DATACENTER)
+            .withString(DefaultDriverOption.SESSION_NAME, "skep")
+            // NodeOutages logs these errors, and only once.
+            .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
+            .withClass(
+                DefaultDriverOption.RECONNECTION_POLICY_CLASS, ExponentialReconnectionPolicy.class)
+            .withDuration(DefaultDriverOption.RECONNECTION_BASE_DELAY, Duration.ofMillis(250))
+            .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, Duration.ofSeconds(4))
+            // A silent node gets no more requests after this time and the driver's 5 s.
+            .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, Duration.ofSeconds(5))
+            .withClass(DefaultDriverOption.SPECULATIVE_EXECUTION_POLICY_CLASS, SpareRequests.class)
+            .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, ReadsElsewhere.class)
+            // The driver rounds the delay of a spare request up to this.
+            .withDuration(DefaultDriverOption.NETTY_TIMER_TICK_DURATION, Duration.ofMillis(25))
+            // Preparing would wait for a frozen node. A node asks for a statement that it lacks.
+            .withBoolean(DefaultDriverOption.PREPARE_ON_ALL_NODES, false)
+            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, config.requestTimeout())
+            .withString(DefaultDriverOption.REQUEST_CONSISTENCY, QUORUM)
+            .withString(DefaultDriverOption.REQUEST_SERIAL_CONSISTENCY, "SERIAL")
+            .withBoolean(DefaultDriverOption.REQUEST_DEFAULT_IDEMPOTENCE, true)
+            .withClass(
+                DefaultDriverOption.REQUEST_THROTTLER_CLASS,
+                ConcurrencyLimitingRequestThrottler.class)
+            .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS, IN_FLIGHT)
+            .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_QUEUE_SIZE, QUEUED);
+    for (var profile : PLUGIN_PROFILES) {
+      loader
+          .startProfile(profile)
+          .withString(DefaultDriverOption.REQUEST_CONSISTENCY, QUORUM)
+          .endProfile();
+    }
+    return loader.build();
+  }
+}

@@ -1,0 +1,76 @@
+package io.skep.journal.cassandra;
+
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.metadata.NodeState;
+import com.datastax.oss.driver.api.core.metadata.NodeStateListenerBase;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs once for each outage that a session has no connection to a node, and why. The driver logs
+ * either each of its attempts or none.
+ */
+final class NodeOutages extends NodeStateListenerBase {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeOutages.class);
+  private static final int LIMIT_MILLIS = 2_000;
+
+  private final Optional<NodeTls> tls;
+  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+  NodeOutages(Optional<NodeTls> tls) {
+    this.tls = tls;
+  }
+
+  @Override
+  public void onDown(Node node) {
+    Thread.ofVirtual().name("cassandra-node-down").start(() -> report(node));
+  }
+
+  @Override
+  public void onUp(Node node) {
+    if (logged.remove(address(node))) {
+      LOG.info("Cassandra node {} is connected again", address(node));
+    }
+  }
+
+  /** The address of a node, for messages. */
+  static String address(Node node) {
+    var socket = (InetSocketAddress) node.getEndPoint().resolve();
+    var host =
+        socket.isUnresolved() ? socket.getHostString() : socket.getAddress().getHostAddress();
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + socket.getPort();
+  }
+
+  /** Why the driver has no connection to a node, found by another attempt. Blocks for seconds. */
+  String reason(Node node) {
+    var given = (InetSocketAddress) node.getEndPoint().resolve();
+    var target =
+        given.isUnresolved()
+            ? new InetSocketAddress(given.getHostString(), given.getPort())
+            : given;
+    try (var socket = new Socket()) {
+      socket.connect(target, LIMIT_MILLIS);
+      socket.setSoTimeout(LIMIT_MILLIS);
+      if (tls.isPresent()) {
+        tls.get().shakeHands(socket, given);
+      }
+      return "it accepts connections, but does not answer or refuses the login";
+    } catch (IOException e) {
+      return Objects.requireNonNullElse(e.getMessage(), e.toString());
+    }
+  }
+
+  private void report(Node node) {
+    var reason = reason(node);
+    if (node.getState() != NodeState.UP && logged.add(address(node))) {
+      LOG.warn("no connection to Cassandra node {}: {}", address(node), reason);
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.skep.journal.cassandra;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.context.DriverContext;
+import com.datastax.oss.driver.api.core.retry.RetryVerdict;
+import com.datastax.oss.driver.api.core.servererrors.CoordinatorException;
+import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
+import com.datastax.oss.driver.api.core.session.Request;
+import com.datastax.oss.driver.internal.core.retry.DefaultRetryPolicy;
+
+/**
+ * Repeats a read on another node if the first has chosen a replica that failed. The driver's own
+ * policy gives up then, although the other replicas are a quorum.
+ */
+public final class ReadsElsewhere extends DefaultRetryPolicy {
+  private static final int RETRIES = 2;
+
+  /** Called by the driver. */
+  public ReadsElsewhere(DriverContext context, String profile) {
+    super(context, profile);
+  }
+
+  @Override
+  public RetryVerdict onReadTimeoutVerdict(
+      Request request,
+      ConsistencyLevel level,
+      int required,
+      int received,
+      boolean hasData,
+      int retries) {
+    return elsewhere(retries);
+  }
+
+  @Override
+  public RetryVerdict onErrorResponseVerdict(
+      Request request, CoordinatorException error, int retries) {
+    return error instanceof ReadFailureException
+        ? elsewhere(retries)
+        : super.onErrorResponseVerdict(request, error, retries);
+  }
+
+  private static RetryVerdict elsewhere(int retries) {
+    return retries < RETRIES ? RetryVerdict.RETRY_NEXT : RetryVerdict.RETHROW;
+  }
+}

@@ -1,0 +1,147 @@
+package io.skep.journal.cassandra;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.skep.journal.cassandra.CassandraCluster.Access;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The journal on three nodes with passwords, and with certificates that hold only addresses. */
+@Tag("cassandra")
+@Tag("exhaustive")
+final class ThreeNodesTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final String KEYSPACE = CassandraSettings.keyspace();
+  private static CassandraCluster cluster;
+  private static long term;
+
+  @BeforeAll
+  static void start() {
+    cluster = CassandraCluster.onLoopback(3, Access.TLS_AND_PASSWORD);
+    var config =
+        CassandraConfig.of(
+            ConfigFactory.parseString(String.join("\n", cluster.settings(KEYSPACE)))
+                .withFallback(ConfigFactory.load()));
+    cluster.administer(Schema.statements(config, Schema.JOURNAL).toArray(String[]::new));
+  }
+
+  @AfterEach
+  void heal() {
+    cluster.heal();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  /** The first node is found through the second, and its address has the name localhost. */
+  @Test
+  void aDiscoveredNodeIsCheckedByItsAddress() {
+    var second = cluster.nodes().get(1).contactPoint();
+    try (var manager = manager("contact-points = [\"" + second + "\"]").elected(++term)) {
+      awaitRisks(manager, risks -> assertThat(risks).isEmpty());
+    }
+  }
+
+  @Test
+  void aFrozenNodeFailsNoWriteAndNoRead() {
+    try (var manager = manager("").elected(++term)) {
+      manager.write("frozen", 1, "before");
+      cluster.nodes().getFirst().pause();
+      long longest = 0;
+      for (int number = 2; number <= 100; number++) {
+        long begun = System.nanoTime();
+        manager.write("frozen", number, "meanwhile");
+        longest = Math.max(longest, System.nanoTime() - begun);
+      }
+      System.out.println("longest write beside a frozen node: " + longest / 1_000_000 + " ms");
+      assertThat(manager.payloadsOf("frozen")).hasSize(100);
+    }
+  }
+
+  @Test
+  void aNodeThatSyncsLateIsNamedAndMayBeRefused() {
+    var last = cluster.nodes().getLast();
+    restart(last, () -> last.syncCommitLog("periodic"));
+    try (var lenient = manager("");
+        var strict = manager("require-sync = on")) {
+      var words = last.contactPoint() + " acknowledges writes up to 10000ms before";
+      awaitRisks(lenient, risks -> assertThat(risks).singleElement().asString().contains(words));
+      Awaitility.await()
+          .atMost(LIMIT)
+          .untilAsserted(() -> assertThat(strict.notConnected()).contains("require-sync", words));
+      last.kill();
+      last.syncCommitLog("batch");
+      strict.elected(++term).write("strict", 1, "a node that is down is no reason to refuse");
+    } finally {
+      last.syncCommitLog("batch");
+    }
+  }
+
+  @Test
+  void aRoleThatMayNotReadTheSettingsIsToldWhatToGrant() {
+    cluster.administer("REVOKE SELECT ON system_views.settings FROM skep");
+    try (var manager = manager("").elected(++term)) {
+      manager.write("limited", 1, "written all the same");
+      var grant = "GRANT SELECT ON system_views.settings TO ";
+      awaitRisks(manager, risks -> assertThat(risks).singleElement().asString().contains(grant));
+      cluster.administer(grant + "skep");
+      awaitRisks(manager, risks -> assertThat(risks).isEmpty());
+    }
+  }
+
+  @Test
+  void aNodeWithTheCertificateOfAnotherIsNamedWithTheReason() {
+    var last = cluster.nodes().getLast();
+    restart(last, () -> cluster.certifyAs(2, "127.0.0.9"));
+    try (var manager = manager("")) {
+      awaitRisks(
+          manager,
+          risks ->
+              assertThat(risks)
+                  .singleElement()
+                  .asString()
+                  .contains(last.contactPoint(), "No subject alternative names matching"));
+    } finally {
+      restart(last, () -> cluster.certifyAs(2, "127.0.0.3"));
+    }
+  }
+
+  private static void restart(CassandraServer node, Runnable meanwhile) {
+    node.kill();
+    meanwhile.run();
+    cluster.heal();
+  }
+
+  private static void awaitRisks(TestManager manager, Consumer<List<String>> check) {
+    Awaitility.await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () ->
+                assertThat(manager.journal().cluster().look())
+                    .hasValueSatisfying(
+                        risks -> check.accept(risks.stream().map(ClusterRisk::words).toList())));
+  }
+
+  private static TestManager manager(String line) {
+    var settings =
+        String.join("\n", cluster.settings(KEYSPACE))
+            + "\nskep.cassandra { create-schema = off }\nskep.cassandra { "
+            + line
+            + " }";
+    return new TestManager(
+        cluster.nodes().getFirst(), KEYSPACE, "m1", ConfigFactory.parseString(settings));
+  }
+}
