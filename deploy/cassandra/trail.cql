@@ -7,11 +7,47 @@ CREATE KEYSPACE IF NOT EXISTS skep_trail
   WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
   AND durable_writes = true;
 
--- Each event of the swarm has one row in each of the three tables, with the same columns:
--- `log_index` is its place in the log, `kind` and `id` name the object that changed, and `name` is
--- what the object was called then. `principal` is who caused the event, and `request` the id of the
--- request from which it followed, directly or through other events. `type` is the name of the event,
--- which never changes. `summary` says in words what happened, and `event` has everything as JSON.
+-- Each event of the swarm has one row. `log_index` is its place in the log, and `part` is that number
+-- divided by 5,000, which limits the size of a partition. `kind` and `id` name the object that changed,
+-- and `name` is what the object was called then. `principal` is who caused the event, and `request` the
+-- id of the request from which it followed, directly or through other events. `type` is the name of the
+-- event, which never changes. `summary` says in words what happened, and `event` has everything as
+-- JSON. `day` and `month`, such as '2026-12', are those of the time in UTC.
+CREATE TABLE IF NOT EXISTS skep_trail.audit_log (
+  part bigint,
+  log_index bigint,
+  time timestamp,
+  day date,
+  month text,
+  kind text,
+  id text,
+  name text,
+  principal text,
+  request text,
+  type text,
+  summary text,
+  event text,
+  PRIMARY KEY (part, log_index)
+);
+
+CREATE INDEX IF NOT EXISTS ON skep_trail.audit_log (day) USING 'sai';
+CREATE INDEX IF NOT EXISTS ON skep_trail.audit_log (month) USING 'sai';
+CREATE INDEX IF NOT EXISTS ON skep_trail.audit_log (id) USING 'sai';
+CREATE INDEX IF NOT EXISTS ON skep_trail.audit_log (name) USING 'sai';
+CREATE INDEX IF NOT EXISTS ON skep_trail.audit_log (principal) USING 'sai';
+CREATE INDEX IF NOT EXISTS ON skep_trail.audit_log (request) USING 'sai';
+CREATE INDEX IF NOT EXISTS ON skep_trail.audit_log (type) USING 'sai';
+
+-- The last event that is in `audit_log`, and when it was written to the log. The next leader continues
+-- after it.
+CREATE TABLE IF NOT EXISTS skep_trail.audit_log_progress (
+  trail text PRIMARY KEY,
+  log_index bigint,
+  written_at timestamp
+);
+
+-- The remaining tables are not needed with `skep.trail.wide-tables = off`. The first three have the
+-- same rows as `audit_log`, in partitions whose size has no limit.
 CREATE TABLE IF NOT EXISTS skep_trail.audit_by_object (
   kind text,
   id text,
@@ -26,7 +62,6 @@ CREATE TABLE IF NOT EXISTS skep_trail.audit_by_object (
   PRIMARY KEY ((kind, id), log_index)
 );
 
--- `month` is that of the time in UTC, such as '2026-12'.
 CREATE TABLE IF NOT EXISTS skep_trail.audit_by_principal (
   principal text,
   month text,
@@ -42,7 +77,6 @@ CREATE TABLE IF NOT EXISTS skep_trail.audit_by_principal (
   PRIMARY KEY ((principal, month), log_index)
 );
 
--- `day` is that of the time in UTC.
 CREATE TABLE IF NOT EXISTS skep_trail.audit_by_day (
   day date,
   log_index bigint,
@@ -58,8 +92,7 @@ CREATE TABLE IF NOT EXISTS skep_trail.audit_by_day (
   PRIMARY KEY (day, log_index)
 );
 
--- The last event that is in the tables, and when it was written to the log. The next leader
--- continues after it.
+-- The last event that is in these three tables.
 CREATE TABLE IF NOT EXISTS skep_trail.audit_progress (
   trail text PRIMARY KEY,
   log_index bigint,

@@ -12,10 +12,11 @@ import java.util.Optional;
  *
  * @param cassandra how to connect, with the keyspace of the trail
  * @param ttl how old rows become before Cassandra removes them; empty for no limit
+ * @param wideTables whether to write the tables whose partitions have no limit
  */
-public record TrailConfig(CassandraConfig cassandra, Optional<Duration> ttl) {
+public record TrailConfig(CassandraConfig cassandra, Optional<Duration> ttl, boolean wideTables) {
   /** The highest value that Cassandra accepts. */
-  private static final Duration LONGEST = Duration.ofDays(20 * 365);
+  static final Duration LONGEST = Duration.ofDays(20 * 365);
 
   /** Checks the bounds. */
   public TrailConfig {
@@ -34,7 +35,9 @@ public record TrailConfig(CassandraConfig cassandra, Optional<Duration> ttl) {
     try {
       return Optional.of(
           new TrailConfig(
-              CassandraConfig.of(all).patient().in(own.getString("keyspace")), ttl(own)));
+              CassandraConfig.of(all).patient().in(own.getString("keyspace")),
+              ttl(own),
+              own.getBoolean("wide-tables")));
     } catch (IllegalArgumentException e) {
       throw new ConfigException.BadValue(
           all.getValue("skep.trail").origin(), "skep.trail", e.getMessage(), e);

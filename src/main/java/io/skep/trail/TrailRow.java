@@ -29,6 +29,23 @@ record TrailRow(
   /** The manager that a client was connected to, if that did not lead. */
   private static final String MANAGER = "@[0-9a-z]{25}$";
 
+  /** Cassandra refuses a row of some megabytes, which would stop the trail for good. */
+  private static final int LONGEST_EVENT = 1_000_000;
+
+  private static final int LONGEST_SUMMARY = 100_000;
+
+  /** Cassandra does not index longer texts. */
+  private static final int LONGEST_NAME = 1_000;
+
+  /** Shortens what is too long for Cassandra; the log has all of it. */
+  TrailRow {
+    name = shortened(name, LONGEST_NAME);
+    summary = shortened(summary, LONGEST_SUMMARY);
+    if (event.length() > LONGEST_EVENT) {
+      event = "{\"omittedCharacters\":" + event.length() + "}";
+    }
+  }
+
   /**
    * Describes an event.
    *
@@ -47,6 +64,15 @@ record TrailRow(
         EventNames.of(logged.recorded().event()),
         summary.sentence(),
         EventJson.of(logged).toString());
+  }
+
+  private static String shortened(String text, int most) {
+    if (text.length() <= most) {
+      return text;
+    }
+    // Half of a surrogate pair cannot be encoded.
+    int end = Character.isHighSurrogate(text.charAt(most - 4)) ? most - 4 : most - 3;
+    return text.substring(0, end) + "...";
   }
 
   /** Returns the same text for a client, whichever manager it is connected to. */

@@ -13,13 +13,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** The tables with their prepared statements, for one session. */
+/** Tables that are written together and share a row of progress, for one session. */
 final class TrailTables {
+  /** The events in a partition of {@code audit_log}, which keeps it below 100,000 values. */
+  static final long PART = 5_000;
+
   private static final String TRAIL = "swarm";
   private static final DateTimeFormatter MONTH =
       DateTimeFormatter.ofPattern("uuuu-MM").withZone(ZoneOffset.UTC);
+  private static final List<String> COLUMNS =
+      List.of(
+          "log_index",
+          "time",
+          "kind",
+          "id",
+          "name",
+          "principal",
+          "request",
+          "type",
+          "summary",
+          "event");
 
   /**
    * How far the trail was written.
@@ -29,45 +45,62 @@ final class TrailTables {
    */
   record Progress(long index, Instant writtenAt) {}
 
+  /** The insert for one table, and what sets the columns that only this table has. */
+  private record Insert(
+      PreparedStatement statement,
+      BiFunction<BoundStatementBuilder, TrailRow, BoundStatementBuilder> own) {}
+
   private final CqlSession session;
-  private final String keyspace;
-  private final PreparedStatement byObject;
-  private final PreparedStatement byPrincipal;
-  private final PreparedStatement byDay;
+  private final String progressTable;
+  private final List<Insert> inserts;
   private final PreparedStatement progress;
 
-  TrailTables(CqlSession session, String keyspace) {
+  private TrailTables(CqlSession session, String progressTable, Insert... inserts) {
     this.session = session;
-    this.keyspace = keyspace;
-    this.byObject = insert("audit_by_object", "");
-    this.byPrincipal = insert("audit_by_principal", "month");
-    this.byDay = insert("audit_by_day", "day");
+    this.progressTable = progressTable;
+    this.inserts = List.of(inserts);
     this.progress =
         session.prepare(
-            "INSERT INTO %s.audit_progress (trail, log_index, written_at) VALUES (?, ?, ?)"
-                .formatted(keyspace));
+            "INSERT INTO %s (trail, log_index, written_at) VALUES (?, ?, ?)"
+                .formatted(progressTable));
   }
 
-  /** Prepares an insert of all columns of a row, and of one that only this table has. */
-  private PreparedStatement insert(String table, String own) {
-    List<String> columns =
-        Stream.of(
-                own,
-                "log_index",
-                "time",
-                "kind",
-                "id",
-                "name",
-                "principal",
-                "request",
-                "type",
-                "summary",
-                "event")
-            .filter(column -> !column.isEmpty())
-            .toList();
+  /** The table {@code audit_log}. */
+  static TrailTables bounded(CqlSession session, String keyspace) {
+    return new TrailTables(
+        session,
+        keyspace + ".audit_log_progress",
+        new Insert(
+            insert(session, keyspace + ".audit_log", "part", "day", "month"),
+            (bound, row) -> month(day(bound, row), row).setLong("part", row.index() / PART)));
+  }
+
+  /**
+   * The tables with a partition for each object, for each principal and month, and for each day.
+   */
+  static TrailTables wide(CqlSession session, String keyspace) {
+    return new TrailTables(
+        session,
+        keyspace + ".audit_progress",
+        new Insert(insert(session, keyspace + ".audit_by_object"), (bound, row) -> bound),
+        new Insert(insert(session, keyspace + ".audit_by_principal", "month"), TrailTables::month),
+        new Insert(insert(session, keyspace + ".audit_by_day", "day"), TrailTables::day));
+  }
+
+  private static BoundStatementBuilder month(BoundStatementBuilder bound, TrailRow row) {
+    return bound.setString("month", MONTH.format(row.time()));
+  }
+
+  private static BoundStatementBuilder day(BoundStatementBuilder bound, TrailRow row) {
+    return bound.setLocalDate("day", LocalDate.ofInstant(row.time(), ZoneOffset.UTC));
+  }
+
+  /** Prepares an insert of all columns of a row, and of those that only this table has. */
+  private static PreparedStatement insert(CqlSession session, String table, String... own) {
+    List<String> columns = Stream.concat(Stream.of(own), COLUMNS.stream()).toList();
     return session.prepare(
-        "INSERT INTO %s.%s (%s) VALUES (:%s) USING TTL :ttl"
-            .formatted(keyspace, table, String.join(", ", columns), String.join(", :", columns)));
+        "INSERT INTO %s (%s) VALUES (:%s) USING TTL :ttl"
+            .formatted(table, String.join(", ", columns), String.join(", :", columns)));
   }
 
   /** Returns how far the trail was written; empty if it was not begun. */
@@ -75,8 +108,8 @@ final class TrailTables {
     Row row =
         session
             .execute(
-                "SELECT log_index, written_at FROM %s.audit_progress WHERE trail = '%s'"
-                    .formatted(keyspace, TRAIL))
+                "SELECT log_index, written_at FROM %s WHERE trail = '%s'"
+                    .formatted(progressTable, TRAIL))
             .one();
     Instant writtenAt = row == null ? null : row.getInstant("written_at");
     return row == null || writtenAt == null
@@ -95,11 +128,8 @@ final class TrailTables {
    * @param ttl the seconds after which Cassandra removes it; empty for what the tables say
    */
   Stream<CompletionStage<AsyncResultSet>> write(TrailRow row, OptionalInt ttl) {
-    return Stream.of(
-            bind(byObject, row, ttl),
-            bind(byPrincipal, row, ttl).setString("month", MONTH.format(row.time())),
-            bind(byDay, row, ttl)
-                .setLocalDate("day", LocalDate.ofInstant(row.time(), ZoneOffset.UTC)))
+    return inserts.stream()
+        .map(insert -> insert.own().apply(bind(insert.statement(), row, ttl), row))
         .map(statement -> session.executeAsync(statement.build()));
   }
 

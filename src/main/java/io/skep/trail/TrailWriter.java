@@ -2,6 +2,7 @@ package io.skep.trail;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.StoredEvent;
@@ -13,7 +14,6 @@ import io.skep.state.SwarmView;
 import io.skep.state.history.EventHistory;
 import io.skep.trail.TrailTables.Progress;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TrailWriter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(TrailWriter.class);
-  private static final String SCHEMA = "/io/skep/trail/trail.cql";
 
   /** How many events are in memory at once. */
   private static final int PAGE = 64;
@@ -47,8 +46,13 @@ final class TrailWriter implements Runnable {
   private final EventHistory history;
   private final LiveView live;
   private final InstantSource clock;
+  private Lifetimes lifetimes;
+  private String lastFailure = "";
   private int failures;
   private boolean writing;
+
+  /** Tables, and the last event that they had when this writer connected. */
+  private record Target(TrailTables tables, long after) {}
 
   TrailWriter(TrailConfig config, EventLog log, LiveView live, InstantSource clock) {
     this.config = config;
@@ -56,6 +60,7 @@ final class TrailWriter implements Runnable {
     this.history = new EventHistory(log);
     this.live = live;
     this.clock = clock;
+    this.lifetimes = Lifetimes.of(config.ttl());
   }
 
   @Override
@@ -72,27 +77,54 @@ final class TrailWriter implements Runnable {
   /** Writes until something fails. Returns false if another attempt cannot succeed. */
   private boolean isToBeContinued() throws InterruptedException {
     try (CqlSession session = connect()) {
-      TrailTables tables = new TrailTables(session, config.cassandra().keyspace());
-      Optional<Progress> before = tables.progress();
-      if (before.isPresent() && !isOfThisLog(before.get())) {
-        LOG.error(
-            "the audit trail is not written: keyspace {} has that of another swarm (expected: one"
-                + " of its own: another name in skep.trail.keyspace, or the old keyspace dropped)",
-            config.cassandra().keyspace());
-        return false;
+      if (config.cassandra().createSchema()) {
+        TrailSchema.create(session, config);
       }
-      follow(tables, before.map(Progress::index).orElse(0L));
+      List<Target> targets = new ArrayList<>();
+      for (TrailTables tables : tables(session)) {
+        Optional<Progress> before = tables.progress();
+        if (before.isPresent() && !isOfThisLog(before.get())) {
+          LOG.error(
+              "the audit trail is not written: keyspace {} has that of another swarm (expected: one"
+                  + " of its own: another name in skep.trail.keyspace, or the old keyspace dropped)",
+              config.cassandra().keyspace());
+          return false;
+        }
+        targets.add(new Target(tables, before.map(Progress::index).orElse(0L)));
+      }
+      follow(targets);
     } catch (IOException
         | DriverException
         | ExecutionException
         | JournalUnavailableException failure) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
       failed(failure);
     }
     return true;
   }
 
+  /** A keyspace that an earlier release's script has created has only the wide tables. */
+  private List<TrailTables> tables(CqlSession session) {
+    String keyspace = config.cassandra().keyspace();
+    if (!config.wideTables()) {
+      return List.of(TrailTables.bounded(session, keyspace));
+    }
+    TrailTables wide = TrailTables.wide(session, keyspace);
+    try {
+      return List.of(wide, TrailTables.bounded(session, keyspace));
+    } catch (QueryValidationException missing) {
+      LOG.warn(
+          "the audit trail is written only to tables whose partitions have no limit ({}): run"
+              + " trail.cql again",
+          missing.getMessage());
+      return List.of(wide);
+    }
+  }
+
   private CqlSession connect() throws IOException, InterruptedException, ExecutionException {
-    CompletionStage<CqlSession> opened = CassandraSessions.connect(config.cassandra(), SCHEMA);
+    CompletionStage<CqlSession> opened = CassandraSessions.open(config.cassandra());
     try {
       return await(opened);
     } catch (InterruptedException ended) {
@@ -109,15 +141,15 @@ final class TrailWriter implements Runnable {
         .isPresent();
   }
 
-  private void follow(TrailTables tables, long after)
-      throws InterruptedException, ExecutionException {
+  private void follow(List<Target> targets) throws InterruptedException, ExecutionException {
+    long after = targets.stream().mapToLong(Target::after).min().orElseThrow();
     RequestOfEvent requests = new RequestOfEvent(history);
     SwarmView view = history.before(live, after + 1);
     while (true) {
       await(live.reached(view.index() + 1));
       long begun = System.nanoTime();
       List<LoggedEvent> page = history.after(view.index(), PAGE);
-      view = write(tables, requests, view, page);
+      view = write(targets, requests, view, page);
       succeeded(view.index());
       SwarmView newest = live.current();
       if (newest.index() == view.index()) {
@@ -131,17 +163,19 @@ final class TrailWriter implements Runnable {
 
   /** Writes a page and returns the view after it. */
   private SwarmView write(
-      TrailTables tables, RequestOfEvent requests, SwarmView before, List<LoggedEvent> page)
+      List<Target> targets, RequestOfEvent requests, SwarmView before, List<LoggedEvent> page)
       throws InterruptedException, ExecutionException {
     List<CompletableFuture<?>> written = new ArrayList<>();
     SwarmView view = before;
     for (LoggedEvent event : page) {
       String request = requests.find(event);
-      OptionalInt ttl = ttl(event.recorded().meta().time());
-      boolean isExpired = ttl.isPresent() && ttl.getAsInt() < 1;
-      if (!isExpired && !(event.recorded().event() instanceof EmptiedEvent)) {
-        tables
-            .write(TrailRow.of(view, event, request), ttl)
+      Instant time = event.recorded().meta().time();
+      Instant now = clock.instant();
+      if (!lifetimes.isOver(time, now) && !(event.recorded().event() instanceof EmptiedEvent)) {
+        TrailRow row = TrailRow.of(view, event, request);
+        OptionalInt ttl = lifetimes.seconds(time, now);
+        lacking(targets, event.index()).stream()
+            .flatMap(tables -> tables.write(row, ttl))
             .map(CompletionStage::toCompletableFuture)
             .forEach(written::add);
       }
@@ -149,27 +183,31 @@ final class TrailWriter implements Runnable {
     }
     await(CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)));
     StoredEvent last = log.get(view.index()).orElseThrow();
-    await(tables.store(new Progress(last.index(), last.writtenAt())));
+    for (TrailTables tables : lacking(targets, last.index())) {
+      await(tables.store(new Progress(last.index(), last.writtenAt())));
+    }
     return view;
   }
 
-  /** Returns how many seconds are left for an event of this time; empty for no limit. */
-  private OptionalInt ttl(Instant time) {
-    return config
-        .ttl()
-        .map(
-            ttl ->
-                OptionalInt.of((int) Duration.between(clock.instant(), time.plus(ttl)).toSeconds()))
-        .orElse(OptionalInt.empty());
+  private static List<TrailTables> lacking(List<Target> targets, long index) {
+    return targets.stream().filter(each -> each.after() < index).map(Target::tables).toList();
   }
 
   private void failed(Exception failure) {
     writing = false;
-    if (failures++ == 0) {
+    failures++;
+    String reason = CassandraSessions.reason(failure);
+    if (Lifetimes.isBeyondHorizon(reason) && lifetimes.horizon().equals(Instant.MAX)) {
+      lifetimes = new Lifetimes(config.ttl(), Lifetimes.DEFAULT_HORIZON);
       LOG.warn(
-          "the audit trail in {} is not written for now: {}",
-          config.cassandra().place(),
-          CassandraSessions.reason(failure));
+          "{} cannot expire rows after January 2038, so the audit trail keeps such rows without"
+              + " a limit (expected: a shorter skep.trail.ttl, or storage_compatibility_mode: NONE"
+              + " in cassandra.yaml)",
+          config.cassandra().place());
+    } else if (!reason.equals(lastFailure)) {
+      lastFailure = reason;
+      LOG.warn(
+          "the audit trail in {} is not written for now: {}", config.cassandra().place(), reason);
     }
   }
 
@@ -177,6 +215,7 @@ final class TrailWriter implements Runnable {
     if (!writing) {
       writing = true;
       failures = 0;
+      lastFailure = "";
       LOG.info(
           "writes the audit trail to keyspace {}, now up to event {}",
           config.cassandra().keyspace(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.retention.HistoryRemoved;
@@ -58,10 +59,10 @@ final class AuditTrailTest {
 
   private final LiveView view = new LiveView();
   private final InMemoryCommands commands = new InMemoryCommands(view);
-  private final CassandraConfig cassandra =
-      CassandraConfig.of(
-          CassandraSettings.own(server, CassandraSettings.keyspace())
-              .withFallback(ConfigFactory.load()));
+  private final Config settings =
+      CassandraSettings.own(server, CassandraSettings.keyspace())
+          .withFallback(ConfigFactory.load());
+  private final CassandraConfig cassandra = CassandraConfig.of(settings).patient();
   private final AuditTrail trail = trail();
   private CqlSession session;
 
@@ -79,10 +80,11 @@ final class AuditTrailTest {
 
   @BeforeEach
   void connect() throws IOException {
-    session =
-        CassandraSessions.connect(cassandra, "/io/skep/trail/trail.cql")
-            .toCompletableFuture()
-            .join();
+    session = CassandraSessions.open(cassandra).toCompletableFuture().join();
+    // As a release has left it.
+    TrailSchema.statements(new TrailConfig(cassandra, Optional.empty(), true)).stream()
+        .filter(statement -> !statement.contains(".audit_log"))
+        .forEach(session::execute);
   }
 
   @AfterEach
@@ -158,7 +160,7 @@ final class AuditTrailTest {
   void theTablesOfAnotherSwarmAreLeftAlone() {
     writeMany(2);
     trail.lead();
-    Awaitility.await().until(() -> progress() == 2);
+    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> progress() == 2);
     trail.follow();
 
     LiveView others = new LiveView();
@@ -167,7 +169,7 @@ final class AuditTrailTest {
       create(another, "other" + i, NOON.plusSeconds(i + 100), Cause.command("r", "test"));
     }
     new TrailWriter(
-            new TrailConfig(cassandra, Optional.empty()),
+            new TrailConfig(cassandra, Optional.empty(), true),
             new InMemoryLog(another),
             others,
             InstantSource.fixed(NOON))
@@ -188,6 +190,47 @@ final class AuditTrailTest {
     assertThat(rows.getFirst().getInt("left")).isBetween(1_600, 1_800);
   }
 
+  /** Cassandra 5 refuses such a row by default, which stopped the trail for good. */
+  @Test
+  void aRowThatWouldExpireAfter2038IsKept() {
+    writeMany(2);
+    AuditTrail limited = trail(Optional.of(Duration.ofDays(19 * 365)));
+    limited.lead();
+    awaitRows(2);
+    limited.follow();
+    assertThat(one("SELECT TTL(summary) AS left FROM %s.audit_by_day").isNull("left")).isTrue();
+  }
+
+  @Test
+  void theKeyspaceOfAReleaseIsWrittenAsItIsAndGetsItsHistoryInTheBoundedTableLater() {
+    writeMany(70);
+    var untouched =
+        CassandraConfig.of(
+            ConfigFactory.parseString("skep.cassandra.create-schema = off").withFallback(settings));
+    AuditTrail before = trail(new TrailConfig(untouched.patient(), Optional.empty(), true));
+    before.lead();
+    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> progress() == 70);
+    before.follow();
+
+    writeMany(5);
+    trail.lead();
+    awaitRows(75);
+    awaitFound("day = '" + DAY + "'", 75);
+    awaitFound("principal = 'user:alice(1000)' AND month = '2026-12'", 75);
+    awaitFound("name = 'c3' AND id = 'c3' AND request = 'r3' AND type = 'config-created'", 1);
+  }
+
+  @Test
+  void withoutWideTablesNoPartitionOutgrowsItsLimit() {
+    writeMany((int) TrailTables.PART + 10);
+    AuditTrail bounded = trail(new TrailConfig(cassandra, Optional.empty(), false));
+    bounded.lead();
+    awaitFound("part = 1", 11);
+    awaitFound("part = 0", (int) TrailTables.PART - 1);
+    bounded.follow();
+    assertThat(rows("SELECT log_index FROM %s.audit_by_day")).isEmpty();
+  }
+
   /** The trail may be turned on when the log has lost some of its content already. */
   @Test
   void eventsWithoutContentAreLeftOut() {
@@ -197,7 +240,7 @@ final class AuditTrailTest {
         new Meta(NOON, Principal.system("retention"), Cause.command("r", "retention")));
     AuditTrail late =
         new AuditTrail(
-            Optional.of(new TrailConfig(cassandra, Optional.empty())),
+            Optional.of(new TrailConfig(cassandra, Optional.empty(), true)),
             new TrimmedLog(new InMemoryLog(commands)),
             view,
             InstantSource.fixed(NOON));
@@ -246,11 +289,12 @@ final class AuditTrailTest {
   }
 
   private AuditTrail trail(Optional<Duration> ttl) {
+    return trail(new TrailConfig(cassandra, ttl, true));
+  }
+
+  private AuditTrail trail(TrailConfig config) {
     return new AuditTrail(
-        Optional.of(new TrailConfig(cassandra, ttl)),
-        new InMemoryLog(commands),
-        view,
-        InstantSource.fixed(NOON));
+        Optional.of(config), new InMemoryLog(commands), view, InstantSource.fixed(NOON));
   }
 
   /** Waits until the table has the events from 1 to this one, and no others. */
@@ -263,6 +307,16 @@ final class AuditTrailTest {
                 assertThat(rows("SELECT log_index FROM %s.audit_by_day WHERE day = '" + DAY + "'"))
                     .extracting(row -> row.getLong("log_index"))
                     .containsExactlyElementsOf(LongStream.rangeClosed(1, count).boxed().toList()));
+  }
+
+  private void awaitFound(String condition, int count) {
+    Awaitility.await()
+        .atMost(5, TimeUnit.MINUTES)
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreExceptionsInstanceOf(DriverException.class)
+        .until(
+            () -> rows("SELECT log_index FROM %s.audit_log WHERE " + condition).size(),
+            found -> found == count);
   }
 
   private long progress() {

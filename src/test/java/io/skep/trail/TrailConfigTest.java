@@ -21,10 +21,13 @@ final class TrailConfigTest {
   void everyKeyTakesEffect() {
     TrailConfig unlimited = TrailConfig.of(over("enabled = on")).orElseThrow();
     assertThat(unlimited.ttl()).isEmpty();
+    assertThat(unlimited.wideTables()).isTrue();
     assertThat(unlimited.cassandra().keyspace()).isEqualTo("skep_trail");
 
     TrailConfig trail =
-        TrailConfig.of(over("enabled = on, keyspace = audit, ttl = 365d")).orElseThrow();
+        TrailConfig.of(over("enabled = on, keyspace = audit, ttl = 365d, wide-tables = off"))
+            .orElseThrow();
+    assertThat(trail.wideTables()).isFalse();
     assertThat(trail.ttl()).contains(Duration.ofDays(365));
     assertThat(trail.cassandra().keyspace()).isEqualTo("audit");
     assertThat(trail.cassandra().contactPoints()).containsExactly("127.0.0.1:9042");
@@ -41,6 +44,18 @@ final class TrailConfigTest {
   void theTablesOfTheProgramAreThoseThatOperatorsCreate() {
     assertThat(Path.of("deploy/cassandra/trail.cql"))
         .hasSameTextualContentAs(Path.of("src/main/resources/io/skep/trail/trail.cql"));
+  }
+
+  @Test
+  void onlyTheWantedTablesAreCreatedAndAllInTheConfiguredKeyspace() {
+    var all = TrailConfig.of(over("enabled = on, keyspace = audit")).orElseThrow();
+    assertThat(TrailSchema.statements(all))
+        .noneMatch(statement -> statement.contains("skep_trail"))
+        .anyMatch(statement -> statement.contains("audit.audit_by_day"));
+    var bounded = TrailConfig.of(over("enabled = on, wide-tables = off")).orElseThrow();
+    assertThat(TrailSchema.statements(bounded).stream().skip(1))
+        .isNotEmpty()
+        .allMatch(statement -> statement.contains("skep_trail.audit_log"));
   }
 
   private static void assertRefused(String line, String words) {
