@@ -70,7 +70,7 @@ install_missing() {
     elif [ "$package" = "openjdk-$need-jdk-headless" ]; then
       continue # the build downloads one
     elif [ "$package" = openjdk-17-jre-headless ]; then
-      say "$(system) has no $package: the tests against Cassandra are skipped"
+      say "$(system) has no $package, which Cassandra needs; without a Java 17 its tests are skipped"
     else
       die "$(system) has no package $package.$(java_by_hand)"
     fi

@@ -1,30 +1,34 @@
 # Creates a swarm of one node with a sample service, and installs and starts what this needs. Can be
 # run again at any time: existing parts are kept.
 
+. "$sources/cassandra.sh"
+
 default_engine=unix:///var/run/docker.sock
 
 step() { printf '\n==> %s\n' "$*"; }
 
 quickstart_usage() {
   cat <<'EOF'
-Usage: skep quickstart [--engine unix:///PATH] [--yes]
+Usage: skep quickstart [--engine unix:///PATH] [--journal raft|cassandra] [--yes]
 
 Builds Skep if needed, finds a Docker Engine (--engine, DOCKER_HOST or the default socket; as root,
 installs and starts one if there is none), starts the daemon in the background, creates a swarm of
 one node and deploys a sample service. Can be run again: existing parts are kept.
 
   --engine SOCKET   the Docker Engine that runs the containers
+  --journal KIND    where a new swarm keeps its events: raft (the default), or cassandra, for which
+                    a Cassandra is downloaded and started on loopback
   --yes             go on although the engine is in use
   --data-dir DIR    Skep's data directory    (root: /var/lib/skep)
   --host SOCKET     the socket of Skep's API (root: unix:///run/skep/skep.sock)
 
-'skep stop' (with the same --host) stops that daemon; the containers keep running.
+'skep stop' (with the same --host) stops that daemon and its Cassandra; the containers keep running.
 EOF
 }
 
 # Sets data_dir, host, engine, pid_file and log_file. The defaults depend on the user.
 quickstart_arguments() {
-  engine='' agreed=''
+  engine='' agreed='' journal=''
   if is_root; then
     data_dir=/var/lib/skep host=unix:///run/skep/skep.sock
   else
@@ -33,7 +37,7 @@ quickstart_arguments() {
   fi
   while [ $# -gt 0 ]; do
     case $1 in
-      --engine | --data-dir | --host) [ $# -ge 2 ] || die "$1 needs a value" ;;
+      --engine | --data-dir | --host | --journal) [ $# -ge 2 ] || die "$1 needs a value" ;;
     esac
     case $1 in
       --engine) engine=$2 && shift 2 ;;
@@ -42,16 +46,34 @@ quickstart_arguments() {
       --data-dir=*) data_dir=${1#*=} && shift ;;
       --host) host=$2 && shift 2 ;;
       --host=*) host=${1#*=} && shift ;;
+      --journal) journal=$2 && shift 2 ;;
+      --journal=*) journal=${1#*=} && shift ;;
       -y | --yes) agreed=1 && shift ;;
       -h | --help) quickstart_usage && exit 0 ;;
       *) die "unknown argument: $1 (see 'skep quickstart --help')" ;;
     esac
   done
   case $host in unix:///*) ;; *) die "--host: $host (expected: unix:///PATH)" ;; esac
+  case $journal in '' | raft | cassandra) ;; *) die "--journal: $journal (expected: raft or cassandra)" ;; esac
   socket=${host#unix://}
   run_dir=$(dirname "$socket")
   pid_file=$run_dir/$(basename "$socket" .sock).pid
   log_file=$data_dir/daemon.log
+  cassandra_paths
+}
+
+# Sets journal to that of an earlier run, and refuses another one.
+choose_journal() {
+  before=raft
+  [ ! -f "$cassandra_settings" ] || before=cassandra
+  : "${journal:=$before}"
+  [ "$journal" != "$before" ] || return 0
+  if [ "$before" = cassandra ] || [ -f "$data_dir/swarm/state.json" ]; then
+    die "--journal $journal: $data_dir was set up with another journal (expected: no --journal, or another --data-dir and --host)"
+  fi
+  if daemon_pid || engine_answers "$host"; then
+    die "--journal $journal: a daemon with other settings is running at $host; stop it with '$0 stop'"
+  fi
 }
 
 engine_answers() { timeout 10 docker -H "$1" version --format '{{.Server.Version}}' >/dev/null 2>&1; }
@@ -112,8 +134,9 @@ take_back() {
   eval "$undo" >/dev/null 2>&1
 }
 
-# Whether the package's service is the daemon that was asked for.
+# Whether the package's service is the daemon that was asked for. It starts no Cassandra.
 is_service() {
+  [ "$journal" != cassandra ] && [ ! -f "$cassandra_settings" ] || return 1
   [ "$home" = /usr/lib/skep ] && [ -d /run/systemd/system ] && [ "${engine:-$default_engine}" = "$default_engine" ] &&
     [ "$host" = unix:///run/skep/skep.sock ] && [ "$data_dir" = /var/lib/skep ]
 }
@@ -132,6 +155,7 @@ prepare() {
     exit 1
   fi
   if [ -n "$engine" ]; then confirm_engine; else want_engine; fi
+  [ "$journal" != cassandra ] || want_cassandra
   install_missing
 }
 
@@ -168,6 +192,13 @@ daemon_pid() {
 ready_or_dead() { grep -q '^skep: ready' "$log_file" || ! kill -0 "$started" 2>/dev/null; }
 
 # shellcheck disable=SC2016
+make_folders() {
+  [ -d "$run_dir" ] || on_failure 'rmdir "$run_dir"'
+  [ -d "$data_dir" ] || on_failure 'rm -rf "$data_dir"'
+  mkdir -p "$data_dir" "$run_dir"
+}
+
+# shellcheck disable=SC2016
 start_daemon() {
   if is_service; then
     step "systemctl start skep"
@@ -180,12 +211,11 @@ start_daemon() {
     return
   fi
   step "starting the daemon (log: $log_file)"
-  [ -d "$run_dir" ] || on_failure 'rmdir "$run_dir"'
-  [ -d "$data_dir" ] || on_failure 'rm -rf "$data_dir"'
-  mkdir -p "$data_dir" "$run_dir"
+  make_folders
+  [ "$journal" != cassandra ] || set -- --config "$cassandra_settings"
   [ ! -f "$log_file" ] || mv "$log_file" "$log_file.1"
   : >"$log_file"
-  setsid "$home/skep" daemon --data-dir "$data_dir" --host "$host" --engine "$engine" \
+  setsid "$home/skep" daemon --data-dir "$data_dir" --host "$host" --engine "$engine" "$@" \
     >>"$log_file" 2>&1 </dev/null &
   started=$! # the launcher is replaced by the JVM, which keeps its pid
   echo "$started" >"$pid_file"
@@ -213,6 +243,8 @@ ensure_swarm() {
     on_failure 'docker_skep swarm leave --force'
   fi
   docker_skep node ls
+  # "docker swarm init" cannot show the warnings about the journal.
+  [ "$journal" != cassandra ] || docker_skep info --format '{{range .Swarm.Warnings}}{{println .}}{{end}}'
 }
 
 # Sets image to one that the engine has, one from a registry, or one with this machine's busybox.
@@ -252,6 +284,7 @@ ensure_sample() {
 
 quickstart() {
   quickstart_arguments "$@"
+  choose_journal
   undo=
   trap take_back EXIT
   trap 'exit 130' INT TERM
@@ -263,6 +296,7 @@ quickstart() {
     start_engine
     confirm_engine
   fi
+  [ "$journal" != cassandra ] || start_cassandra
   start_daemon
   ensure_swarm
   ensure_sample
@@ -285,7 +319,15 @@ EOF
 
 stop() {
   quickstart_arguments "$@"
-  if is_service; then systemctl stop skep; else stop_daemon; fi
+  if cassandra_runs; then
+    # The daemon may have ended before.
+    if daemon_pid; then stop_daemon; fi
+    stop_cassandra
+  elif is_service; then
+    systemctl stop skep
+  else
+    stop_daemon
+  fi
   say "stopped; containers keep running"
 }
 

@@ -2,6 +2,7 @@ package io.skep.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.journal.cassandra.CassandraServer;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
@@ -49,6 +50,42 @@ final class QuickstartTest {
   }
 
   @Test
+  @Tag("cassandra")
+  void startsACassandraForTheJournalAndStopsItAgain(EngineHost host) throws Exception {
+    Path folder = Files.createTempDirectory(host.folder(), "quick");
+    // The host has no network to download them.
+    CassandraServer.linkLibraries(host.folder().resolve("cache/skep/toolchain"));
+    DockerCli docker = new DockerCli(URI.create("unix://" + folder + "/skep.sock"), LIMIT);
+    try (AutoCloseable _ = () -> launcher(host, folder, "stop")) {
+      assertThat(launcher(host, folder, "quickstart", "--journal", "cassandra").orThrow())
+          .contains("starting Cassandra", "2/2", "WARNING: Writes to keyspace skep need 1");
+      assertThat(folder.resolve("data/swarm/journal.place")).content().startsWith("cassandra");
+      String doctor =
+          Ran.of(
+                  LIMIT,
+                  host.inside(skep(host, "doctor", "--host", "unix://" + folder + "/skep.sock")))
+              .out();
+      assertThat(doctor).containsPattern("cassandra +warning +Writes to keyspace skep");
+      String id = docker.ok("service", "ls", "-q");
+
+      launcher(host, folder, "stop").orThrow();
+      assertThat(Ran.of(LIMIT, host.inside(List.of("ss", "-ltn"))).orThrow())
+          .doesNotContain(":19042");
+      assertThat(launcher(host, folder, "quickstart", "--journal=raft").err())
+          .contains("was set up with another journal");
+      assertThat(launcher(host, folder, "quickstart").orThrow())
+          .contains("starting Cassandra", "the swarm is there already");
+      assertThat(docker.ok("service", "ls", "-q")).isEqualTo(id);
+    }
+  }
+
+  @Test
+  void anUnknownJournalIsRefused(EngineHost host) {
+    assertThat(launcher(host, host.folder(), "quickstart", "--journal", "etcd").err())
+        .contains("--journal: etcd (expected: raft or cassandra)");
+  }
+
+  @Test
   void anEngineThatDoesNotAnswerIsNamed(EngineHost host) {
     Ran ran =
         Ran.of(
@@ -78,9 +115,16 @@ final class QuickstartTest {
     assertThat(folder).isEmptyDirectory();
   }
 
-  private static Ran launcher(EngineHost host, Path folder, String command) {
+  private static List<String> skep(EngineHost host, String... command) {
     List<String> line = new ArrayList<>(List.of("env", "SKEP_NO_BUILD=1"));
-    line.addAll(List.of("JAVA_HOME=" + System.getProperty("java.home"), SKEP, command));
+    line.add("XDG_CACHE_HOME=" + host.folder().resolve("cache"));
+    line.addAll(List.of("JAVA_HOME=" + System.getProperty("java.home"), SKEP));
+    line.addAll(List.of(command));
+    return line;
+  }
+
+  private static Ran launcher(EngineHost host, Path folder, String... command) {
+    List<String> line = skep(host, command);
     line.addAll(List.of("--engine", host.engineUri().toString()));
     line.addAll(List.of("--data-dir", folder + "/data"));
     line.addAll(List.of("--host", "unix://" + folder + "/skep.sock"));

@@ -1,0 +1,11 @@
+<!-- The log of Cassandra. Without this file it would log at DEBUG. -->
+<configuration>
+  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder>
+      <pattern>%d %-5level %logger{0} %msg%n</pattern>
+    </encoder>
+  </appender>
+  <root level="INFO">
+    <appender-ref ref="out"/>
+  </root>
+</configuration>
