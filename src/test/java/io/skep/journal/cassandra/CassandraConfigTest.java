@@ -24,6 +24,7 @@ final class CassandraConfigTest {
           "skep",
           false,
           3,
+          false,
           Optional.empty(),
           Optional.empty(),
           Duration.ofSeconds(2),
@@ -44,7 +45,7 @@ final class CassandraConfigTest {
             skep.cassandra {
               contact-points = ["a:1", "b:2"], datacenter = dc, keyspace = k, create-schema = on
               replication-factor = 2, credentials-file = /c, request-timeout = 1s, poll = 2s
-              hold-for = 4s, waiting-bytes = 5
+              require-sync = on, hold-for = 4s, waiting-bytes = 5
               tls {
                 enabled = on, ca-file = /ca, certificate-file = /cert, key-file = /key
                 check-host = off
@@ -59,6 +60,7 @@ final class CassandraConfigTest {
                 "k",
                 true,
                 2,
+                true,
                 Optional.of(Path.of("/c")),
                 Optional.of(
                     new TlsFiles(
@@ -77,7 +79,7 @@ final class CassandraConfigTest {
                 .map(java.util.Map.Entry::getKey)
                 .collect(Collectors.toSet()))
         .as("the keys of the reference, all of them above")
-        .hasSize(15);
+        .hasSize(16);
   }
 
   @Test
