@@ -133,12 +133,16 @@ final class TrailWriter implements Runnable {
     }
   }
 
-  /** Whether the log has the event up to which the tables were written. */
+  /**
+   * Whether the log has the event up to which the tables were written. If this swarm was restored
+   * as a separate one, the events that it was restored from show the other swarm's trail.
+   */
   private boolean isOfThisLog(Progress progress) {
-    return log.get(progress.index())
-        .map(StoredEvent::writtenAt)
-        .filter(progress.writtenAt()::equals)
-        .isPresent();
+    return progress.index() > live.current().separatedAfter()
+        && log.get(progress.index())
+            .map(StoredEvent::writtenAt)
+            .filter(progress.writtenAt()::equals)
+            .isPresent();
   }
 
   private void follow(List<Target> targets) throws InterruptedException, ExecutionException {
@@ -183,8 +187,10 @@ final class TrailWriter implements Runnable {
     }
     await(CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)));
     StoredEvent last = log.get(view.index()).orElseThrow();
-    for (TrailTables tables : lacking(targets, last.index())) {
-      await(tables.store(new Progress(last.index(), last.writtenAt())));
+    if (last.index() > live.current().separatedAfter()) {
+      for (TrailTables tables : lacking(targets, last.index())) {
+        await(tables.store(new Progress(last.index(), last.writtenAt())));
+      }
     }
     return view;
   }

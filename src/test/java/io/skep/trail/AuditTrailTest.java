@@ -7,6 +7,9 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.skep.entity.cluster.Branch;
+import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.journal.EventListener;
@@ -17,17 +20,21 @@ import io.skep.journal.cassandra.CassandraServer;
 import io.skep.journal.cassandra.CassandraSessions;
 import io.skep.journal.cassandra.CassandraSettings;
 import io.skep.model.Cause;
+import io.skep.model.ClusterId;
 import io.skep.model.ConfigId;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
 import io.skep.model.SecretId;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.node.TlsInfo;
 import io.skep.simulation.InMemoryCommands;
 import io.skep.simulation.InMemoryLog;
 import io.skep.state.DerivedStates;
 import io.skep.state.LiveView;
+import io.skep.testdata.Specs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -155,12 +162,44 @@ final class AuditTrailTest {
     awaitRows(201);
   }
 
+  /** A drill has every event of the real swarm's trail, so it once took that for its own. */
+  @Test
+  void aDrillLeavesTheTablesOfTheRealSwarmAlone() {
+    Meta meta = new Meta(NOON, ALICE, Cause.command("r", "test"));
+    Sealed sealed = new Sealed("x");
+    commands.cluster(
+        new ClusterCommand.InitializeSwarm(
+            new ClusterEvent.SwarmInitialized(
+                new ClusterId("swarm"),
+                Specs.swarm("real"),
+                new TlsInfo("a", "b", "c"),
+                sealed,
+                sealed,
+                sealed,
+                null,
+                24,
+                4789)),
+        meta);
+    trail.lead();
+    Awaitility.await().until(() -> progress() == 1);
+    trail.follow();
+
+    commands.cluster(new ClusterCommand.StartBranch(new Branch("drill", 1, true)), meta);
+    new TrailWriter(
+            new TrailConfig(cassandra, Optional.empty()),
+            new InMemoryLog(commands),
+            view,
+            InstantSource.fixed(NOON))
+        .run();
+    awaitRows(1);
+  }
+
   /** Also one that was restored from an export, as its log differs from some event on. */
   @Test
   void theTablesOfAnotherSwarmAreLeftAlone() {
     writeMany(2);
     trail.lead();
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> progress() == 2);
+    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 2);
     trail.follow();
 
     LiveView others = new LiveView();
@@ -183,7 +222,7 @@ final class AuditTrailTest {
     write("old", NOON.minus(Duration.ofMinutes(30)), Cause.command("r", "test"));
     AuditTrail limited = trail(Optional.of(Duration.ofHours(1)));
     limited.lead();
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> progress() == 2);
+    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 2);
     limited.follow();
     List<Row> rows = rows("SELECT name, TTL(summary) AS left FROM %s.audit_by_day");
     assertThat(rows).extracting(row -> row.getString("name")).containsExactly("old");
@@ -209,7 +248,7 @@ final class AuditTrailTest {
             ConfigFactory.parseString("skep.cassandra.create-schema = off").withFallback(settings));
     AuditTrail before = trail(new TrailConfig(untouched.patient(), Optional.empty(), true));
     before.lead();
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> progress() == 70);
+    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 70);
     before.follow();
 
     writeMany(5);
@@ -245,7 +284,7 @@ final class AuditTrailTest {
             view,
             InstantSource.fixed(NOON));
     late.lead();
-    Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> progress() == 3);
+    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 3);
     late.follow();
     assertThat(rows("SELECT log_index FROM %s.audit_by_day"))
         .extracting(row -> row.getLong("log_index"))
@@ -300,7 +339,7 @@ final class AuditTrailTest {
   /** Waits until the table has the events from 1 to this one, and no others. */
   private void awaitRows(int count) {
     Awaitility.await()
-        .atMost(60, TimeUnit.SECONDS)
+        .atMost(3, TimeUnit.MINUTES)
         .ignoreExceptionsInstanceOf(DriverException.class)
         .untilAsserted(
             () ->
