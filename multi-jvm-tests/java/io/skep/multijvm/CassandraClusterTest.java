@@ -39,6 +39,7 @@ final class CassandraClusterTest {
   private static Rounds rounds;
 
   @BeforeAll
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   static void threeManagersJoin() throws IOException {
     swarm = Swarm.onCassandraCluster(3, 3, 0);
     rounds = Rounds.on(swarm, SEED);

@@ -260,7 +260,7 @@ public final class Daemon implements AutoCloseable {
     SystemRoutes.add(
         routes,
         engineProxy,
-        new SwarmInfoSection(host, health::troubles),
+        new SwarmInfoSection(host, () -> CassandraChecks.warnings(host, health.troubles())),
         new LoggedSwarmEvents(host),
         Release.CURRENT.version(),
         Clock.systemUTC());

@@ -111,6 +111,7 @@ final class Doctor {
                                   gossip(view, node.gossipPeers()),
                                   versions(UpgradeStatus.of(view)))));
             });
+    checks.addAll(CassandraChecks.of(host));
     return ApiResponse.json(
         200,
         new Report(

@@ -183,6 +183,11 @@ public final class CassandraJournal implements SwarmJournal {
     taken = listener;
   }
 
+  /** What is known about the risks of the cluster that holds the events. */
+  public ClusterWatch cluster() {
+    return ClusterWatch.get(system);
+  }
+
   Sealing sealing() {
     return sealing;
   }

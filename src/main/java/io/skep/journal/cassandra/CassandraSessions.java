@@ -54,7 +54,7 @@ public final class CassandraSessions implements CqlSessionProvider {
   private void attempt(CompletableFuture<CqlSession> connected) {
     CompletionStage<CqlSession> tried;
     try {
-      tried = connect(config, mayFound, config.requireSync(), watch::begin);
+      tried = connect(config, mayFound, config.requireSync(), this::examine);
     } catch (IOException | RuntimeException e) {
       tried = CompletableFuture.failedFuture(e);
     }
@@ -67,6 +67,14 @@ public final class CassandraSessions implements CqlSessionProvider {
                 again(connected, error);
               }
             });
+  }
+
+  /** The risks of a new swarm are known when {@code docker swarm init} returns. */
+  private void examine(ClusterSurvey survey) {
+    watch.begin(survey);
+    if (mayFound) {
+      var _ = watch.look();
+    }
   }
 
   private void again(CompletableFuture<CqlSession> connected, Throwable error) {

@@ -64,10 +64,9 @@ public final class ClusterWatch implements Extension {
     }
   }
 
-  /** Looks for the first time, and goes on in the background until the session is closed. */
+  /** Looks in the background, from now on until the session is closed. */
   void begin(ClusterSurvey connected) {
     survey = connected;
-    var _ = look();
     var thread = Thread.ofVirtual().name("cassandra-watch").start(this::repeat);
     var _ = connected.session().closeFuture().thenRun(thread::interrupt);
   }
@@ -75,8 +74,8 @@ public final class ClusterWatch implements Extension {
   private void repeat() {
     try {
       while (true) {
-        Thread.sleep(PERIOD);
         var _ = look();
+        Thread.sleep(PERIOD);
       }
     } catch (InterruptedException closed) {
       survey = null;

@@ -3,6 +3,7 @@ package io.skep.journal.cassandra;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
 import com.datastax.oss.driver.api.core.metadata.NodeStateListenerBase;
+import com.datastax.oss.driver.api.core.session.Session;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -23,14 +24,26 @@ final class NodeOutages extends NodeStateListenerBase {
 
   private final Optional<NodeTls> tls;
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
+  private volatile boolean ready;
 
   NodeOutages(Optional<NodeTls> tls) {
     this.tls = tls;
   }
 
+  /** A session that does not open at all is reported by whoever has asked for it. */
+  @Override
+  public void onSessionReady(Session session) {
+    ready = true;
+    session.getMetadata().getNodes().values().stream()
+        .filter(node -> node.getState() == NodeState.DOWN)
+        .forEach(this::onDown);
+  }
+
   @Override
   public void onDown(Node node) {
-    Thread.ofVirtual().name("cassandra-node-down").start(() -> report(node));
+    if (ready) {
+      Thread.ofVirtual().name("cassandra-node-down").start(() -> report(node));
+    }
   }
 
   @Override
@@ -39,6 +52,9 @@ final class NodeOutages extends NodeStateListenerBase {
       LOG.info("Cassandra node {} is connected again", address(node));
     }
   }
+
+  @Override
+  public void close() {}
 
   /** The address of a node, for messages. */
   static String address(Node node) {

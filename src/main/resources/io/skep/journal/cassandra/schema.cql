@@ -2,6 +2,7 @@
 --   cqlsh -f schema.cql
 -- Replace `skep` by the keyspace of your configuration, and adapt the datacenter and the replication
 -- factor. Each swarm needs its own keyspace. With 3 replicas, one Cassandra node may be down.
+-- `speculative_retry` and `additional_write_policy` limit the wait for a replica that is frozen.
 CREATE KEYSPACE IF NOT EXISTS skep
   WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
   AND durable_writes = true;
@@ -23,7 +24,8 @@ CREATE TABLE IF NOT EXISTS skep.skep_terms (
   key_check blob STATIC,
   PRIMARY KEY (swarm, term)
 ) WITH CLUSTERING ORDER BY (term DESC)
-  AND read_repair = 'BLOCKING';
+  AND read_repair = 'BLOCKING'
+  AND speculative_retry = 'MIN(99p,50ms)' AND additional_write_policy = 'MIN(99p,50ms)';
 
 -- All events of the swarm in order, with 10,000 indexes in each partition. If an index has several
 -- rows, the one with the term that the index belongs to is valid; the others were written by deposed
@@ -43,7 +45,8 @@ CREATE TABLE IF NOT EXISTS skep.skep_log (
   ser_manifest text,
   payload blob,
   PRIMARY KEY (bucket, log_index, term)
-) WITH read_repair = 'BLOCKING';
+) WITH read_repair = 'BLOCKING'
+  AND speculative_retry = 'MIN(99p,50ms)' AND additional_write_policy = 'MIN(99p,50ms)';
 
 -- The tables of pekko-persistence-cassandra 1.1, as in its documentation.
 CREATE TABLE IF NOT EXISTS skep.messages (
@@ -62,17 +65,17 @@ CREATE TABLE IF NOT EXISTS skep.messages (
   meta blob,
   tags set<text>,
   PRIMARY KEY ((persistence_id, partition_nr), sequence_nr, timestamp)
-);
+) WITH speculative_retry = 'MIN(99p,50ms)' AND additional_write_policy = 'MIN(99p,50ms)';
 
 CREATE TABLE IF NOT EXISTS skep.metadata (
   persistence_id text PRIMARY KEY,
   deleted_to bigint,
   properties map<text, text>
-);
+) WITH speculative_retry = 'MIN(99p,50ms)' AND additional_write_policy = 'MIN(99p,50ms)';
 
 CREATE TABLE IF NOT EXISTS skep.all_persistence_ids (
   persistence_id text PRIMARY KEY
-);
+) WITH speculative_retry = 'MIN(99p,50ms)' AND additional_write_policy = 'MIN(99p,50ms)';
 
 CREATE TABLE IF NOT EXISTS skep.snapshots (
   persistence_id text,
@@ -86,4 +89,5 @@ CREATE TABLE IF NOT EXISTS skep.snapshots (
   meta_ser_manifest text,
   meta blob,
   PRIMARY KEY (persistence_id, sequence_nr)
-) WITH CLUSTERING ORDER BY (sequence_nr DESC);
+) WITH CLUSTERING ORDER BY (sequence_nr DESC)
+  AND speculative_retry = 'MIN(99p,50ms)' AND additional_write_policy = 'MIN(99p,50ms)';

@@ -1,5 +1,7 @@
 package io.skep.journal.cassandra;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.Ran;
 import java.io.IOException;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.Assumptions;
 public final class CassandraServer implements AutoCloseable {
   private static final Path MODULE = Path.of("deploy/launcher/cassandra/pom.xml").toAbsolutePath();
   private static final Path LIBRARIES = Path.of("target/cassandra-lib").toAbsolutePath();
-  private static final Duration START = Duration.ofMinutes(3);
+  private static final Duration START = Duration.ofMinutes(8);
   private static final List<String> EXPORTS =
       List.of(
           "java.base/sun.nio.ch",
@@ -153,7 +155,7 @@ public final class CassandraServer implements AutoCloseable {
     Awaitility.await()
         .alias("Cassandra starts: " + home.resolve("server.log"))
         .atMost(START)
-        .failFast("Cassandra has ended: " + home.resolve("server.log"), () -> !process.isAlive())
+        .failFast(() -> assertThat(isAlive()).withFailMessage(this::log).isTrue())
         .until(this::listens);
   }
 
@@ -307,6 +309,9 @@ public final class CassandraServer implements AutoCloseable {
             "-Xmx384m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            "-Dcassandra.size_recorder_interval=0",
             "-Dcassandra.config=" + home.resolve("cassandra.yaml").toUri(),
             "-Dcassandra-rackdc.properties=" + home.resolve("rackdc.properties").toUri(),
             "-Dlogback.configurationFile=" + home.resolve("logback.xml"),

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.skep.journal.cassandra.CassandraCluster.Access;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -13,17 +14,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The journal on three nodes with passwords, and with certificates that hold only addresses. */
 @Tag("cassandra")
 @Tag("exhaustive")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ThreeNodesTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int WRITES = 100;
   private static final String KEYSPACE = CassandraSettings.keyspace();
   private static CassandraCluster cluster;
   private static long term;
 
   @BeforeAll
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   static void start() {
     cluster = CassandraCluster.onLoopback(3, Access.TLS_AND_PASSWORD);
     var config =
@@ -56,18 +61,7 @@ final class ThreeNodesTest {
 
   @Test
   void aFrozenNodeFailsNoWriteAndNoRead() {
-    try (var manager = manager("").elected(++term)) {
-      manager.write("frozen", 1, "before");
-      cluster.nodes().getFirst().pause();
-      long longest = 0;
-      for (int number = 2; number <= 100; number++) {
-        long begun = System.nanoTime();
-        manager.write("frozen", number, "meanwhile");
-        longest = Math.max(longest, System.nanoTime() - begun);
-      }
-      System.out.println("longest write beside a frozen node: " + longest / 1_000_000 + " ms");
-      assertThat(manager.payloadsOf("frozen")).hasSize(100);
-    }
+    writeBeside("frozen", cluster.nodes().getFirst()::pause);
   }
 
   @Test
@@ -81,8 +75,8 @@ final class ThreeNodesTest {
       Awaitility.await()
           .atMost(LIMIT)
           .untilAsserted(() -> assertThat(strict.notConnected()).contains("require-sync", words));
-      last.kill();
       last.syncCommitLog("batch");
+      writeBeside("dead", last::kill);
       strict.elected(++term).write("strict", 1, "a node that is down is no reason to refuse");
     } finally {
       last.syncCommitLog("batch");
@@ -116,6 +110,28 @@ final class ThreeNodesTest {
     } finally {
       restart(last, () -> cluster.certifyAs(2, "127.0.0.3"));
     }
+  }
+
+  /** Writes and reads before and after a node has failed, and prints the longest times. */
+  private static void writeBeside(String entity, Runnable failure) {
+    try (var manager = manager("").elected(++term)) {
+      long before = longestMillis(manager, entity, 1);
+      failure.run();
+      long after = longestMillis(manager, entity, 1 + WRITES);
+      System.out.printf(
+          "longest write: %d ms, and %d ms beside a %s node%n", before, after, entity);
+      assertThat(manager.payloadsOf(entity)).hasSize(2 * WRITES);
+    }
+  }
+
+  private static long longestMillis(TestManager manager, String entity, int from) {
+    long longest = 0;
+    for (int number = from; number < from + WRITES; number++) {
+      long begun = System.nanoTime();
+      manager.write(entity, number, "text");
+      longest = Math.max(longest, System.nanoTime() - begun);
+    }
+    return TimeUnit.NANOSECONDS.toMillis(longest);
   }
 
   private static void restart(CassandraServer node, Runnable meanwhile) {
