@@ -186,7 +186,7 @@ final class AuditTrailTest {
 
     commands.cluster(new ClusterCommand.StartBranch(new Branch("drill", 1, true)), meta);
     new TrailWriter(
-            new TrailConfig(cassandra, Optional.empty()),
+            new TrailConfig(cassandra, Optional.empty(), true),
             new InMemoryLog(commands),
             view,
             InstantSource.fixed(NOON))
