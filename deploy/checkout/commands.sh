@@ -16,9 +16,9 @@ In this checkout (see CONTRIBUTING.md):
                 Inject faults into a swarm of simulated hosts.
   try-example, try-package, try-tutorial, try-upgrade
                 Try the example stack, the packages, the tutorial or an upgrade.
-  bench, bench-console, bench-daemon, bench-failover, bench-gossip,
-  bench-history, bench-journal, bench-many-services, bench-network,
-  bench-proof, bench-scale
+  bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
+  bench-gossip, bench-history, bench-journal, bench-many-services,
+  bench-network, bench-proof, bench-scale
                 Run a benchmark; see docs/benchmarks.md.
 USAGE
 }
@@ -27,6 +27,7 @@ USAGE
 program_of() {
   case $1 in
     bench) echo org.openjdk.jmh.Main ;;
+    bench-cassandra) echo io.skep.multijvm.CassandraBench ;;
     bench-console) echo io.skep.bench.ConsoleBench ;;
     bench-daemon) echo io.skep.bench.DaemonBench ;;
     bench-failover) echo io.skep.multijvm.FailoverBench ;;

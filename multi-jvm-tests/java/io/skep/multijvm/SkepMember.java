@@ -25,7 +25,7 @@ final class SkepMember implements Member {
 
   static SkepMember start(
       Lan lan, String name, int stateMegabytes, Function<EngineHost, String[]> options) {
-    EngineHost host = EngineHost.start(name, lan, STATE, stateMegabytes);
+    EngineHost host = EngineHost.start(name, lan, stateMegabytes == 0 ? "" : STATE, stateMegabytes);
     SkepDaemon daemon =
         SkepDaemon.prepared(host, host.folder().resolve(STATE), options.apply(host));
     SkepMember member = new SkepMember(host, daemon);

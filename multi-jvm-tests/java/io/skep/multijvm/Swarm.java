@@ -27,7 +27,9 @@ final class Swarm implements AutoCloseable {
 
   static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Duration JOIN_LIMIT = Duration.ofSeconds(120);
-  private static final int STATE_MEGABYTES = 256;
+
+  /** The size of each member's disk in memory; with 0 its state is on the machine's disk. */
+  private static final int STATE_MEGABYTES = Integer.getInteger("skep.state-megabytes", 256);
 
   private final Member.Kind kind;
   private final String keyspace;
