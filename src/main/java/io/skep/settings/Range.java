@@ -37,6 +37,7 @@ record Range(long least, long most) {
           "session.manager-silence",
           "session.retry-first",
           "session.retry-most",
+          "cassandra.tail.age",
           "autoscale.interval");
 
   private static final Set<String> WAITS =
@@ -76,6 +77,7 @@ record Range(long least, long most) {
           Map.entry("api.key-memory", NOT_NEGATIVE),
           Map.entry("control.connect-timeout", new Range(1, Duration.ofDays(1).toMillis())),
           Map.entry("control.max-body", POSITIVE),
+          Map.entry("cassandra.tail.size", POSITIVE),
           Map.entry("checkpoints.bytes", NOT_NEGATIVE),
           Map.entry("checkpoints.rest", COUNT),
           Map.entry("retention.age", POSITIVE),

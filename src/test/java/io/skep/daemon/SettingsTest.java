@@ -151,6 +151,7 @@ final class SettingsTest {
                 "trail.enabled",
                 "trail.keyspace",
                 "trail.ttl",
+                "trail.wide-tables",
                 "agent.heartbeat",
                 "agent.resend",
                 "agent.batch",

@@ -46,6 +46,7 @@ final class CassandraConfigTest {
               contact-points = ["a:1", "b:2"], datacenter = dc, keyspace = k, create-schema = on
               replication-factor = 2, credentials-file = /c, request-timeout = 1s, poll = 2s
               require-sync = on, hold-for = 4s, waiting-bytes = 5
+              tail { size = 6, age = 7s }
               tls {
                 enabled = on, ca-file = /ca, certificate-file = /cert, key-file = /key
                 check-host = off
@@ -71,6 +72,7 @@ final class CassandraConfigTest {
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(4),
                 5));
+    assertThat(LocalTail.Limits.of(all)).isEqualTo(new LocalTail.Limits(6, Duration.ofSeconds(7)));
     assertThat(
             ConfigFactory.parseResources("reference.conf")
                 .getConfig("skep.cassandra")
@@ -79,7 +81,7 @@ final class CassandraConfigTest {
                 .map(java.util.Map.Entry::getKey)
                 .collect(Collectors.toSet()))
         .as("the keys of the reference, all of them above")
-        .hasSize(16);
+        .hasSize(18);
   }
 
   @Test
