@@ -1,6 +1,7 @@
 package io.skep.journal.cassandra;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +26,8 @@ final class Committer {
    * Commits the batch. Can be called again with the same batch after any failure. All steps are
    * then repeated, since a Cassandra that has restarted may have lost what it had acknowledged.
    *
+   * @param backToBack whether the previous commit has just ended. Cassandra cannot have restarted
+   *     since, so its event is not looked for
    * @throws WriteFencedException if another manager has taken over; that manager decides whether
    *     the batch is part of the log
    * @throws io.skep.journal.WriteTooLargeException if the batch, which is then a single write,
@@ -32,10 +35,10 @@ final class Committer {
    * @throws EventsLostException if the last event is gone
    * @throws com.datastax.oss.driver.api.core.DriverException if Cassandra does not respond
    */
-  void commit(Batch batch, long term, Consumer<List<LogRow>> committed) {
+  void commit(Batch batch, long term, boolean backToBack, Consumer<List<LogRow>> committed) {
     sizes.require(batch.rows());
     var before = tail.lastPlace();
-    var continues = tables.log().has(before);
+    var continues = backToBack ? CompletableFuture.completedFuture(true) : tables.log().has(before);
     tables.entityRows().write(batch.rows());
     if (!Replies.await(continues)) {
       throw new EventsLostException(Loss.upTo(before.index(), before));

@@ -48,6 +48,10 @@ final class JournalLoop implements Runnable {
   private Election fencedFor = Election.NONE;
   private long lastCheck;
   private boolean ownSwarm;
+
+  /** Whether the next batch was already waiting when the last one was committed. */
+  private boolean hasWaited;
+
   private volatile Election elected = Election.NONE;
   private volatile boolean closed;
   private volatile CompletableFuture<Void> led = new CompletableFuture<>();
@@ -234,8 +238,10 @@ final class JournalLoop implements Runnable {
     }
     var next = batch;
     if (next != null) {
+      boolean backToBack = hasWaited;
+      hasWaited = false;
       try {
-        open.committer().commit(next, openTerm, this::committed);
+        open.committer().commit(next, openTerm, backToBack, this::committed);
       } catch (WriteTooLargeException e) {
         next.fail(e);
       }
@@ -250,6 +256,7 @@ final class JournalLoop implements Runnable {
   }
 
   private void committed(List<LogRow> rows) {
+    hasWaited = !queue.isEmpty();
     publish(tail.advance(rows));
   }
 
@@ -317,6 +324,7 @@ final class JournalLoop implements Runnable {
 
   private void abandon(RuntimeException why) {
     openTerm = 0;
+    hasWaited = false;
     openedFor = Election.NONE;
     var left = batch;
     batch = null;
