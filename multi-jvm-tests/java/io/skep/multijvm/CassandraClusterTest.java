@@ -59,7 +59,10 @@ final class CassandraClusterTest {
         ? Stream.of(chosen.split(",")).map(Fault::valueOf)
         : Stream.concat(
             OF_ONE_NODE.stream(),
-            Stream.of(Fault.CASSANDRA_TWO_DOWN, Fault.CASSANDRA_LEADERS_DEPOSED));
+            Stream.of(
+                Fault.CASSANDRA_TWO_DOWN,
+                Fault.CASSANDRA_LEADERS_DEPOSED,
+                Fault.CASSANDRA_TAIL_LOST));
   }
 
   @ParameterizedTest

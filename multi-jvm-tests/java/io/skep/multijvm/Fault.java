@@ -32,6 +32,8 @@ enum Fault {
   CASSANDRA_TWO_DOWN("two Cassandra nodes down", Replicas::twoAreDown, Replicas::areThere),
   CASSANDRA_LEADERS_DEPOSED(
       "two leaders deposed while they write", Replicas::leadersAreDeposed, Replicas::areThere),
+  CASSANDRA_TAIL_LOST(
+      "all Cassandra nodes lose unsynced rows", LostTail::strike, Replicas::areThere),
   LOSS("15 % of all packets lost", Trouble::loss),
   SLOW_LINK("a link of 512 kbit/s to the leader", Trouble::slowLink),
   FULL_DISK("the leader's disk is full", Trouble::fullDisk),

@@ -153,6 +153,10 @@ final class Swarm implements AutoCloseable {
     return cluster;
   }
 
+  String keyspace() {
+    return keyspace;
+  }
+
   Lan lan() {
     return lan;
   }
