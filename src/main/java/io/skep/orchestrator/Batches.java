@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Sends many commands a few at a time, so that those of others get their turn in between. */
@@ -32,23 +33,28 @@ final class Batches {
   /** Sends commands in batches of the usual size. */
   static <T, R> CompletionStage<List<R>> send(
       List<T> items, Function<T, CompletionStage<R>> command) {
-    return send(items, SIZE, command);
+    return send(items, SIZE, () -> true, command);
   }
 
   /**
    * Sends the first batch at once, and each further one on the thread that completes the one
    * before.
    *
-   * @return the results, in the order of the items
+   * @param goesOn is asked before each further batch; once it is false, no more are sent
+   * @return the results of the items that were sent, in their order
    */
   static <T, R> CompletionStage<List<R>> send(
-      List<T> items, int size, Function<T, CompletionStage<R>> command) {
+      List<T> items, int size, BooleanSupplier goesOn, Function<T, CompletionStage<R>> command) {
     CompletionStage<List<R>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (int from = 0; from < items.size(); from += size) {
       List<T> batch = items.subList(from, Math.min(items.size(), from + size));
+      int before = from;
       all =
           all.thenCompose(
               results -> {
+                if (results.size() < before || (before > 0 && !goesOn.getAsBoolean())) {
+                  return CompletableFuture.completedFuture(results);
+                }
                 List<CompletableFuture<R>> sent =
                     batch.stream().map(item -> command.apply(item).toCompletableFuture()).toList();
                 return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))

@@ -6,6 +6,7 @@ import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -196,9 +198,10 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
     Instant now = clock.instant();
     timers.cancel(key);
     dirty.remove(key);
+    SwarmView view = live.current();
     Plan plan;
     try {
-      plan = planner.plan(live.current(), key, now);
+      plan = planner.plan(view, key, now);
     } catch (RuntimeException e) {
       // Do not let the actor fail: it would lose track of commands in progress, and repeat them.
       LOG.error("planning for {} failed; will retry", key, e);
@@ -213,10 +216,10 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
       }
       return;
     }
-    execute(key, plan);
+    execute(key, plan, planner.revision(view, key));
   }
 
-  private void execute(K key, Plan plan) {
+  private void execute(K key, Plan plan, long revision) {
     int batch = Math.min(plan.orders().size(), Batches.SIZE);
     if (batch > SMALL && underWay >= WINDOW) {
       postponed.add(key);
@@ -225,22 +228,28 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
     inFlight.put(key, batch);
     underWay += batch;
     List<PlannedCommand> creating = plan.orders().stream().filter(PlannedCommand::creates).toList();
+    // A mistyped number of replicas must not be created in full after it was corrected.
+    BooleanSupplier isWanted = () -> planner.revision(live.current(), key) == revision;
     getContext()
         .pipeToSelf(
-            carryOut(creating), (changed, failure) -> new Created<>(key, plan, isTrue(changed)));
+            carryOut(creating, isWanted),
+            (changes, failure) ->
+                changes != null && changes.size() < creating.size()
+                    ? new Executed<>(key, true)
+                    : new Created<>(key, plan, hadEffect(changes)));
   }
 
   private void carryOutRest(Created<K> created) {
     List<PlannedCommand> rest = created.plan().orders().stream().filter(o -> !o.creates()).toList();
     getContext()
         .pipeToSelf(
-            carryOut(rest),
-            (changed, failure) ->
-                new Executed<>(created.key(), created.changed() || isTrue(changed)));
+            carryOut(rest, () -> true),
+            (changes, failure) ->
+                new Executed<>(created.key(), created.changed() || hadEffect(changes)));
   }
 
-  private static boolean isTrue(@Nullable Boolean value) {
-    return Boolean.TRUE.equals(value);
+  private static boolean hadEffect(@Nullable List<Boolean> changes) {
+    return changes != null && changes.contains(true);
   }
 
   /** Plans again at once, or after a while if the last plan had no effect. */
@@ -270,13 +279,14 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
     getContext().pipeToSelf(live.reached(committed.getAsLong()), (seen, failure) -> new Due<>(key));
   }
 
-  /** Sends the commands; completes with whether any of them had an effect. */
-  private CompletionStage<Boolean> carryOut(List<PlannedCommand> orders) {
+  /** Sends the commands; completes with whether each that was sent had an effect. */
+  private CompletionStage<List<Boolean>> carryOut(
+      List<PlannedCommand> orders, BooleanSupplier goesOn) {
     return Batches.send(
-            orders,
-            Batches.sizeFor(orders),
-            order -> give(order).thenApply(result -> note(order, result)))
-        .thenApply(changed -> changed.contains(true));
+        orders,
+        Batches.sizeFor(orders),
+        goesOn,
+        order -> give(order).thenApply(result -> note(order, result)));
   }
 
   private CompletionStage<CommandResult> give(PlannedCommand plannedCommand) {

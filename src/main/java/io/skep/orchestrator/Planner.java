@@ -20,6 +20,14 @@ public interface Planner<K> {
    */
   Plan plan(SwarmView view, K key, Instant now);
 
+  /**
+   * Returns a number that changes when the object is asked for something else. A long plan is given
+   * up then, and made anew.
+   */
+  default long revision(SwarmView view, K key) {
+    return 0;
+  }
+
   /** Returns the objects whose plans may change with this event. */
   Set<K> touched(SwarmView before, SwarmView after, LoggedEvent event);
 

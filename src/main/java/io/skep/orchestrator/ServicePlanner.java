@@ -70,6 +70,11 @@ public final class ServicePlanner implements Planner<ServiceId> {
     return draft.done();
   }
 
+  @Override
+  public long revision(SwarmView view, ServiceId id) {
+    return view.service(id).map(entry -> entry.value().revision()).orElse(-1L);
+  }
+
   private static void removeOrphans(SwarmView view, ServiceId id, Plan.Draft draft) {
     for (TaskId task : view.tasksOf(id)) {
       Versioned<Task> entry = view.tasks().get(task);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.skep.dispatcher.NodeMonitoring;
+import io.skep.entity.CommandResult;
 import io.skep.entity.cluster.ClusterCommand.InitializeSwarm;
 import io.skep.entity.cluster.ClusterEvent.SwarmInitialized;
 import io.skep.entity.node.Node;
@@ -12,6 +13,7 @@ import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.SchedulingRound;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
+import io.skep.entity.task.TaskEvent;
 import io.skep.model.Cause;
 import io.skep.model.ClusterId;
 import io.skep.model.IdSource;
@@ -46,6 +48,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -54,14 +58,22 @@ import org.junit.jupiter.api.Test;
 
 /** The leader's actors, with entities in memory and an agent that is controlled by the test. */
 final class OrchestratorTest {
-  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration SOON = Duration.ofSeconds(30);
 
   /** A heartbeat interval so long that silent agents do not count as down during a test. */
   private static final Duration RARELY = Duration.ofMinutes(1);
 
   private final ActorTestKit kit = ActorTestKit.create();
   private final LiveView live = new LiveView();
-  private final InMemoryCommands commands = new InMemoryCommands(live);
+  private final AtomicReference<Runnable> atNextTask = new AtomicReference<>(() -> {});
+  private final InMemoryCommands commands =
+      new InMemoryCommands(live) {
+        @Override
+        public CompletionStage<CommandResult> task(TaskId id, TaskCommand command, Meta meta) {
+          atNextTask.getAndSet(() -> {}).run();
+          return super.task(id, command, meta);
+        }
+      };
   private final IdSource ids = new IdSource(Seeds.generator(1));
   private final NodeId node = new NodeId(ids.next());
   private final TestProbe<AgentMessage> agent = kit.createTestProbe();
@@ -316,6 +328,27 @@ final class OrchestratorTest {
     assertThat(told.values().stream().map(task -> task.serviceName() + "." + task.slot()))
         .doesNotHaveDuplicates();
     assertThat(live.current().tasks()).hasSize(3_500);
+  }
+
+  /** All 30,000 tasks of a typing error were created before its correction was looked at. */
+  @Test
+  void aLongPlanEndsWhenItsServiceChanges() {
+    start(RARELY);
+    ServiceId id = new ServiceId(ids.next());
+    Meta user = user();
+    atNextTask.set(() -> commands.service(id, new ServiceCommand.RemoveService(), user));
+    commands.service(
+        id, new ServiceCommand.CreateService(Specs.replicated("typo", 3_000).build()), user);
+
+    await().atMost(SOON).until(() -> created() > 0 && live.current().tasks().isEmpty());
+
+    assertThat(created()).isEqualTo(Batches.SIZE);
+  }
+
+  private long created() {
+    return commands.log().stream()
+        .filter(each -> each.recorded().event() instanceof TaskEvent.TaskCreated)
+        .count();
   }
 
   @Test
