@@ -8,12 +8,15 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.apache.hc.core5.http.ConnectionClosedException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,6 +55,12 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (file != null && isBackup(file)) {
+      throw new CommandFailed(
+          "--out: "
+              + file
+              + " is a backup, which an export must not replace (expected: another name)");
+    }
     if (compose) {
       return compose();
     }
@@ -69,8 +78,23 @@ final class ExportCommand implements Callable<Integer> {
       Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       VerifyCommand.print(spec, apiClientOptions.json, verified);
       return 0;
+    } catch (ConnectionClosedException e) {
+      throw new CommandFailed(
+          "nothing was saved in " + file + ": the manager broke the export off; see 'skep health'");
     } catch (IOException e) {
       throw new CommandFailed("nothing was saved in " + file + ": " + e);
+    }
+  }
+
+  private static boolean isBackup(Path file) {
+    byte[] mark = "age-encryption.org/".getBytes(StandardCharsets.US_ASCII);
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return Arrays.equals(in.readNBytes(mark.length), mark);
+    } catch (IOException unreadable) {
+      return false;
     }
   }
 

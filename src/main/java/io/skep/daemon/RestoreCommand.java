@@ -30,6 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The command {@code skep restore}. */
@@ -127,6 +128,15 @@ final class RestoreCommand implements Callable<Integer> {
               + " --at WHEN)");
     }
     Path file = backup == null ? export : backup;
+    ParseResult given = spec.commandLine().getParseResult();
+    if (file != null && !from.equals(to) && !given.hasMatchedOption("--to")) {
+      throw new StartupException(
+          "--data-dir: "
+              + from
+              + " is not read with a file (expected: --to "
+              + from
+              + ", to restore into that directory)");
+    }
     Instant now = Instant.now();
     PrintWriter err = spec.commandLine().getErr();
     try (ProgressLine progress = new ProgressLine(err)) {

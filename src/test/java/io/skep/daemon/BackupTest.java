@@ -3,6 +3,7 @@ package io.skep.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.Main;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
@@ -78,6 +79,17 @@ final class BackupTest {
       assertThat(refused.exit()).isOne();
       assertThat(refused.err()).startsWith("skep: ").hasLineCount(1);
     }
+    assertThat(
+            LocalDaemon.run(
+                    DaemonMain.commandLine(),
+                    "restore",
+                    folder + "/empty",
+                    "--data-dir",
+                    folder + "/new")
+                .err())
+        .contains("expected: --to " + folder + "/new");
+    assertThat(LocalDaemon.run(Main.commandLine(), "export", "--out", folder + "/file").err())
+        .contains("is a backup");
     assertThat(folder.resolve("new/swarm")).doesNotExist();
     assertThat(restore("file", "key").orThrow()).startsWith("restored");
   }
