@@ -141,6 +141,10 @@ final class KeyspaceCommand {
     try (KeyspaceRepair keyspace =
         new KeyspaceRepair(
             dataDir.toAbsolutePath(), Settings.load(config).all(), UnlockKeyPrompt.on(err))) {
+      if (!json) {
+        err.println("reading the whole keyspace, which takes minutes for a long log");
+        err.flush();
+      }
       Done done = work.on(keyspace);
       Findings found = keyspace.check();
       print(done, found);

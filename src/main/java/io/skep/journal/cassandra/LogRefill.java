@@ -3,7 +3,9 @@ package io.skep.journal.cassandra;
 import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopyFailedException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -15,6 +17,9 @@ import java.util.stream.Stream;
  * it may run beside managers and can be repeated.
  */
 final class LogRefill {
+  private static final int BATCH_ROWS = 256;
+  private static final int BATCH_BYTES = 1 << 19;
+
   private final Tables tables;
   private final KeyspaceScans scans;
   private final KeyCheck key;
@@ -100,32 +105,67 @@ final class LogRefill {
     copies.forEach(copy -> copy.each(row -> LogSurvey.mark(available, row, survey.terms())));
     int stop = Math.max(available.nextClearBit(1), survey.present().length());
     var done = (BitSet) survey.present().clone();
+    var waiting = new Waiting(true);
     for (var copy : copies) {
       copy.each(
           row -> {
             if (row.index() < stop
                 && !done.get(LogSurvey.bit(row.index()))
                 && LogSurvey.mark(done, row, survey.terms())) {
-              writeOfEntity(row);
-              tables.log().write(List.of(row));
+              waiting.add(row);
             }
           });
     }
+    waiting.write();
     return done.cardinality() - (long) survey.present().cardinality();
   }
 
   private long refillEntities(LogSurvey survey) {
-    for (int index : survey.notInEntities().stream().toArray()) {
-      tables.log().between(index, index).stream()
-          .filter(row -> survey.terms().counts(row.term(), row.index()))
-          .forEach(this::writeOfEntity);
+    var lacking = survey.notInEntities();
+    var waiting = new Waiting(false);
+    if (!lacking.isEmpty()) {
+      tables
+          .log()
+          .rows(lacking.nextSetBit(0), lacking.length() - 1L)
+          .forEachRemaining(
+              row -> {
+                if (lacking.get(LogSurvey.bit(row.index()))
+                    && survey.terms().counts(row.term(), row.index())) {
+                  waiting.add(row);
+                }
+              });
     }
-    return survey.notInEntities().cardinality();
+    waiting.write();
+    return lacking.cardinality();
   }
 
-  private void writeOfEntity(LogRow row) {
-    if (LogSurvey.belongsToEntity(row, tables)) {
-      tables.entityRows().write(List.of(row));
+  /** Rows that are written together: first to the entities' table, as in a commit. */
+  private final class Waiting {
+    private final List<LogRow> rows = new ArrayList<>();
+    private final boolean toLog;
+    private long bytes;
+
+    Waiting(boolean toLog) {
+      this.toLog = toLog;
+    }
+
+    void add(LogRow row) {
+      if (rows.size() == BATCH_ROWS || bytes + row.size() > BATCH_BYTES) {
+        write();
+      }
+      rows.add(row);
+      bytes += row.size();
+    }
+
+    void write() {
+      tables
+          .entityRows()
+          .write(rows.stream().filter(row -> !row.isOwn() && !row.isEmptied()).toList());
+      if (toLog) {
+        tables.log().write(rows.stream().sorted(Comparator.comparingLong(LogRow::index)).toList());
+      }
+      rows.clear();
+      bytes = 0;
     }
   }
 }

@@ -79,7 +79,7 @@ record LogSurvey(
   }
 
   /** Whether the entities' table must have this event. */
-  static boolean belongsToEntity(LogRow row, Tables tables) {
+  private static boolean belongsToEntity(LogRow row, Tables tables) {
     return !row.isOwn()
         && !row.isEmptied()
         && tables.entities().deletedTo(row.persistenceId()) < row.sequenceNr();
