@@ -103,6 +103,7 @@ final class Doctor {
               checks.add(ports(node));
               node.manager()
                   .map(manager -> manager.system().view().current())
+                  .filter(view -> view.cluster() != null)
                   .ifPresent(
                       view ->
                           checks.addAll(

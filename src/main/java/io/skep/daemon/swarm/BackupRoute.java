@@ -100,7 +100,12 @@ public final class BackupRoute {
         return attempt(recipients);
       } catch (IOException | CopyFailedException | StoreFailedException e) {
         if (attempt == ATTEMPTS) {
-          throw new ApiException(503, "no backup was made: " + e.getMessage());
+          String why =
+              host.membership()
+                  .flatMap(SwarmNode::manager)
+                  .flatMap(manager -> manager.system().trouble())
+                  .orElse(e.getMessage());
+          throw new ApiException(503, "no backup was made: " + why);
         }
       }
     }

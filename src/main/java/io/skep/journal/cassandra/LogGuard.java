@@ -63,7 +63,11 @@ final class LogGuard {
     }
     var check = new LogCheck(tables);
     var before = known.get();
-    var loss = Optional.ofNullable(before).flatMap(check::left).or(() -> search(tables, check));
+    // If the end is missing, that says more than the part of it that a read has run into.
+    var loss =
+        Optional.ofNullable(before)
+            .flatMap(part -> check.before(local.seen()).or(() -> check.left(part)))
+            .or(() -> search(tables, check));
     known.compareAndSet(before, loss.orElse(null));
     if (loss.isPresent()) {
       throw reported(tables, loss.get());
