@@ -88,6 +88,15 @@ public final class SettingValues {
     if (bare && ofHistory) {
       String example = kind == ValueKind.SIZE ? "10 GiB" : "365d";
       refuse(key, "has no unit (expected: off, or a value such as " + example + ")", KEPT);
+    } else if (bare
+        && kind == ValueKind.SIZE
+        && key.startsWith("skep.limits.")
+        && amount > 0
+        && amount < MIB) {
+      refuse(
+          key,
+          "has no unit, and would refuse nearly everything (expected: a value such as 512 MiB)",
+          "the default applies");
     } else if (amount < range.least()) {
       String least = (ofHistory ? "off, or " : "") + "at least " + words(kind, range.least());
       String usual = "the default of " + defaults.getString(key) + " applies";

@@ -48,6 +48,7 @@ final class ConfigCheckTest {
           skep.retention.size = 10              | has no unit
           skep.retention.refused-age = 90       | has no unit
           skep.trail.ttl = 86400                | has no unit
+          skep.limits.swarm-memory = 512        | has no unit
           skep.retention.age = 6m               | means minutes
           skep.retention.age = 0d               | is too small
           skep.retention.age = -1d              | is too small
