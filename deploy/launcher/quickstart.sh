@@ -231,6 +231,14 @@ docker_skep() { docker -H "$host" "$@"; }
 
 swarm_state() { docker_skep info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null; }
 
+# Leaves Cassandra and the daemon running if events are lost, as the repair needs Cassandra.
+require_all_events() {
+  ! docker_skep node ls >/dev/null 2>&1 || return 0
+  grep 'it has lost' "$log_file" | tail -n 1 | grep . >&2 || return 0
+  undo=
+  die "Cassandra has lost events. It keeps running for: skep journal repair --data-dir $data_dir --config $cassandra_settings"
+}
+
 ensure_swarm() {
   if [ "$(swarm_state)" = active ]; then
     step "the swarm is there already"
@@ -298,6 +306,7 @@ quickstart() {
   fi
   [ "$journal" != cassandra ] || start_cassandra
   start_daemon
+  [ "$journal" != cassandra ] || require_all_events
   ensure_swarm
   ensure_sample
   undo=
