@@ -306,7 +306,7 @@ public final class CassandraServer implements AutoCloseable {
     command.addAll(
         List.of(
             "-Xms256m",
-            "-Xmx384m",
+            "-Xmx768m", // each test leaves a keyspace, and some fifty fill 384 MB
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UnlockDiagnosticVMOptions",
