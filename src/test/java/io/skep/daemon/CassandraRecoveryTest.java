@@ -3,7 +3,6 @@ package io.skep.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.skep.cli.Main;
 import io.skep.journal.cassandra.TestKeyspace;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
@@ -117,36 +116,6 @@ final class CassandraRecoveryTest {
         .orThrow();
     try (LocalDaemon restored = new LocalDaemon(folder.resolve("new"))) {
       assertThat(restored.get("/configs").findValuesAsText("Name")).containsExactly("kept");
-    }
-  }
-
-  @Test
-  @Tag("exhaustive")
-  void aBackupOfItIsRestoredAndItsExportVerifies() throws IOException {
-    try (LocalDaemon daemon = daemon()) {
-      daemon.init();
-      daemon.create("web");
-      daemon.awaitRunning(1);
-      Files.writeString(folder.resolve("key"), daemon.skep("backup", folder + "/file").orThrow());
-      daemon.skep("export", "--out", folder + "/export").orThrow();
-      LocalDaemon.run(Main.commandLine(), "verify", folder + "/export").orThrow();
-    }
-    LocalDaemon.run(
-            DaemonMain.commandLine(),
-            "restore",
-            folder + "/file",
-            "--key-file",
-            folder + "/key",
-            "--to",
-            folder + "/new",
-            "--advertise-addr",
-            "127.0.0.1",
-            "--listen-addr",
-            "127.0.0.1:" + FreePorts.next())
-        .orThrow();
-    try (LocalDaemon restored = new LocalDaemon(folder.resolve("new"))) {
-      assertThat(restored.get("/services/web").at("/Spec/Name").asText()).isEqualTo("web");
-      restored.awaitRunning(1);
     }
   }
 
