@@ -30,7 +30,7 @@ CREATE TABLE IF NOT EXISTS skep.skep_terms (
 -- All events of the swarm in order, with 10,000 indexes in each partition. If an index has several
 -- rows, the one with the term that the index belongs to is valid; the others were written by deposed
 -- leaders. `atomic_left` is the number of following events that were written together with this one.
--- `payload` is encrypted.
+-- `payload` is encrypted. Partition -1 has reports of lost events, and -2 a test of the size of a write.
 CREATE TABLE IF NOT EXISTS skep.skep_log (
   bucket bigint,
   log_index bigint,
