@@ -17,15 +17,16 @@ import java.util.stream.Stream;
  * machine; 0 nodes stands for the built-in journal.
  */
 public final class CassandraBench {
-  private static final int WARM_UP_SECONDS = 20;
+  private static final int WARM_UP_SECONDS = 100;
   private static final int SECONDS = 4;
   private static final int TIMES = 3;
 
   private CassandraBench() {}
 
-  /** Prints a table, which takes some four minutes. */
+  /** Prints a table, which takes some eight minutes. */
   public static void main(String[] arguments) {
     System.setProperty("skep.state-megabytes", "0");
+    System.setProperty("skep.test.cassandra-tier", "4");
     int[] numbers = Stream.of(arguments).mapToInt(Integer::parseInt).toArray();
     int managers = numbers.length == 0 ? 1 : numbers[0];
     int[] journals =

@@ -308,7 +308,8 @@ public final class CassandraServer implements AutoCloseable {
             "-Xms256m",
             "-Xmx768m", // each test leaves a keyspace, and some fifty fill 384 MB
             "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
+            // The second compiler pays only in a long run, such as a benchmark.
+            "-XX:TieredStopAtLevel=" + Integer.getInteger("skep.test.cassandra-tier", 1),
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote",
             "-Dcassandra.size_recorder_interval=0",
