@@ -79,6 +79,15 @@ final class QuickstartTest {
       assertThat(launcher(host, folder, "quickstart").orThrow())
           .contains("starting Cassandra", "the swarm is there already");
       assertThat(docker.ok("service", "ls", "-q")).isEqualTo(id);
+
+      // The manager has seen more than Cassandra has, and the repair needs Cassandra running.
+      launcher(host, folder, "stop").orThrow();
+      Files.writeString(folder.resolve("data/swarm/journal/cassandra-tail/seen"), "9999 99");
+      String advice = launcher(host, folder, "quickstart").err();
+      assertThat(advice)
+          .contains("to 9999 of the log", "It keeps running for: skep journal repair");
+      String[] repair = advice.substring(advice.lastIndexOf("journal repair")).strip().split(" ");
+      assertThat(Ran.of(LIMIT, host.inside(skep(host, repair))).out()).contains("missing: events");
     }
   }
 
