@@ -13,12 +13,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The tasks that need a node, and which of them are worth another attempt. */
 final class PendingTasks {
   private final Map<TaskId, Versioned<Task>> all = new LinkedHashMap<>();
-  private final Set<TaskId> tried = new HashSet<>();
+
+  /** The place of each task in {@link #all}, and the tasks that are due by these places. */
+  private final Map<TaskId, Long> places = new HashMap<>();
+
+  private final Map<Long, TaskId> untried = new TreeMap<>();
+  private long nextPlace;
 
   /** Those that wait for their plan or their data; events of their service concern them. */
   private final Map<ServiceId, Set<TaskId>> held = new HashMap<>();
@@ -27,12 +33,15 @@ final class PendingTasks {
   private boolean roomMayHaveCome;
 
   void put(TaskId id, Versioned<Task> entry) {
-    all.put(id, entry);
+    if (all.put(id, entry) == null) {
+      places.put(id, nextPlace);
+      untried.put(nextPlace++, id);
+    }
   }
 
   void remove(TaskId id) {
     all.remove(id);
-    tried.remove(id);
+    Optional.ofNullable(places.remove(id)).ifPresent(untried::remove);
     deadlines.remove(id);
   }
 
@@ -50,14 +59,14 @@ final class PendingTasks {
 
   /** Leaves the task alone until room may have come. */
   void tried(TaskId id) {
-    tried.add(id);
+    Optional.ofNullable(places.get(id)).ifPresent(untried::remove);
   }
 
   /**
    * Tries the task again in any round, and asks for one when its service or a task of it changes.
    */
   void hold(TaskId id) {
-    tried.add(id);
+    tried(id);
     held.computeIfAbsent(task(id).serviceId(), key -> new HashSet<>()).add(id);
   }
 
@@ -67,7 +76,11 @@ final class PendingTasks {
   }
 
   void changed(ServiceId service) {
-    Optional.ofNullable(held.remove(service)).ifPresent(ids -> ids.forEach(tried::remove));
+    Optional.ofNullable(held.remove(service)).ifPresent(ids -> ids.forEach(this::tryAgain));
+  }
+
+  private void tryAgain(TaskId id) {
+    Optional.ofNullable(places.get(id)).ifPresent(place -> untried.put(place, id));
   }
 
   void roomMayHaveCome() {
@@ -75,7 +88,7 @@ final class PendingTasks {
   }
 
   boolean hasWork() {
-    return roomMayHaveCome ? !all.isEmpty() : all.size() > tried.size();
+    return roomMayHaveCome ? !all.isEmpty() : !untried.isEmpty();
   }
 
   Optional<Instant> firstDeadline(Predicate<Task> counted) {
@@ -88,8 +101,7 @@ final class PendingTasks {
   /** Returns the tasks for a new round, the oldest first. */
   List<TaskId> takeDue() {
     List.copyOf(held.keySet()).forEach(this::changed);
-    List<TaskId> due =
-        all.keySet().stream().filter(id -> roomMayHaveCome || !tried.contains(id)).toList();
+    List<TaskId> due = List.copyOf(roomMayHaveCome ? all.keySet() : untried.values());
     roomMayHaveCome = false;
     deadlines.clear();
     return due;

@@ -31,12 +31,12 @@ final class PlacementRound {
   /** Places under a limit of replicas per node, kept for the slots that wait for that node. */
   private final List<Claim> seats = new ArrayList<>();
 
-  PlacementRound(PendingTasks pending, RecentFailures failures, Homing homing) {
+  PlacementRound(PendingTasks pending, RecentFailures failures, SlotIndex slots, Homing homing) {
     this.pending = pending;
     this.failures = failures;
     this.homing = homing;
     this.nodes = homing.nodes();
-    this.turnover = new Turnover(homing.view());
+    this.turnover = new Turnover(homing.view(), slots);
   }
 
   void sort(TaskId id) {

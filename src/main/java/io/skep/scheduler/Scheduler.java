@@ -36,6 +36,7 @@ public final class Scheduler {
   private final Map<TaskId, Claim> claims = new HashMap<>();
   private final PendingTasks pending = new PendingTasks();
   private final RecentFailures failures = new RecentFailures();
+  private final SlotIndex slots = new SlotIndex();
 
   /** Tasks that keep their claim after their end, whose failure is counted already. */
   private final Set<TaskId> ended = new HashSet<>();
@@ -83,7 +84,10 @@ public final class Scheduler {
       switch (event.kind()) {
         case TASK -> refresh(view, new TaskId(event.id()));
         case NODE -> refresh(view, new NodeId(event.id()));
-        case SERVICE -> pending.changed(new ServiceId(event.id()));
+        case SERVICE -> {
+          pending.changed(new ServiceId(event.id()));
+          slots.forget(new ServiceId(event.id()));
+        }
         default -> {}
       }
     }
@@ -98,6 +102,7 @@ public final class Scheduler {
     boolean hadEnded = ended.remove(id);
     if (task != null) {
       pending.changed(task.serviceId());
+      slots.add(id, task);
       if (Claim.isKept(task)) {
         ended.add(id);
       }
@@ -185,7 +190,8 @@ public final class Scheduler {
    */
   public Placements place(Instant now) {
     PlacementRound round =
-        new PlacementRound(pending, failures, new Homing(seen, nodes, claims, leadsSince, now));
+        new PlacementRound(
+            pending, failures, slots, new Homing(seen, nodes, claims, leadsSince, now));
     pending.takeDue().forEach(round::sort);
     return round.finish();
   }

@@ -8,9 +8,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * Relates pending tasks to the earlier tasks of their slots, for one round. The commands of a plan
@@ -18,10 +16,12 @@ import java.util.stream.Collectors;
  */
 final class Turnover {
   private final SwarmView view;
-  private final Map<ServiceId, Map<Long, List<Versioned<Task>>>> slots = new HashMap<>();
+  private final SlotIndex slots;
+  private final Map<ServiceId, Long> filled = new HashMap<>();
 
-  Turnover(SwarmView view) {
+  Turnover(SwarmView view, SlotIndex slots) {
     this.view = view;
+    this.slots = slots;
   }
 
   /**
@@ -41,21 +41,24 @@ final class Turnover {
     if (task.isMadeByUpdate()) {
       return !service.startsFirst()
           && !service.hasPaused()
-          && slotsOf(task).getOrDefault(task.slot(), List.of()).stream()
+          && slots.beside(view, task).stream()
+              .filter(other -> other.value().desired() != TaskState.REMOVE)
               .filter(other -> other.createdIndex() < entry.createdIndex())
               .anyMatch(other -> Claim.of(other.value()).filter(Claim::active).isPresent());
     }
     return !view.shared().homes().of(service.name()).isEmpty()
-        && slotsOf(task).size() < service.spec().replicas().orElse(0L);
+        && filledSlots(task) < service.spec().replicas().orElse(0L);
   }
 
-  private Map<Long, List<Versioned<Task>>> slotsOf(Task task) {
-    return slots.computeIfAbsent(
+  private long filledSlots(Task task) {
+    return filled.computeIfAbsent(
         task.serviceId(),
         service ->
             view.tasksOf(service).stream()
                 .flatMap(id -> view.task(id).stream())
                 .filter(each -> each.value().desired() != TaskState.REMOVE)
-                .collect(Collectors.groupingBy(each -> each.value().slot())));
+                .map(each -> each.value().slot())
+                .distinct()
+                .count());
   }
 }
