@@ -13,6 +13,8 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -43,16 +45,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forecast {
   /**
-   * After so many rounds, or this much simulated time, the forecast stops and is marked as
-   * incomplete.
+   * After so many rounds, and some more for each task, or after this much simulated time, the
+   * forecast stops and is marked as incomplete.
    */
   private static final int MOST_ROUNDS = 20_000;
 
+  private static final int ROUNDS_PER_TASK = 10;
   private static final Duration LONGEST = Duration.ofDays(30);
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
   private final ServiceId id;
-  private final Planner<ServiceId> planner;
+  private final StepPlanner planner;
   private final Instant start;
   private final List<Move> moves = new ArrayList<>();
   private final TrialSwarm swarm;
@@ -65,13 +68,13 @@ public final class Forecast {
   private Instant now;
 
   private Forecast(
-      SwarmView view, ServiceId id, Supplier<TaskId> ids, Instant start, Effort effort) {
+      SwarmView view, ServiceId id, StepPlanner planner, Instant start, Effort effort) {
     this.effort = effort;
     this.swarm = new TrialSwarm(view, this::follow);
     this.scheduler = Scheduler.of(view);
     this.touched = new HashSet<>(view.tasksOf(id));
     this.id = id;
-    this.planner = new ServicePlanner(ids, effort.limits());
+    this.planner = planner;
     this.start = start;
     this.now = start;
   }
@@ -131,7 +134,17 @@ public final class Forecast {
       Meta meta,
       Supplier<TaskId> ids,
       Effort effort) {
-    Forecast forecast = new Forecast(view, id, ids, meta.time(), effort);
+    return of(view, id, change, meta, new StepPlanner(id, ids, effort.limits()), effort);
+  }
+
+  static Outcome of(
+      SwarmView view,
+      ServiceId id,
+      List<ServiceEvent> change,
+      Meta meta,
+      StepPlanner planner,
+      Effort effort) {
+    Forecast forecast = new Forecast(view, id, planner, meta.time(), effort);
     change.forEach(
         event -> forecast.swarm.append(EntityKind.SERVICE.persistenceId(id.value()), event, meta));
     boolean whole = forecast.run();
@@ -175,9 +188,12 @@ public final class Forecast {
 
   /** Runs until there is nothing left to do; returns false if that takes too long. */
   private boolean run() {
-    for (int round = 0; round < MOST_ROUNDS && effort.goesOn().getAsBoolean(); round++) {
+    long asked = ServiceLimits.tasks(swarm.view().service(id).orElseThrow().value().spec());
+    long tasks = Math.min(asked, effort.limits().most(Limit.TASKS)) + touched.size();
+    long most = MOST_ROUNDS + ROUNDS_PER_TASK * tasks;
+    for (long round = 0; round < most && effort.goesOn().getAsBoolean(); round++) {
       long before = swarm.view().index();
-      Plan plan = planner.plan(swarm.view(), id, now);
+      Plan plan = planner.plan(swarm.view(), now);
       plan.orders().stream().filter(PlannedCommand::creates).forEach(this::carryOut);
       plan.orders().stream()
           .filter(plannedCommand -> !plannedCommand.creates())
@@ -203,11 +219,12 @@ public final class Forecast {
   }
 
   private void carryOut(PlannedCommand plannedCommand) {
-    swarm.carryOut(plannedCommand, planner.name(), now);
+    swarm.carryOut(plannedCommand, ServicePlanner.NAME, now);
   }
 
   private void follow(SwarmView before, SwarmView after, LoggedEvent logged) {
     scheduler.follow(after, List.of(logged));
+    planner.follow(after, logged);
     if (logged.kind() == EntityKind.TASK) {
       touched.add(new TaskId(logged.id()));
     }

@@ -23,7 +23,11 @@ final class GlobalPlan {
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
 
-  void draft() {
+  /**
+   * Plans, and returns the slots that an update may change; none while a task on a paused node
+   * waits to start, so that the next plan cannot do without that slot.
+   */
+  List<SlotTasks> draft() {
     Set<NodeId> filled = new HashSet<>();
     List<SlotTasks> kept = new ArrayList<>();
     List<SlotTasks> paused = new ArrayList<>();
@@ -51,6 +55,11 @@ final class GlobalPlan {
         });
     rollingUpdate.draft(kept, refilled);
     rollingUpdate.tidy(paused);
+    boolean starts =
+        paused.stream()
+            .flatMap(slot -> slot.wanted().stream())
+            .anyMatch(task -> task.task().desired() == TaskState.READY);
+    return starts ? List.of() : kept;
   }
 
   /**

@@ -31,11 +31,16 @@ final class JobPlan {
   }
 
   void draft(ReplicatedJob job) {
+    draft(job, SlotTasks.byNumber(service.view(), service.id()), 0);
+  }
+
+  /** Plans without the first slots, which are done. */
+  void draft(ReplicatedJob job, List<SlotTasks> slots, long done) {
     long concurrent = orOne(job.maxConcurrent());
     long total = job.totalCompletions() == null ? concurrent : job.totalCompletions();
     Set<Long> taken = new HashSet<>();
     long running = 0;
-    for (SlotTasks slot : ofThisIteration(SlotTasks.byNumber(service.view(), service.id()))) {
+    for (SlotTasks slot : ofThisIteration(slots)) {
       taken.add(slot.slot().number());
       if (isRunning(slot) || willRunAgain(slot)) {
         running++;
@@ -45,8 +50,9 @@ final class JobPlan {
     long most =
         Math.min(service.limits().most(Limit.COMPLETIONS), service.limits().most(Limit.TASKS));
     long missing =
-        service.addable(Math.min(concurrent - running, Math.min(total, most) - taken.size()));
-    for (long number = 0; missing > 0; number++) {
+        service.addable(
+            Math.min(concurrent - running, Math.min(total, most) - done - taken.size()));
+    for (long number = done; missing > 0; number++) {
       if (taken.add(number)) {
         service.createFirst(number, null, service.desiredIndex());
         missing--;

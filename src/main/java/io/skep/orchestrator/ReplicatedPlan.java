@@ -18,7 +18,8 @@ final class ReplicatedPlan {
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
 
-  void draft() {
+  /** Plans, and returns the slots that stay. */
+  List<SlotTasks> draft() {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
     for (SlotTasks slot : SlotTasks.byNumber(service.view(), service.id())) {
@@ -41,6 +42,7 @@ final class ReplicatedPlan {
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
     kept.forEach(slot -> restartSupervisor.tend(slot, rollingUpdate.isStartFirst()));
     rollingUpdate.draft(kept, refilled);
+    return kept;
   }
 
   private void remove(SlotTasks slot) {

@@ -54,7 +54,7 @@ final class RollingUpdate {
     return service.service().hasPaused();
   }
 
-  private boolean isUnderWay() {
+  boolean isUnderWay() {
     return isState(UpdateState.UPDATING) || isState(UpdateState.ROLLBACK_STARTED);
   }
 
@@ -81,13 +81,18 @@ final class RollingUpdate {
    * @param refilled other slots, which get a new first task; failures there still count
    */
   void draft(List<SlotTasks> slots, List<SlotTasks> refilled) {
+    draft(slots, refilled, UpdateLoad.NONE);
+  }
+
+  /** Plans for some of the slots, given the load of the others; see {@link UpdateWindow}. */
+  void draft(List<SlotTasks> slots, List<SlotTasks> refilled, UpdateLoad others) {
     if (isPaused()) {
       tidy(slots);
       return;
     }
     List<SlotTasks> dirty = slots.stream().filter(this::hasDrifted).toList();
     List<SlotTasks> all = Stream.concat(slots.stream(), refilled.stream()).toList();
-    if (isUnderWay() && hasFailed(all)) {
+    if (isUnderWay() && hasFailed(all, others)) {
       return;
     }
     if (isUnderWay() && dirty.stream().allMatch(this::isGivenUp)) {
@@ -102,7 +107,16 @@ final class RollingUpdate {
           service.desiredIndex());
     }
     dirty.forEach(this::finish);
-    start(slots);
+    start(slots, others);
+  }
+
+  /** Plans what concerns only this slot, and returns its load; empty if a failure in it counts. */
+  Optional<UpdateLoad> draftAlone(SlotTasks slot) {
+    List<SlotTasks> alone = List.of(slot);
+    tidy(alone);
+    return failures.tooMany(madeIn(slot), 0).isPresent()
+        ? Optional.empty()
+        : Optional.of(load(alone).plus(new UpdateLoad(0, 0, 0, affected(alone))));
   }
 
   /**
@@ -215,13 +229,11 @@ final class RollingUpdate {
   }
 
   /** Creates new tasks for outdated slots, as far as parallelism and delay allow. */
-  private void start(List<SlotTasks> slots) {
-    long places = config.parallelism() == 0 ? Long.MAX_VALUE : config.parallelism();
-    long free =
-        places - new UpdateParallelism(service, this::madeIn, limit, config.delay()).busy(slots);
+  private void start(List<SlotTasks> slots, UpdateLoad others) {
+    long free = places() - load(slots).plus(others).inProgress();
     List<SlotTasks> waiting =
         slots.stream()
-            .filter(slot -> hasDrifted(slot) && clean(slot).isEmpty() && !isGivenUp(slot))
+            .filter(this::isWaiting)
             .sorted(Comparator.comparing(SlotTasks::isRunning))
             .toList();
     for (SlotTasks slot : waiting) {
@@ -241,9 +253,25 @@ final class RollingUpdate {
     }
   }
 
-  private boolean hasFailed(List<SlotTasks> slots) {
-    long affected =
-        slots.stream().filter(slot -> hasDrifted(slot) || !madeIn(slot).isEmpty()).count();
+  long places() {
+    return config.parallelism() == 0 ? Long.MAX_VALUE : config.parallelism();
+  }
+
+  /** Whether the slot is outdated and has no new task yet. */
+  boolean isWaiting(SlotTasks slot) {
+    return hasDrifted(slot) && clean(slot).isEmpty() && !isGivenUp(slot);
+  }
+
+  private UpdateLoad load(List<SlotTasks> slots) {
+    return new UpdateParallelism(service, this::madeIn, limit, config.delay()).load(slots);
+  }
+
+  private long affected(List<SlotTasks> slots) {
+    return slots.stream().filter(slot -> hasDrifted(slot) || !madeIn(slot).isEmpty()).count();
+  }
+
+  private boolean hasFailed(List<SlotTasks> slots, UpdateLoad others) {
+    long affected = affected(slots) + others.affected();
     SlotTask last = failures.tooMany(madeIn(slots), affected).orElse(null);
     if (last != null) {
       fail(last, FailureAction.ROLLBACK.is(config.failureAction()));

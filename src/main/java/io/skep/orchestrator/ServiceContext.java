@@ -32,8 +32,15 @@ record ServiceContext(
   /** The most slots that one plan adds; the next plan goes on from there. */
   static final int STEP = 5_000;
 
+  private static final TaskId TRIAL = new TaskId("trial");
+
   private static final TaskSpec EMPTY =
       new TaskSpec(null, null, null, null, null, null, null, null, 0, null);
+
+  /** Returns the same input with an empty draft, to find out what a plan would do. */
+  ServiceContext withNewDraft() {
+    return new ServiceContext(view, id, entry, now, () -> TRIAL, limits, new Plan.Draft());
+  }
 
   Service service() {
     return entry.value();

@@ -9,6 +9,7 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limits;
+import io.skep.model.spec.ReplicatedJob;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
@@ -16,14 +17,18 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans for one service at a time. Covers replicas, restarts and updates in one planner, so that
  * they never fill the same slot twice.
  */
 public final class ServicePlanner implements Planner<ServiceId> {
+  static final String NAME = "orchestrator";
+
   private final Supplier<TaskId> ids;
   private final Limits limits;
 
@@ -45,7 +50,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
 
   @Override
   public String name() {
-    return "orchestrator";
+    return NAME;
   }
 
   @Override
@@ -56,18 +61,30 @@ public final class ServicePlanner implements Planner<ServiceId> {
       removeOrphans(view, id, draft);
       return draft.done();
     }
-    ServiceContext service = new ServiceContext(view, id, entry, now, ids, limits, draft);
-    ServiceMode mode = entry.value().spec().mode();
-    if (mode == null || mode.replicated() != null) {
-      new ReplicatedPlan(service).draft();
-    } else if (mode.global() != null) {
-      new GlobalPlan(service).draft();
-    } else if (mode.replicatedJob() != null) {
-      new JobPlan(service).draft(mode.replicatedJob());
-    } else {
-      new JobPlan(service).draftGlobal();
-    }
+    draft(new ServiceContext(view, id, entry, now, ids, limits, draft));
     return draft.done();
+  }
+
+  /**
+   * Plans from all slots; returns how to get a window for the plans that follow, if there is one.
+   */
+  static Supplier<@Nullable Window> draft(ServiceContext service) {
+    ServiceMode mode = service.service().spec().mode();
+    if (mode == null || mode.replicated() != null) {
+      List<SlotTasks> slots = new ReplicatedPlan(service).draft();
+      return () -> new UpdateWindow(service.id(), false, slots);
+    }
+    if (mode.global() != null) {
+      List<SlotTasks> slots = new GlobalPlan(service).draft();
+      return () -> new UpdateWindow(service.id(), true, slots);
+    }
+    ReplicatedJob job = mode.replicatedJob();
+    if (job != null) {
+      new JobPlan(service).draft(job);
+      return () -> new JobWindow(service, job);
+    }
+    new JobPlan(service).draftGlobal();
+    return () -> null;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.skep.state.Slot;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,20 @@ import java.util.Map;
 record SlotTasks(Slot slot, List<SlotTask> tasks) {
   private static final Comparator<SlotTask> BY_AGE =
       Comparator.comparingLong(task -> task.entry().createdIndex());
+
+  /** By number, then by node. */
+  static final Comparator<Slot> ORDER =
+      Comparator.comparingLong(Slot::number).thenComparing(slot -> String.valueOf(slot.node()));
+
+  /** Reads these tasks, which the view must have. */
+  static SlotTasks of(SwarmView view, Slot slot, Collection<TaskId> ids) {
+    return new SlotTasks(
+        slot,
+        ids.stream()
+            .map(id -> new SlotTask(id, view.task(id).orElseThrow()))
+            .sorted(BY_AGE)
+            .toList());
+  }
 
   /** Returns the slots of a replicated service, by number. */
   static List<SlotTasks> byNumber(SwarmView view, ServiceId service) {
@@ -48,9 +63,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
           tasks.sort(BY_AGE);
           sorted.add(new SlotTasks(slot, tasks));
         });
-    sorted.sort(
-        Comparator.comparingLong((SlotTasks tasks) -> tasks.slot().number())
-            .thenComparing(tasks -> String.valueOf(tasks.slot().node())));
+    sorted.sort(Comparator.comparing(SlotTasks::slot, ORDER));
     return sorted;
   }
 

@@ -30,12 +30,8 @@ final class UpdateParallelism {
     this.delayNanos = delayNanos;
   }
 
-  /**
-   * Returns how many tasks of the update are in progress: until each is up, and for the delay after
-   * that. Tasks that cannot be placed count only as far as the update has reduced the number of
-   * running tasks: so the update does not wait for slots that had no running task before either.
-   */
-  long busy(List<SlotTasks> slots) {
+  /** Counts the tasks of the update that are in progress in these slots. */
+  UpdateLoad load(List<SlotTasks> slots) {
     long busy = 0;
     long unplaced = 0;
     long lost = 0;
@@ -53,7 +49,7 @@ final class UpdateParallelism {
         }
       }
     }
-    return busy + Math.min(unplaced, Math.max(0, lost));
+    return new UpdateLoad(busy, unplaced, lost, 0);
   }
 
   /**

@@ -126,7 +126,11 @@ record Mutation(String name, List<Patch> patches) {
             "orchestrator/JobPlan",
             "if (isRunning(slot) || willRunAgain(slot)) {",
             "if (isRunning(slot)) {"),
-        of("a job counts only what runs", "orchestrator/JobPlan", "most) - taken.size()", "most)"),
+        of(
+            "a job counts only what runs",
+            "orchestrator/JobPlan",
+            "most) - done - taken.size()",
+            "most)"),
         of(
             "an update ignores its parallelism",
             "orchestrator/RollingUpdate",

@@ -1,0 +1,56 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.limit.Limits;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the successive plans of one service in a {@link Forecast}. It uses a {@link Window} where
+ * it can, so that a step costs the same however many slots the service has. Not thread-safe.
+ */
+class StepPlanner {
+  private final ServiceId id;
+  private final Supplier<TaskId> ids;
+  private final Limits limits;
+  private @Nullable Window window;
+
+  StepPlanner(ServiceId id, Supplier<TaskId> ids, Limits limits) {
+    this.id = id;
+    this.ids = ids;
+    this.limits = limits;
+  }
+
+  /** Plans for a service that exists. */
+  Plan plan(SwarmView view, Instant now) {
+    ServiceContext service =
+        new ServiceContext(
+            view, id, view.service(id).orElseThrow(), now, ids, limits, new Plan.Draft());
+    if (window == null || !window.draft(service)) {
+      window = ServicePlanner.draft(service).get();
+    }
+    return service.draft().done();
+  }
+
+  /** Must be told of every event. */
+  void follow(SwarmView after, LoggedEvent event) {
+    if (window == null) {
+      return;
+    }
+    TaskId taskId = new TaskId(event.id());
+    Task task =
+        event.kind() == EntityKind.TASK
+            ? after.task(taskId).map(Versioned::value).orElse(null)
+            : null;
+    if (task == null || (task.serviceId().equals(id) && !window.follow(taskId, task))) {
+      window = null;
+    }
+  }
+}

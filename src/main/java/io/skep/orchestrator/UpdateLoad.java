@@ -1,0 +1,32 @@
+package io.skep.orchestrator;
+
+/**
+ * What some slots add to the counts by which an update decides.
+ *
+ * @param busy tasks of the update that are not up, or up for less than the delay
+ * @param unplaced tasks of the update that find no node, in slots where nothing runs
+ * @param lost how many fewer of the slots run than before the update
+ * @param affected slots that the update changes
+ */
+record UpdateLoad(long busy, long unplaced, long lost, long affected) {
+  static final UpdateLoad NONE = new UpdateLoad(0, 0, 0, 0);
+
+  UpdateLoad plus(UpdateLoad other) {
+    return new UpdateLoad(
+        busy + other.busy, unplaced + other.unplaced, lost + other.lost, affected + other.affected);
+  }
+
+  UpdateLoad minus(UpdateLoad other) {
+    return new UpdateLoad(
+        busy - other.busy, unplaced - other.unplaced, lost - other.lost, affected - other.affected);
+  }
+
+  /**
+   * How much of the parallelism is in use. Tasks that cannot be placed count only as far as the
+   * update has reduced the number of running tasks: so the update does not wait for slots that had
+   * no running task before either.
+   */
+  long inProgress() {
+    return busy + Math.min(unplaced, Math.max(0, lost));
+  }
+}
