@@ -75,7 +75,7 @@ public final class Orchestrator {
               context, PlanExecutor.create(services, live, commands, committed, clock), "services");
           spawn(
               context,
-              PlanExecutor.create(new TaskReaper(), live, commands, committed, clock),
+              PlanExecutor.create(new TaskReaper(limits), live, commands, committed, clock),
               "reaper");
           spawn(
               context,

@@ -1,6 +1,5 @@
 package io.skep.orchestrator;
 
-import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
@@ -8,13 +7,10 @@ import io.skep.entity.task.TaskCommand.RemoveTask;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.RestartPolicy;
-import io.skep.model.spec.ServiceMode;
-import io.skep.model.spec.TaskSpec;
+import io.skep.model.limit.Limits;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
-import io.skep.model.spec.swarm.OrchestrationConfig;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -22,7 +18,6 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Removes tasks that are no longer needed: those with desired state REMOVE once they have ended,
@@ -31,7 +26,17 @@ import org.jspecify.annotations.Nullable;
  * from them.
  */
 public final class TaskReaper implements Planner<ServiceId> {
-  private static final long DEFAULT_LIMIT = 5;
+  private final Limits limits;
+
+  /** Creates the reaper with the default limits. */
+  public TaskReaper() {
+    this(Limits.DEFAULT);
+  }
+
+  /** Creates a reaper that keeps no more ended tasks than these limits allow. */
+  public TaskReaper(Limits limits) {
+    this.limits = limits;
+  }
 
   @Override
   public String name() {
@@ -43,32 +48,15 @@ public final class TaskReaper implements Planner<ServiceId> {
     Plan.Draft draft = new Plan.Draft();
     Service service = view.service(id).map(Versioned::value).orElse(null);
     List<SlotTasks> slots =
-        isGlobal(service) ? SlotTasks.byNode(view, id) : SlotTasks.byNumber(view, id);
-    long limit = limit(view.cluster(), service);
+        HistoryLength.isGlobal(service) ? SlotTasks.byNode(view, id) : SlotTasks.byNumber(view, id);
+    long limit = service == null ? 0 : HistoryLength.of(limits, view, service);
     for (SlotTasks slot : slots) {
       forgetRemoved(slot, draft);
-      if (service != null && limit >= 0) {
+      if (service != null) {
         forgetOldest(slot, service, limit, draft);
       }
     }
     return draft.done();
-  }
-
-  private static boolean isGlobal(@Nullable Service service) {
-    ServiceMode mode = service == null ? null : service.spec().mode();
-    return mode != null && (mode.global() != null || mode.globalJob() != null);
-  }
-
-  private static long limit(@Nullable Versioned<Cluster> cluster, @Nullable Service service) {
-    TaskSpec template = service == null ? null : service.spec().taskTemplate();
-    RestartPolicy policy = template == null ? null : template.restartPolicy();
-    Long attempts = policy == null ? null : policy.maxAttempts();
-    if (attempts != null && attempts > 0) {
-      return attempts + 1;
-    }
-    OrchestrationConfig config = cluster == null ? null : cluster.value().spec().orchestration();
-    Long limit = config == null ? null : config.taskHistoryRetentionLimit();
-    return limit == null ? DEFAULT_LIMIT : limit;
   }
 
   private static void forgetRemoved(SlotTasks slot, Plan.Draft draft) {

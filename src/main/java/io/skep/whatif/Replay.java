@@ -57,7 +57,7 @@ final class Replay {
     this.scheduler = Scheduler.of(view);
     ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()), pace.limits());
     this.services = new Planning<>(planner, swarm, time, agents, this::wake);
-    this.reaper = new Planning<>(new TaskReaper(), swarm, time, agents, this::wake);
+    this.reaper = new Planning<>(new TaskReaper(pace.limits()), swarm, time, agents, this::wake);
     this.nodes = new Planning<>(new ConstraintEnforcer(), swarm, time, agents, this::wake);
   }
 

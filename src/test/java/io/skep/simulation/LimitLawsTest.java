@@ -8,10 +8,12 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
+import io.skep.model.limit.Size;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.ServicePlanner;
+import io.skep.orchestrator.TaskReaper;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -80,5 +82,31 @@ final class LimitLawsTest {
             new Effort(LIMITS, () -> rounds.getAndDecrement() > 0));
     assertThat(outcome.whole()).isFalse();
     assertThat(outcome.moves()).hasSize(3);
+  }
+
+  @Test
+  void theHistoryOfAServiceThatKeepsFailingIsCutToItsShare() {
+    swarm.join("n1", 4, Map.of());
+    swarm.create(Specs.replicated("quiet", 2).build());
+    Specs specs =
+        Specs.replicated("web", 2).restart("any", Duration.ZERO, 1_000_000, Duration.ZERO);
+    ServiceId id = swarm.create(specs.build());
+    for (int round = 0; round < 10; round++) {
+      swarm.settle(Duration.ofMinutes(3));
+      specs = specs.forced();
+      swarm.update(id, specs.build());
+    }
+    swarm.settle(Duration.ofMinutes(3));
+    assertThat(swarm.tasks(id)).hasSize(22);
+
+    assertThat(removed(LIMITS.with(Limit.ENDED_TASKS, 20), id)).isZero();
+    assertThat(removed(LIMITS.with(Limit.ENDED_TASKS, 12), id)).isEqualTo(20 - 2 * 12 / 4);
+    long spec = Size.of(swarm.service(id).spec()).memory();
+    assertThat(removed(LIMITS.with(Limit.SWARM_MEMORY, 7 * spec), id)).isEqualTo(22 - 2 * 7);
+    assertThat(removed(LIMITS.with(Limit.SWARM_MEMORY, spec), id)).isEqualTo(22 - 2 * 5);
+  }
+
+  private int removed(Limits limits, ServiceId id) {
+    return new TaskReaper(limits).plan(swarm.view(), id, swarm.clock().instant()).orders().size();
   }
 }

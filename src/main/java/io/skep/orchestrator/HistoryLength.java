@@ -1,0 +1,62 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.cluster.Cluster;
+import io.skep.entity.service.Service;
+import io.skep.model.ServiceId;
+import io.skep.model.limit.Limit;
+import io.skep.model.limit.Limits;
+import io.skep.model.limit.ServiceLimits;
+import io.skep.model.limit.Size;
+import io.skep.model.spec.RestartPolicy;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.swarm.OrchestrationConfig;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Decides how many tasks each slot of a service keeps. */
+final class HistoryLength {
+  private static final long USUAL = 5;
+
+  private HistoryLength() {}
+
+  /** Returns what the swarm or the restart policy asks for, as far as the limits allow it. */
+  static long of(Limits limits, SwarmView view, Service service) {
+    long length = asked(view.cluster(), service);
+    if (length > USUAL) {
+      // Each task may be of another revision, and then holds a spec of its own.
+      long specs = limits.most(Limit.SWARM_MEMORY) / Size.of(service.spec()).memory();
+      length = Math.min(length, Math.max(USUAL, specs));
+    }
+    long most = limits.most(Limit.ENDED_TASKS);
+    if (view.tasks().size() <= most) {
+      return length;
+    }
+    long slots = 0;
+    for (Map.Entry<ServiceId, Versioned<Service>> each : view.services().entrySet()) {
+      Service other = each.getValue().value();
+      long asked = isGlobal(other) ? view.nodes().size() : ServiceLimits.tasks(other.spec());
+      slots += Math.min(asked, view.tasksOf(each.getKey()).size());
+    }
+    return view.tasks().size() - slots <= most
+        ? length
+        : Math.min(length, 1 + most / Math.max(1, slots));
+  }
+
+  static boolean isGlobal(@Nullable Service service) {
+    ServiceMode mode = service == null ? null : service.spec().mode();
+    return mode != null && (mode.global() != null || mode.globalJob() != null);
+  }
+
+  private static long asked(@Nullable Versioned<Cluster> cluster, Service service) {
+    TaskSpec template = service.spec().taskTemplate();
+    RestartPolicy policy = template == null ? null : template.restartPolicy();
+    Long attempts = policy == null ? null : policy.maxAttempts();
+    OrchestrationConfig config = cluster == null ? null : cluster.value().spec().orchestration();
+    Long limit = config == null ? null : config.taskHistoryRetentionLimit();
+    long asked = attempts != null && attempts > 0 ? attempts + 1 : limit == null ? USUAL : limit;
+    return asked < 0 ? Long.MAX_VALUE : asked;
+  }
+}
