@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import io.skep.testbed.Standstill;
 import java.io.IOException;
@@ -278,6 +279,15 @@ final class FollowersTest {
     int left = order.get(0);
     String node = docker(left).ok("info", "-f", "{{.Swarm.NodeID}}");
     docker(left).ok("config", "create", "kept", "/etc/hostname");
+    docker(left)
+        .ok(
+            "service",
+            "create",
+            "-d",
+            "--no-resolve-image",
+            "--name=kept",
+            "--replicas=0",
+            "none:1");
     DAEMONS.get(order.get(1)).kill9();
     DAEMONS.get(order.get(2)).kill9();
     for (String asked : List.of("node", "service", "config")) {
@@ -289,8 +299,12 @@ final class FollowersTest {
     Answer old = api(left).send("GET", "/configs", "", Map.of("X-Skep-Stale", "allowed"));
     assertThat(old.ok().findValuesAsText("Name")).contains("kept");
     assertThat(old.head()).containsIgnoringCase("X-Skep-Stale: no leader is known");
+    Ran saved = DAEMONS.get(left).skep("export", "--compose", "--allow-stale");
+    assertThat(saved.orThrow()).contains("kept:", "none:1");
+    assertThat(saved.err()).contains("warning: this may be outdated: no leader is known");
     DAEMONS.get(order.get(2)).restart();
     await().atMost(SOON).until(() -> docker(left).run("config", "rm", "kept").exit() == 0);
+    docker(left).ok("service", "rm", "kept");
     assertThat(docker(order.get(2)).ok("config", "ls", "-q")).isEmpty();
     DAEMONS.get(order.get(1)).restart();
     assertThat(docker(order.get(1)).ok("config", "ls", "-q")).isEmpty();

@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +33,14 @@ final class ApiClient implements AutoCloseable {
 
   static final ObjectMapper JSON = new ObjectMapper();
 
+  private static final String STALE = "X-Skep-Stale";
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
   private final URI host;
   private final DockerHttpClient client;
   private final Map<String, String> environment;
+  private @Nullable Consumer<String> onStale;
 
   private ApiClient(URI host, DockerHttpClient client, Map<String, String> environment) {
     this.host = host;
@@ -90,6 +94,11 @@ final class ApiClient implements AutoCloseable {
   private static String pem(Path folder, String name) throws IOException {
     Path file = folder.resolve(name + ".pem");
     return Files.exists(file) ? TextFile.readAscii(file) : "";
+  }
+
+  /** Accepts outdated responses from now on; the listener hears why one may be outdated. */
+  void allowStale(Consumer<String> listener) {
+    onStale = listener;
   }
 
   /** Sends a GET request and returns the JSON of the response. */
@@ -180,8 +189,15 @@ final class ApiClient implements AutoCloseable {
     if (!moment.isEmpty()) {
       request.putHeader(AtCommand.HEADER, moment);
     }
+    if (onStale != null) {
+      request.putHeader(STALE, "allowed");
+    }
     try {
-      return client.execute(request.build());
+      Response response = client.execute(request.build());
+      if (onStale != null) {
+        Optional.ofNullable(response.getHeader(STALE)).ifPresent(onStale);
+      }
+      return response;
     } catch (RuntimeException e) {
       if (e.getCause() instanceof IOException cause) {
         throw lost(cause);

@@ -13,8 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.hc.core5.http.ConnectionClosedException;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,11 @@ final class ExportCommand implements Callable<Integer> {
   @Option(names = "--stack", paramLabel = "NAME", description = "with --compose: only this stack")
   String stack = "";
 
+  @Option(
+      names = "--allow-stale",
+      description = "with --compose: if the swarm cannot answer, use what this manager last knew")
+  boolean allowStale;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -64,9 +71,10 @@ final class ExportCommand implements Callable<Integer> {
     if (compose) {
       return compose();
     }
-    if (file == null || !stack.isEmpty()) {
+    if (file == null || !stack.isEmpty() || allowStale) {
       throw new CommandFailed(
-          "wrong options (expected: --out FILE, or --compose [--stack NAME] [--out FILE])");
+          "wrong options (expected: --out FILE, or --compose [--stack NAME] [--out FILE]"
+              + " [--allow-stale])");
     }
     Path target = file.toAbsolutePath();
     try {
@@ -100,6 +108,10 @@ final class ExportCommand implements Callable<Integer> {
 
   private int compose() {
     try (ApiClient api = apiClientOptions.connect()) {
+      Set<String> stale = new LinkedHashSet<>();
+      if (allowStale) {
+        api.allowStale(stale::add);
+      }
       ComposeFile services = new ComposeFile(SwarmObjects.read(api), stack, file);
       if (file == null) {
         String yaml = services.yaml();
@@ -107,6 +119,8 @@ final class ExportCommand implements Callable<Integer> {
       } else {
         services.save();
       }
+      stale.forEach(
+          why -> spec.commandLine().getErr().println("warning: this may be outdated: " + why));
       services.notes().forEach(spec.commandLine().getErr()::println);
       return 0;
     } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.skep.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.api.http.RawClient;
 import io.skep.journal.cassandra.TestKeyspace;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
@@ -43,6 +44,11 @@ final class CassandraRecoveryTest {
       assertThat(awaitRefusal(daemon)).contains("skep journal check");
       assertThat(daemon.skep("health").out()).contains("has lost events " + (last - 2));
       assertThat(daemon.get("/services")).hasSize(1);
+      try (RawClient client = RawClient.connect(DaemonOptions.address("host", daemon.host()))) {
+        client.send("GET /services HTTP/1.1\r\nHost: skep\r\nX-Skep-Stale: allowed\r\n\r\n");
+        assertThat(client.answer("GET").header("X-Skep-Stale"))
+            .startsWith("the journal takes no writes");
+      }
       Ran check = journal("check");
       assertThat(check.exit()).isOne();
       assertThat(check.out()).startsWith("missing: events " + (last - 2) + " to " + last);

@@ -225,6 +225,9 @@ final class LeaderRoute implements LeaderClient, AutoCloseable {
     if (!managers.hasQuorum()) {
       return Optional.of("no leader is known" + asOf);
     }
+    if (journal.trouble().isPresent()) {
+      return Optional.of("the journal takes no writes" + asOf);
+    }
     return readIndexWait.isBehind() && !commands.hasLeader()
         ? Optional.of("this manager has not caught up" + asOf)
         : Optional.empty();
