@@ -69,6 +69,9 @@ public final class WarmupRunner implements AutoCloseable {
           return;
         }
       } while (follows.filter(self -> self.system().isSettled()).isEmpty());
+      LOG.info(
+          "warming up with a temporary swarm; its lines (manager warmup, term 1) do not concern"
+              + " the real one");
       long began = System.nanoTime();
       int writes = settings.warmupWrites();
       int made =
