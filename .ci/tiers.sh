@@ -54,7 +54,7 @@ $linted"
   fi
   case $tier in
     fast) set -- "-Dgroups=!($heavy | exhaustive)" -Dskep.simulation.seeds=200 "$@" ;;
-    integration) set -- "-Dgroups=($heavy) & !exhaustive" "$@" ;;
+    integration) set -- "-Dgroups=($heavy) & !exhaustive" -Dskep.crashes=6 "$@" ;;
   esac
 
   status=0

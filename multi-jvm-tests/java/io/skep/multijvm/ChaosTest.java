@@ -32,8 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ChaosTest {
 
   /** The faults of the integration tier. */
-  private static final String CHOICE =
-      "LEADER_HOST_DIES|LEADER_PAUSES_LONG|MAJORITY_SPLIT|WORKER_CUT_OFF";
+  private static final String CHOICE = "LEADER_HOST_DIES|MAJORITY_SPLIT|WORKER_CUT_OFF";
 
   private static final Path PROGRESS = Path.of("target/chaos.log");
   private static final long SEED = Long.getLong("skep.seed", 20_260_301L);

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EngineTest
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("multihost")
+@Tag("exhaustive")
 final class OutageTest {
   private static final Duration SOON = Duration.ofSeconds(120);
   private static Swarm swarm;
@@ -75,7 +76,6 @@ final class OutageTest {
     replacesNothing(who, how, 10);
   }
 
-  @Tag("exhaustive")
   @ParameterizedTest
   @ValueSource(strings = {"worker", "follower", "leader"})
   void noShortOutageReplacesAContainer(String who) {

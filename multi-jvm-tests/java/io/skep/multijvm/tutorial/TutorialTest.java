@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tutorial, after its installation step. {@link TryTutorial} includes that step. */
@@ -29,6 +30,7 @@ final class TutorialTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void eachCommandPrintsWhatThePageShows() throws IOException {
     List<Command> commands =
         Reader.tutorial().stream()

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EngineTest
 @Tag("cassandra")
+@Tag("exhaustive")
 final class CassandraOneNodeTest {
 
   private static final Duration SOON = Duration.ofSeconds(60);
