@@ -120,7 +120,7 @@ final class IdempotentRequest {
   }
 
   private List<LoggedEvent> events() {
-    return swarm.history().of(EntityKind.REQUEST.persistenceId(id));
+    return swarm.history().of(EntityKind.REQUEST.persistenceId(id)).toList();
   }
 
   private CompletionStage<?> begin() {

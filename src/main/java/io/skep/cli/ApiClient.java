@@ -1,6 +1,9 @@
 package io.skep.cli;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
@@ -13,6 +16,7 @@ import io.skep.ca.PkiException;
 import io.skep.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -103,8 +107,53 @@ final class ApiClient implements AutoCloseable {
 
   /** Sends a GET request and returns the JSON of the response. */
   JsonNode get(String path) {
+    return read(path, JSON::readTree);
+  }
+
+  /**
+   * Sends a GET request and passes on the elements of the first array in the response, one by one,
+   * since together they may not fit into the heap.
+   */
+  void forEach(String path, Consumer<JsonNode> consumer) {
+    var _ =
+        read(
+            path,
+            body -> {
+              JsonParser in = JSON.createParser(body);
+              JsonToken token = in.nextToken();
+              while (token != null && token != JsonToken.START_ARRAY) {
+                token = in.nextToken();
+              }
+              while (in.nextToken() == JsonToken.START_OBJECT) {
+                consumer.accept(in.readValueAsTree());
+              }
+              return in;
+            });
+  }
+
+  /** Sends a GET request and prints the JSON of the response, indented, as it arrives. */
+  void print(String path, PrintWriter out) {
+    var _ =
+        read(
+            path,
+            body -> {
+              JsonParser in = JSON.createParser(body);
+              JsonGenerator indented = JSON.createGenerator(out).useDefaultPrettyPrinter();
+              in.nextToken();
+              indented.copyCurrentStructure(in);
+              indented.flush();
+              return in;
+            });
+    out.println();
+  }
+
+  private interface BodyReader<T> {
+    T read(InputStream body) throws IOException;
+  }
+
+  private <T> T read(String path, BodyReader<T> reader) {
     try (Response response = open(path)) {
-      return JSON.readTree(response.getBody());
+      return reader.read(response.getBody());
     } catch (JsonProcessingException e) {
       throw new CommandFailed(host + path + " did not answer with JSON: " + e.getOriginalMessage());
     } catch (IOException e) {

@@ -1,6 +1,5 @@
 package io.skep.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -32,13 +31,12 @@ final class HistoryCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      JsonNode events =
-          apiClient.get("/skep/v1/history/" + Paths.part(kind) + "/" + Paths.part(name));
+      String path = "/skep/v1/history/" + Paths.part(kind) + "/" + Paths.part(name);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(events.toPrettyString());
+        apiClient.print(path, out);
       } else {
-        events.forEach(event -> out.println(EventLine.of(event)));
+        apiClient.forEach(path, event -> out.println(EventLine.of(event)));
       }
       out.flush();
       return 0;

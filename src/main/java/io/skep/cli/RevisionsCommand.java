@@ -27,13 +27,13 @@ final class RevisionsCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      JsonNode answer = apiClient.get("/skep/v1/services/" + Paths.part(service) + "/revisions");
+      String path = "/skep/v1/services/" + Paths.part(service) + "/revisions";
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        out.println(answer.toPrettyString());
+        apiClient.print(path, out);
       } else {
         Table table = new Table("REVISION", "TIME", "BY", "HOW", "ROLLOUT", "WHAT CHANGED");
-        answer.path("revisions").forEach(revision -> add(table, revision));
+        apiClient.forEach(path, revision -> add(table, revision));
         table.print(out);
       }
       out.flush();

@@ -4,6 +4,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,10 +51,11 @@ final class RollbackCommand implements Callable<Integer> {
   }
 
   private static long newest(ApiClient apiClient, String path) {
-    long newest = apiClient.get(path + "/revisions").path("revisions").size();
-    if (newest < 2) {
+    AtomicLong newest = new AtomicLong();
+    apiClient.forEach(path + "/revisions", revision -> newest.incrementAndGet());
+    if (newest.get() < 2) {
       throw new CommandFailed("the service has no earlier revision");
     }
-    return newest;
+    return newest.get();
   }
 }

@@ -2,6 +2,7 @@ package io.skep.journal;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * All events of the swarm in the order in which they were committed.
@@ -35,8 +36,16 @@ public interface EventLog {
   /** The event with this index; empty if it was never written or was deleted. */
   Optional<StoredEvent> get(long index);
 
-  /** All events of one entity, oldest first; empty if it has none. */
+  /**
+   * All events of one entity, oldest first; empty if it has none. For entities whose events may be
+   * many and large, use {@link #streamEntity}.
+   */
   List<StoredEvent> readEntity(String persistenceId);
+
+  /** Like {@link #readEntity}, but reads a few MiB at a time, as the stream is consumed. */
+  default Stream<StoredEvent> streamEntity(String persistenceId) {
+    return readEntity(persistenceId).stream();
+  }
 
   /**
    * Subscribes to the log: first to the stored events after {@code afterIndex}, then to new ones,

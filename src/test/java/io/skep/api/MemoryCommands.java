@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Commands to entities in memory, with the additions of the real router, and a log that can be
@@ -29,8 +30,8 @@ final class MemoryCommands extends InMemoryCommands implements SwarmHistory {
   }
 
   @Override
-  public List<LoggedEvent> of(String persistenceId) {
-    return log().stream().filter(event -> event.persistenceId().equals(persistenceId)).toList();
+  public Stream<LoggedEvent> of(String persistenceId) {
+    return log().stream().filter(event -> event.persistenceId().equals(persistenceId));
   }
 
   @Override

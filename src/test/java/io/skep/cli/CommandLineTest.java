@@ -152,6 +152,9 @@ final class CommandLineTest {
             """));
     assertThat(run("revisions", "web").out().lines().toList().getLast())
         .matches("2 {9}2026-03-0. ..:00:00  root  updated  - {8}replicas 1 -> 2");
+    assertThat(run("revisions", "web", "--json").out())
+        .startsWith("{\n  \"revisions\" : [ {\n    \"revision\" : 2,\n")
+        .endsWith("\"replicas 1 -> 2\"\n  } ]\n}\n");
   }
 
   @Test

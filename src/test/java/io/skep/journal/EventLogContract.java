@@ -99,6 +99,19 @@ public abstract class EventLogContract {
     }
   }
 
+  @Test
+  public void anEntityOfSeveralPagesIsReadAndEmptiedWhole() throws Exception {
+    try (var journal = openJournal()) {
+      for (int number = 1; number <= 6; number++) {
+        journal.writeText("a", number, "x".repeat(1 << 20));
+      }
+      assertThat(journal.log().streamEntity("a").map(StoredEvent::sequenceNr))
+          .containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
+      journal.empty("a", journal.log().lastIndex());
+      assertThat(journal.log().streamEntity("a")).isEmpty();
+    }
+  }
+
   /** The journals store this event differently, but the roots of their trees must be the same. */
   @Test
   public void theTreeRecordsWhatIsTheSameForAllJournals(@TempDir Path folder) throws Exception {

@@ -276,7 +276,9 @@ public final class Automation implements ViewListener {
 
     private boolean wasRolledBack(String digest) {
       String image = "";
-      for (LoggedEvent logged : swarm.history().of(EntityKind.SERVICE.persistenceId(id.value()))) {
+      var events = swarm.history().of(EntityKind.SERVICE.persistenceId(id.value())).iterator();
+      while (events.hasNext()) {
+        LoggedEvent logged = events.next();
         if (logged.recorded().event() instanceof ServiceEvent.ServiceUpdated updated) {
           image = updated.spec().image();
         } else if (logged.recorded().event() instanceof ServiceEvent.ServiceRolledBack back) {

@@ -1,5 +1,6 @@
 package io.skep.api.event;
 
+import io.skep.journal.Pages;
 import io.skep.state.LoggedEvent;
 import io.skep.state.history.EventHistory;
 import java.util.List;
@@ -23,11 +24,11 @@ public interface SwarmHistory {
   List<LoggedEvent> after(long index, int limit);
 
   /**
-   * Returns all events of one entity by its persistence id, oldest first; empty if it never
-   * existed.
+   * Returns all events of one entity by its persistence id, oldest first and read lazily; empty if
+   * it never existed.
    */
-  default List<LoggedEvent> of(String persistenceId) {
-    return all().filter(event -> event.persistenceId().equals(persistenceId)).toList();
+  default Stream<LoggedEvent> of(String persistenceId) {
+    return all().filter(event -> event.persistenceId().equals(persistenceId));
   }
 
   /** Returns all events in order, read lazily. */
@@ -37,11 +38,7 @@ public interface SwarmHistory {
 
   /** Returns all events after an index in order, read lazily. */
   default Stream<LoggedEvent> from(long index) {
-    return Stream.iterate(
-            after(index, PAGE),
-            page -> !page.isEmpty(),
-            page -> after(page.getLast().index(), PAGE))
-        .flatMap(List::stream);
+    return Pages.stream(() -> after(index, PAGE), last -> after(last.index(), PAGE));
   }
 
   /** Reads from the journal. */
@@ -53,7 +50,7 @@ public interface SwarmHistory {
       }
 
       @Override
-      public List<LoggedEvent> of(String persistenceId) {
+      public Stream<LoggedEvent> of(String persistenceId) {
         return eventHistory.of(persistenceId);
       }
     };

@@ -71,9 +71,7 @@ public final class AuditRoutes {
           if (request.query().flag("told")) {
             return ApiResponse.json(200, story(source, kind, chain));
           }
-          ArrayNode array = JsonNodeFactory.instance.arrayNode();
-          chain.forEach(event -> array.add(EventJson.of(event)));
-          return ApiResponse.json(200, array);
+          return new HistoryLists(reader).array(chain.stream().map(EventJson::of).iterator());
         },
         reader);
   }

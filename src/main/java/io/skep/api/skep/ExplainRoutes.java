@@ -128,7 +128,9 @@ public final class ExplainRoutes {
   }
 
   private static Optional<LoggedEvent> assigned(ActiveSwarm swarm, TaskId id) {
-    return swarm.history().of(EntityKind.TASK.persistenceId(id.value())).stream()
+    return swarm
+        .history()
+        .of(EntityKind.TASK.persistenceId(id.value()))
         .filter(event -> event.recorded().event() instanceof TaskAssigned)
         .findFirst();
   }

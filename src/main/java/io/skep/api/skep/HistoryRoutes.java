@@ -1,7 +1,6 @@
 package io.skep.api.skep;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.ActiveSwarm;
 import io.skep.api.Gate;
 import io.skep.api.LostHistory;
@@ -12,6 +11,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.model.EntityKind;
+import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.ObjectName;
 import io.skep.state.SwarmView;
@@ -66,25 +66,30 @@ public final class HistoryRoutes {
             .orElseThrow(
                 () -> new ApiException(400, "kind: " + word + " (expected: one of " + KINDS + ")"));
     String asked = request.variable("id");
-    return CompletableFuture.supplyAsync(() -> history(swarm, kind, asked), reader);
+    return CompletableFuture.supplyAsync(
+        () -> history(swarm.view(), swarm.history(), kind, asked), reader);
   }
 
-  private static ApiResponse history(ActiveSwarm swarm, EntityKind kind, String asked) {
-    SwarmView view = swarm.view().current();
-    String id = id(view, kind, asked);
-    List<LoggedEvent> events = swarm.history().of(kind.persistenceId(id));
-    if (events.isEmpty()) {
+  private ApiResponse history(LiveView live, SwarmHistory history, EntityKind kind, String asked) {
+    SwarmView view = live.current();
+    String entity = kind.persistenceId(id(view, kind, asked));
+    long count = history.of(entity).count();
+    if (count == 0) {
       throw LostHistory.notFound(view, kind + " " + asked + " not found");
     }
-    ArrayNode array = JsonNodeFactory.instance.arrayNode();
-    for (LoggedEvent event : events.subList(Math.max(0, events.size() - MOST), events.size())) {
-      SwarmView before =
-          swarm
-              .view()
-              .at(event.index() - 1, after -> swarm.history().after(after, SwarmHistory.PAGE));
-      array.add(EventJson.of(event, EventSummary.of(before, event)));
-    }
-    return ApiResponse.json(200, array);
+    return new HistoryLists(reader)
+        .array(
+            history
+                .of(entity)
+                .limit(count)
+                .skip(Math.max(0, count - MOST))
+                .map(event -> json(live, history, event))
+                .iterator());
+  }
+
+  private static ObjectNode json(LiveView live, SwarmHistory history, LoggedEvent event) {
+    SwarmView before = live.at(event.index() - 1, after -> history.after(after, SwarmHistory.PAGE));
+    return EventJson.of(event, EventSummary.of(before, event));
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.skep.api.skep;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.ActiveSwarm;
@@ -10,6 +10,7 @@ import io.skep.api.Idempotency;
 import io.skep.api.LostHistory;
 import io.skep.api.Mutations;
 import io.skep.api.ObjectLookup;
+import io.skep.api.event.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -23,12 +24,14 @@ import io.skep.state.SwarmView;
 import io.skep.state.history.Revision;
 import io.skep.state.history.Revisions;
 import io.skep.state.history.SpecDiff;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /skep/v1/services/{id}/revisions} and {@code POST /skep/v1/services/{id}/rollback}:
@@ -61,36 +64,28 @@ public final class RevisionRoutes {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = source.get();
     String asked = request.variable("id");
-    return CompletableFuture.supplyAsync(() -> list(swarm, view, asked), reader);
+    return CompletableFuture.supplyAsync(() -> list(swarm.history(), view, asked), reader);
   }
 
-  private static ApiResponse list(ActiveSwarm swarm, SwarmView view, String asked) {
+  private ApiResponse list(SwarmHistory history, SwarmView view, String asked) {
     String id = id(view, asked);
-    List<Revision> revisions =
-        Revisions.of(
-            swarm.history().of(EntityKind.SERVICE.persistenceId(id)).stream()
-                .filter(event -> event.index() <= view.index())
-                .toList());
-    if (revisions.isEmpty()) {
-      throw LostHistory.notFound(view, "service " + asked + " not found");
-    }
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("id", id);
-    json.put("name", String.valueOf(revisions.getLast().spec().name()));
-    ArrayNode array = json.putArray("revisions");
-    Revision before = null;
-    for (Revision revision : revisions) {
-      array.add(
-          json(revision)
-              .put("changed", revision.changed(before))
-              .<ObjectNode>set(
-                  "changes",
-                  SpecDiff.of(
-                      before == null ? Json.object() : DockerMapper.tree(before.spec()),
-                      DockerMapper.tree(revision.spec()))));
-      before = revision;
-    }
-    return ApiResponse.json(200, json);
+    Supplier<Stream<Revision>> revisions =
+        () ->
+            Revisions.of(
+                history
+                    .of(EntityKind.SERVICE.persistenceId(id))
+                    .takeWhile(event -> event.index() <= view.index()));
+    Revision first =
+        revisions
+            .get()
+            .findFirst()
+            .orElseThrow(() -> LostHistory.notFound(view, "service " + asked + " not found"));
+    AtomicReference<@Nullable Revision> before = new AtomicReference<>();
+    return new HistoryLists(reader)
+        .within(
+            Json.object().put("id", id).put("name", String.valueOf(first.spec().name())),
+            "revisions",
+            revisions.get().map(revision -> json(revision, before.getAndSet(revision))).iterator());
   }
 
   /** Finds the service's id. A removed service is found by its full id only. */
@@ -105,7 +100,7 @@ public final class RevisionRoutes {
     }
   }
 
-  private static ObjectNode json(Revision revision) {
+  private static ObjectNode json(Revision revision, @Nullable Revision before) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("revision", revision.number());
     json.put("index", revision.index());
@@ -119,7 +114,12 @@ public final class RevisionRoutes {
     if (revision.outcome() != null) {
       json.set("updateStatus", DockerMapper.tree(revision.outcome()));
     }
-    json.set("spec", DockerMapper.tree(revision.spec()));
+    JsonNode spec = DockerMapper.tree(revision.spec());
+    json.set("spec", spec);
+    json.put("changed", revision.changed(before));
+    json.set(
+        "changes",
+        SpecDiff.of(before == null ? Json.object() : DockerMapper.tree(before.spec()), spec));
     return json;
   }
 
@@ -139,13 +139,13 @@ public final class RevisionRoutes {
 
   /** Reads a revision of a service from disk; throws {@link ApiException} if there is none. */
   public static Revision revision(ActiveSwarm swarm, String asked, long number) {
-    String id = ObjectLookup.service(swarm.view().current(), asked).id().value();
-    List<Revision> revisions =
-        Revisions.of(swarm.history().of(EntityKind.SERVICE.persistenceId(id)));
-    return revisions.stream()
+    var service = ObjectLookup.service(swarm.view().current(), asked);
+    String id = service.id().value();
+    return Revisions.of(swarm.history().of(EntityKind.SERVICE.persistenceId(id)))
         .filter(revision -> revision.number() == number)
         .findFirst()
-        .orElseThrow(() -> ErrorResponses.of(new NoSuchRevision(id, number, revisions.size())));
+        .orElseThrow(
+            () -> ErrorResponses.of(new NoSuchRevision(id, number, service.value().revision())));
   }
 
   /** Parses the number of a revision; throws {@link ApiException} 400. */

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * The steps that take back what some events changed. Whatever else has changed since is kept.
@@ -53,16 +54,17 @@ record UndoPlan(List<Step> steps, List<String> conflicts) {
   /**
    * Plans it.
    *
-   * @param events the events to take back, in order
+   * @param events the events to take back, the newest first
    * @param before returns the view before the event with an index
    * @param now the present view
    */
-  static UndoPlan of(List<LoggedEvent> events, LongFunction<SwarmView> before, SwarmView now) {
+  static UndoPlan of(Stream<LoggedEvent> events, LongFunction<SwarmView> before, SwarmView now) {
     Planner planner = new Planner(new Specs(now));
-    for (LoggedEvent event : events.reversed()) {
-      SwarmView earlier = before.apply(event.index());
-      planner.takeBack(event, new Specs(earlier), new Specs(earlier.apply(event)));
-    }
+    events.forEachOrdered(
+        event -> {
+          SwarmView earlier = before.apply(event.index());
+          planner.takeBack(event, new Specs(earlier), new Specs(earlier.apply(event)));
+        });
     return planner.plan();
   }
 

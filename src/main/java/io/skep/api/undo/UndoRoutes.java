@@ -52,20 +52,20 @@ public final class UndoRoutes {
   }
 
   private static ObjectNode plan(ActiveSwarm swarm, Set<String> ids, ApiRequest request) {
-    List<LoggedEvent> events = new ArrayList<>();
+    List<Long> indexes = new ArrayList<>();
     for (String id : ids) {
-      List<LoggedEvent> found = eventsOf(swarm, id, request);
+      List<Long> found = eventsOf(swarm, id, request);
       if (found.isEmpty()) {
         throw LostHistory.notFound(
             swarm.view().current(), "request " + id + " changed nothing, or does not exist");
       }
-      LostHistory.requireKept(swarm.view().current(), found.getFirst().index() - 1);
-      events.addAll(found);
+      LostHistory.requireKept(swarm.view().current(), found.getFirst() - 1);
+      indexes.addAll(found);
     }
-    events.sort(Comparator.comparingLong(LoggedEvent::index));
+    indexes.sort(Comparator.reverseOrder());
     UndoPlan plan =
         UndoPlan.of(
-            events,
+            indexes.stream().map(index -> swarm.history().after(index - 1, 1).getFirst()),
             index ->
                 swarm
                     .view()
@@ -80,17 +80,17 @@ public final class UndoRoutes {
   }
 
   /**
-   * Finds what a request did itself, from the end of the log on, as changes are mostly taken back
-   * soon. The events of a request are close to each other.
+   * Finds the indexes of what a request did itself, from the end of the log on, as changes are
+   * mostly taken back soon. The events of a request are close to each other.
    */
-  private static List<LoggedEvent> eventsOf(ActiveSwarm swarm, String id, ApiRequest request) {
-    List<LoggedEvent> found = new ArrayList<>();
+  private static List<Long> eventsOf(ActiveSwarm swarm, String id, ApiRequest request) {
+    List<Long> found = new ArrayList<>();
     long until = swarm.view().current().index();
     while (until > 0) {
       request.requireClient();
       long from = Math.max(0, until - SwarmHistory.PAGE);
 
-      List<LoggedEvent> here = between(swarm, from, until, id);
+      List<Long> here = between(swarm, from, until, id);
       if (here.isEmpty() && !found.isEmpty()) {
         return found;
       }
@@ -100,14 +100,14 @@ public final class UndoRoutes {
     return found;
   }
 
-  /** The events of a request after one index and up to another. Pages of large events are short. */
-  private static List<LoggedEvent> between(ActiveSwarm swarm, long from, long until, String id) {
-    List<LoggedEvent> found = new ArrayList<>();
+  /** Those of a request after one index and up to another. Pages of large events are short. */
+  private static List<Long> between(ActiveSwarm swarm, long from, long until, String id) {
+    List<Long> found = new ArrayList<>();
     for (long read = from; read < until; ) {
       List<LoggedEvent> page = swarm.history().after(read, (int) (until - read));
       page.stream()
           .filter(event -> event.index() <= until && event.recorded().meta().cause().isOf(id))
-          .forEach(found::add);
+          .forEach(event -> found.add(event.index()));
       read = page.isEmpty() ? until : page.getLast().index();
     }
     return found;

@@ -212,8 +212,8 @@ final class HistoryRetention {
    * the horizon keeps them.
    */
   private int removable(String persistenceId, long until) {
-    List<StoredEvent> events = log.readEntity(persistenceId);
-    return events.isEmpty() || events.getLast().index() > until ? 0 : events.size();
+    var indexes = log.streamEntity(persistenceId).mapToLong(StoredEvent::index).summaryStatistics();
+    return indexes.getMax() > until ? 0 : (int) indexes.getCount();
   }
 
   private void record(HistoryRemoved removed) {

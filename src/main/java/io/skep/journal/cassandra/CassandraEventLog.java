@@ -7,6 +7,7 @@ import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.JournalUnavailableException.Reason;
 import io.skep.journal.LogSubscription;
+import io.skep.journal.Pages;
 import io.skep.journal.RecentEvents;
 import io.skep.journal.StoredEvent;
 import io.skep.journal.TermOpened;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The event log in Cassandra, with a cache of the latest events.
@@ -89,10 +91,17 @@ final class CassandraEventLog implements EventLog {
 
   @Override
   public List<StoredEvent> readEntity(String persistenceId) {
+    return streamEntity(persistenceId).toList();
+  }
+
+  @Override
+  public Stream<StoredEvent> streamEntity(String persistenceId) {
     if (persistenceId.equals(TermOpened.PERSISTENCE_ID)) {
-      return tail.tenures().beginnings().stream().flatMap(index -> get(index).stream()).toList();
+      return tail.tenures().beginnings().stream().flatMap(index -> get(index).stream());
     }
-    return ask(open -> ofEntity(open.entities(), persistenceId));
+    return Pages.stream(
+        () -> ask(open -> pageOf(open.entities(), persistenceId, 1)),
+        last -> ask(open -> pageOf(open.entities(), persistenceId, last.sequenceNr() + 1)));
   }
 
   @Override
@@ -155,10 +164,20 @@ final class CassandraEventLog implements EventLog {
     return found;
   }
 
-  private List<StoredEvent> ofEntity(EntityTable entities, String persistenceId) {
+  private List<StoredEvent> pageOf(EntityTable entities, String persistenceId, long from) {
     var found = new ArrayList<StoredEvent>();
+    long[] bytes = {0};
     entities.readWhole(
-        persistenceId, 1, Long.MAX_VALUE, tail, one -> found.add(event(one.inLog(persistenceId))));
+        persistenceId,
+        from,
+        Long.MAX_VALUE,
+        tail,
+        one -> {
+          var row = one.inLog(persistenceId);
+          found.add(event(row));
+          bytes[0] += row.size();
+          return bytes[0] <= LogTable.PAGE_BYTES;
+        });
     return found;
   }
 
@@ -170,20 +189,18 @@ final class CassandraEventLog implements EventLog {
   void empty(String persistenceId, long toIndex) {
     ask(
         open -> {
-          var events =
-              ofEntity(open.entities(), persistenceId).stream()
-                  .filter(event -> event.index() <= toIndex)
-                  .toList();
           var rows = new ArrayList<LogRow>();
-          for (var event : events.reversed()) {
-            open.log().between(event.index(), event.index()).stream()
-                .filter(row -> row.term() == event.term())
-                .map(row -> row.emptied(event.digest()))
-                .forEach(rows::add);
-          }
-          open.log().write(rows);
-          if (!events.isEmpty()) {
-            open.entities().delete(persistenceId, events.getLast().sequenceNr());
+          streamEntity(persistenceId)
+              .takeWhile(event -> event.index() <= toIndex)
+              .forEach(
+                  event ->
+                      open.log().between(event.index(), event.index()).stream()
+                          .filter(row -> row.term() == event.term())
+                          .map(row -> row.emptied(event.digest()))
+                          .forEach(rows::add));
+          open.log().write(rows.reversed());
+          if (!rows.isEmpty()) {
+            open.entities().delete(persistenceId, rows.getLast().sequenceNr());
           }
           return rows.size();
         });

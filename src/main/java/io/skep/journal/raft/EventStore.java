@@ -1,6 +1,7 @@
 package io.skep.journal.raft;
 
 import io.skep.journal.JournalUnavailableException;
+import io.skep.journal.Pages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -146,13 +148,19 @@ final class EventStore implements AutoCloseable {
 
   /**
    * An entity's events with sequence numbers from {@code from} to {@code to}, both inclusive, in
-   * order.
+   * order. They are read a page at a time.
    */
-  List<IndexedRow> eventsOf(String persistenceId, long from, long to) {
+  Stream<IndexedRow> eventsOf(String persistenceId, long from, long to) {
+    return Pages.stream(
+        () -> pageOf(persistenceId, from, to),
+        last -> pageOf(persistenceId, last.row().sequenceNr() + 1, to));
+  }
+
+  private List<IndexedRow> pageOf(String persistenceId, long from, long to) {
     return reading(
         () -> {
           try {
-            return files.eventsOf(persistenceId, from, to);
+            return files.eventsOf(persistenceId, from, to, PAGE_BYTES);
           } catch (RocksDBException e) {
             throw failed("cannot read the events of " + persistenceId, e);
           }

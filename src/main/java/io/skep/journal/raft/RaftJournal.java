@@ -11,12 +11,14 @@ import io.skep.raft.Managers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * The embedded journal of a manager, which combines the log, the store, the key and the Raft
@@ -133,17 +135,19 @@ public final class RaftJournal implements SwarmJournal {
 
   @Override
   public CompletionStage<?> empty(String persistenceId, long toIndex) {
-    var events =
-        eventsOf(persistenceId, 1, Long.MAX_VALUE).stream()
-            .filter(row -> row.index() <= toIndex)
-            .map(reader::event)
-            .toList();
-    if (events.isEmpty()) {
+    var digests = new ArrayList<Operation.Digest>();
+    long last = 0;
+    for (var rows = eventsOf(persistenceId, 1, Long.MAX_VALUE).iterator(); rows.hasNext(); ) {
+      var event = reader.event(rows.next());
+      if (event.index() <= toIndex) {
+        digests.add(new Operation.Digest(event.index(), event.digest()));
+        last = event.sequenceNr();
+      }
+    }
+    if (digests.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    var digests =
-        events.stream().map(event -> new Operation.Digest(event.index(), event.digest())).toList();
-    return write(new Operation.EmptyEvents(persistenceId, events.getLast().sequenceNr(), digests))
+    return write(new Operation.EmptyEvents(persistenceId, last, digests))
         .thenAccept(RaftWriteJournal::accepted);
   }
 
@@ -185,7 +189,7 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   /** The events of an entity that are not deleted, in order; both bounds are inclusive. */
-  List<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to) {
+  Stream<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to) {
     var entityHead = head(persistenceId);
     long first = Math.max(from, entityHead.deletedTo() + 1);
     return store.eventsOf(persistenceId, first, Math.min(to, entityHead.highest()));

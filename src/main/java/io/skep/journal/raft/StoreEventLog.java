@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The {@link EventLog} of the store, with a cache of the latest events. */
 final class StoreEventLog implements EventLog {
@@ -54,10 +55,15 @@ final class StoreEventLog implements EventLog {
 
   @Override
   public List<StoredEvent> readEntity(String persistenceId) {
+    return streamEntity(persistenceId).toList();
+  }
+
+  @Override
+  public Stream<StoredEvent> streamEntity(String persistenceId) {
     var entityHead = applier.head(persistenceId);
-    return store.eventsOf(persistenceId, entityHead.deletedTo() + 1, entityHead.highest()).stream()
-        .map(reader::event)
-        .toList();
+    return store
+        .eventsOf(persistenceId, entityHead.deletedTo() + 1, entityHead.highest())
+        .map(reader::event);
   }
 
   @Override

@@ -125,40 +125,38 @@ final class StoreFiles implements AutoCloseable {
     }
   }
 
-  List<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to)
+  /** The first of an entity's events within a range; they end once they exceed the bytes. */
+  List<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to, long mostBytes)
       throws RocksDBException {
     var found = new ArrayList<EventStore.IndexedRow>();
-    for (long first = from; first <= to; first += READ_CHUNK) {
-      addEvents(persistenceId, first, Math.min(to, first + READ_CHUNK - 1), found);
+    long bytes = 0;
+    for (long first = from; first <= to && found.isEmpty(); first += READ_CHUNK) {
+      for (long index : indexes(persistenceId, first, Math.min(to, first + READ_CHUNK - 1))) {
+        var row = db.get(events(), StoreKeys.event(index));
+        if (row != null) {
+          found.add(new EventStore.IndexedRow(index, EventRow.of(row)));
+          bytes += row.length;
+        }
+        if (bytes > mostBytes) {
+          break;
+        }
+      }
     }
     return found;
   }
 
-  private void addEvents(
-      String persistenceId, long from, long to, List<EventStore.IndexedRow> found)
-      throws RocksDBException {
-    int count = (int) (to - from + 1);
-    var keys = new ArrayList<byte[]>(count);
+  private List<Long> indexes(String persistenceId, long from, long to) throws RocksDBException {
+    var keys = new ArrayList<byte[]>();
     for (long number = from; number <= to; number++) {
       keys.add(StoreKeys.numbered(persistenceId, number));
     }
-    var eventKeys = new ArrayList<byte[]>(count);
-    for (var index : db.multiGetAsList(Collections.nCopies(count, replay()), keys)) {
+    var indexes = new ArrayList<Long>(keys.size());
+    for (var index : db.multiGetAsList(Collections.nCopies(keys.size(), replay()), keys)) {
       if (index != null) {
-        eventKeys.add(StoreKeys.event(new ByteReader(index).varLong()));
+        indexes.add(new ByteReader(index).varLong());
       }
     }
-    if (eventKeys.isEmpty()) {
-      return;
-    }
-    var rows = db.multiGetAsList(Collections.nCopies(eventKeys.size(), events()), eventKeys);
-    for (int i = 0; i < rows.size(); i++) {
-      var row = rows.get(i);
-      if (row != null) {
-        found.add(
-            new EventStore.IndexedRow(StoreKeys.eventIndex(eventKeys.get(i)), EventRow.of(row)));
-      }
-    }
+    return indexes;
   }
 
   List<SnapshotRow> snapshots(String persistenceId, long from, long to) throws RocksDBException {

@@ -6,6 +6,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
@@ -90,7 +91,7 @@ public final class CauseChain {
                     .flatMap(slot -> Stream.ofNullable(slot.move()))
                     .flatMap(move -> eventHistory.get(move.index()).stream()),
                 last.kind() == EntityKind.TASK
-                    ? eventHistory.of(last.persistenceId()).stream()
+                    ? eventHistory.of(last.persistenceId())
                     : Stream.empty())
             .filter(CauseChain::isMove)
             .toList();
@@ -138,10 +139,12 @@ public final class CauseChain {
   private List<LoggedEvent> back(LoggedEvent from) {
     List<LoggedEvent> chain = new ArrayList<>();
     Optional<LoggedEvent> next = Optional.of(from);
+    TaskCreated newer = null;
     int replaced = 0;
     while (next.isPresent() && chain.size() < LONGEST) {
       LoggedEvent event = next.get();
-      chain.add(event);
+      chain.add(newer == null ? event : sharing(event, newer));
+      newer = chain.getLast().recorded().event() instanceof TaskCreated task ? task : newer;
       if (event.recorded().event() instanceof TaskCreated created
           && created.replaces() != null
           && ++replaced > MOST_REPLACED) {
@@ -152,6 +155,32 @@ public final class CauseChain {
       }
     }
     return chain;
+  }
+
+  /** Returns an equal event that shares its spec with a newer task, as specs may be large. */
+  private static LoggedEvent sharing(LoggedEvent event, TaskCreated newer) {
+    if (!(event.recorded().event() instanceof TaskCreated task)) {
+      return event;
+    }
+    TaskCreated same =
+        new TaskCreated(
+            task.serviceId(),
+            task.serviceName(),
+            shared(task.serviceLabels(), newer.serviceLabels()),
+            task.slot(),
+            task.nodeId(),
+            task.revision(),
+            shared(task.spec(), newer.spec()),
+            task.endpoint(),
+            task.desired(),
+            task.notBefore(),
+            task.replaces());
+    return new LoggedEvent(
+        event.index(), event.persistenceId(), new Recorded<>(event.recorded().meta(), same));
+  }
+
+  private static <T> T shared(T value, T known) {
+    return value.equals(known) ? known : value;
   }
 
   private Optional<LoggedEvent> last(SwarmView view, String kind, String name) {
@@ -194,8 +223,8 @@ public final class CauseChain {
         .or(() -> newest(eventHistory.of(kind + "|" + name)));
   }
 
-  private static Optional<LoggedEvent> newest(List<LoggedEvent> events) {
-    return events.isEmpty() ? Optional.empty() : Optional.of(events.getLast());
+  private static Optional<LoggedEvent> newest(Stream<LoggedEvent> events) {
+    return events.reduce((earlier, later) -> later);
   }
 
   private static Optional<Long> living(SwarmView view, String kind, String name) {

@@ -111,7 +111,7 @@ final class CauseOfEvent {
 
   /** Returns the first event of the same object. */
   Optional<LoggedEvent> first(LoggedEvent event) {
-    return eventHistory.of(event.persistenceId()).stream().findFirst();
+    return eventHistory.of(event.persistenceId()).findFirst();
   }
 
   /**
@@ -133,7 +133,8 @@ final class CauseOfEvent {
   /** Returns the last such event of an object before another event. */
   private Optional<LoggedEvent> lastBefore(
       LoggedEvent event, String persistenceId, Predicate<LoggedEvent> wanted) {
-    return eventHistory.of(persistenceId).stream()
+    return eventHistory
+        .of(persistenceId)
         .filter(each -> each.index() < event.index() && wanted.test(each))
         .reduce((earlier, later) -> later);
   }
@@ -144,7 +145,8 @@ final class CauseOfEvent {
 
   /** Returns the return of the task's node, if the task ended while it was away. */
   private Optional<LoggedEvent> returnOfNode(LoggedEvent event) {
-    return eventHistory.of(event.persistenceId()).stream()
+    return eventHistory
+        .of(event.persistenceId())
         .map(each -> each.recorded().event())
         .flatMap(each -> nodeOf(each).stream())
         .reduce((earlier, later) -> later)
@@ -166,7 +168,8 @@ final class CauseOfEvent {
   /** Returns the election of another leader, if the node that is down led until then. */
   private Optional<LoggedEvent> newLeader(LoggedEvent down) {
     List<LoggedEvent> terms =
-        eventHistory.of(TermOpened.PERSISTENCE_ID).stream()
+        eventHistory
+            .of(TermOpened.PERSISTENCE_ID)
             .filter(term -> term.index() < down.index())
             .toList();
     return terms.size() > 1
@@ -190,7 +193,8 @@ final class CauseOfEvent {
     List<LoggedEvent> decisive = new ArrayList<>();
     LoggedEvent availability = null;
     String before = null;
-    for (LoggedEvent event : eventHistory.of(persistenceId)) {
+    for (var events = eventHistory.of(persistenceId).iterator(); events.hasNext(); ) {
+      LoggedEvent event = events.next();
       if (isPresence(event)) {
         decisive.clear();
         decisive.add(event);
@@ -215,7 +219,8 @@ final class CauseOfEvent {
     if (!(event.recorded().event() instanceof TaskCreated task)) {
       return Optional.empty();
     }
-    return eventHistory.of(EntityKind.SERVICE.persistenceId(task.serviceId().value())).stream()
+    return eventHistory
+        .of(EntityKind.SERVICE.persistenceId(task.serviceId().value()))
         .filter(each -> isRevision(each.recorded().event()))
         .skip(Math.max(0, task.revision() - 1))
         .findFirst();

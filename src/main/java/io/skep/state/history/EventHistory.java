@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Reads past events from the journal. May read from disk, but never waits for the network. */
 public final class EventHistory {
@@ -61,8 +62,11 @@ public final class EventHistory {
     return live.at(index - 1, after -> after(after, PAGE));
   }
 
-  /** Returns all events of one entity, the oldest first; empty if it never existed. */
-  public List<LoggedEvent> of(String persistenceId) {
-    return log.readEntity(persistenceId).stream().map(LoggedEvents::of).toList();
+  /**
+   * Returns all events of one entity, the oldest first; empty if it never existed. They are read as
+   * the stream is consumed, since together they may not fit into the heap.
+   */
+  public Stream<LoggedEvent> of(String persistenceId) {
+    return log.streamEntity(persistenceId).map(LoggedEvents::of);
   }
 }

@@ -61,7 +61,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   }
 
   private boolean isWanted(String persistenceId) {
-    return eventHistory.of(persistenceId).stream().findFirst().filter(this::isFirst).isPresent();
+    return eventHistory.of(persistenceId).findFirst().filter(this::isFirst).isPresent();
   }
 
   private boolean isFirst(LoggedEvent first) {

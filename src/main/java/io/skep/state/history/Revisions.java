@@ -1,5 +1,9 @@
 package io.skep.state.history;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceDecider;
 import io.skep.entity.service.ServiceEvent;
@@ -8,12 +12,20 @@ import io.skep.entity.service.ServiceEvent.ServiceRemoved;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.entity.service.ServiceEvent.UpdateStatusChanged;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.LoggedEvent;
 import io.skep.state.history.Revision.Origin;
-import java.util.ArrayList;
-import java.util.List;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Gatherer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,50 +33,59 @@ import org.jspecify.annotations.Nullable;
  * keeps the last two.
  */
 public final class Revisions {
-  private final List<Revision> revisions = new ArrayList<>();
+  private static final ObjectWriter SORTED =
+      new ObjectMapper().writer().with(JsonNodeFeature.WRITE_PROPERTIES_SORTED);
+
+  /** The newest revision with each spec, by the digest of that. It lacks the last revision. */
+  private final Map<String, Long> numbers = new HashMap<>();
+
+  private @Nullable Revision last;
   private @Nullable Service state;
 
   private Revisions() {}
 
   /**
-   * Returns the revisions, the oldest first.
+   * Returns the revisions, the oldest first. Each is passed on as soon as the next one begins, so
+   * that the specs of all are never in memory together.
    *
    * @param history all events of one service, in order
    */
-  public static List<Revision> of(List<LoggedEvent> history) {
-    Revisions found = new Revisions();
-    history.forEach(found::next);
-    return List.copyOf(found.revisions);
+  public static Stream<Revision> of(Stream<LoggedEvent> history) {
+    return history.gather(
+        Gatherer.<LoggedEvent, Revisions, Revision>ofSequential(
+            Revisions::new,
+            (found, event, out) -> found.next(event).map(out::push).orElse(true),
+            (found, out) -> Optional.ofNullable(found.last).ifPresent(out::push)));
   }
 
-  private void next(LoggedEvent logged) {
+  /** Returns the revision that this event has ended. */
+  private Optional<Revision> next(LoggedEvent logged) {
     if (!(logged.recorded().event() instanceof ServiceEvent event)) {
-      return;
+      return Optional.empty();
     }
     Service now = new ServiceDecider(logged.id()).apply(state, event, logged.recorded().meta());
-    switch (event) {
-      case ServiceCreated created -> add(logged, now, Origin.CREATED, null);
-      case ServiceUpdated updated -> add(logged, now, Origin.UPDATED, null);
+    state = now;
+    return switch (event) {
+      case ServiceCreated created -> begin(logged, now, Origin.CREATED, null);
+      case ServiceUpdated updated -> begin(logged, now, Origin.UPDATED, null);
       case ServiceRolledBack back -> {
         endRollout(back.status());
-        add(logged, now, Origin.ROLLED_BACK, target(back));
+        yield begin(logged, now, Origin.ROLLED_BACK, target(back));
       }
       case UpdateStatusChanged changed -> {
-        Revision last = revisions.removeLast();
-        revisions.add(last.with(now.updateStatus()));
+        last = Objects.requireNonNull(last).with(now.updateStatus());
+        yield Optional.empty();
       }
-      case ServiceRemoved removed -> {}
-    }
-    state = now;
+      case ServiceRemoved removed -> Optional.empty();
+    };
   }
 
   /** Records that a rollback ended the rollout of the last revision, if it was in progress. */
   private void endRollout(UpdateStatus rollback) {
-    Revision last = revisions.getLast();
-    String state = last.outcome() == null ? null : last.outcome().state();
+    Revision ended = Objects.requireNonNull(last);
+    String state = ended.outcome() == null ? null : ended.outcome().state();
     if (UpdateState.UPDATING.is(state) || UpdateState.PAUSED.is(state)) {
-      revisions.removeLast();
-      revisions.add(last.with(rollback));
+      last = ended.with(rollback);
     }
   }
 
@@ -73,19 +94,23 @@ public final class Revisions {
    * newest earlier one with the same spec.
    */
   private @Nullable Long target(ServiceRolledBack back) {
-    if (back.toRevision() != null) {
-      return back.toRevision();
-    }
-    for (int i = revisions.size() - 2; i >= 0; i--) {
-      if (revisions.get(i).spec().equals(back.spec())) {
-        return revisions.get(i).number();
-      }
-    }
-    return null;
+    return back.toRevision() != null ? back.toRevision() : numbers.get(digest(back.spec()));
   }
 
-  private void add(LoggedEvent logged, Service now, Origin origin, @Nullable Long sameAs) {
-    revisions.add(
+  private static String digest(ServiceSpec spec) {
+    try {
+      byte[] json = SORTED.writeValueAsBytes(EventJson.tree(spec));
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(json));
+    } catch (JsonProcessingException | NoSuchAlgorithmException e) {
+      throw new IllegalStateException("no digest of the spec of " + spec.name(), e);
+    }
+  }
+
+  private Optional<Revision> begin(
+      LoggedEvent logged, Service now, Origin origin, @Nullable Long sameAs) {
+    Optional<Revision> ended = Optional.ofNullable(last);
+    ended.ifPresent(revision -> numbers.put(digest(revision.spec()), revision.number()));
+    last =
         new Revision(
             now.revision(),
             logged.index(),
@@ -94,6 +119,7 @@ public final class Revisions {
             sameAs,
             now.spec(),
             now.registryAuth(),
-            now.updateStatus()));
+            now.updateStatus());
+    return ended;
   }
 }

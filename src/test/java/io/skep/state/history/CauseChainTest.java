@@ -115,6 +115,19 @@ final class CauseChainTest {
     assertThat(indexes("service", "abc1")).containsExactly(1L);
   }
 
+  /** A chain may have a hundred tasks, each with a spec of 2 MiB. */
+  @Test
+  void tasksWithTheSameSpecShareIt() {
+    long older = log.write("task|xyz1", created("abc1"), COMMAND);
+    log.write("task|xyz2", created("abc1"), Cause.event(older));
+
+    List<LoggedEvent> chain = causeChain.chain(log.view().current(), "task", "xyz2");
+
+    assertThat(chain).extracting(LoggedEvent::index).containsExactly(2L, 1L);
+    assertThat(((TaskCreated) chain.getLast().recorded().event()).spec())
+        .isSameAs(((TaskCreated) chain.getFirst().recorded().event()).spec());
+  }
+
   private List<Long> indexes(String kind, String name) {
     return causeChain.chain(log.view().current(), kind, name).stream()
         .map(LoggedEvent::index)

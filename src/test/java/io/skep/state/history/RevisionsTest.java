@@ -19,7 +19,9 @@ import io.skep.state.history.Revision.Origin;
 import io.skep.testdata.Specs;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** All revisions of a service are found in its events. */
@@ -75,13 +77,29 @@ final class RevisionsTest {
     assertThat(revisions(new ServiceCreated(ONE), new ServiceRemoved())).hasSize(1);
   }
 
+  /** Hundreds of revisions of a large spec do not fit into the heap together. */
+  @Test
+  void aRevisionIsPassedOnAsSoonAsTheNextOneBegins() {
+    Iterator<LoggedEvent> log =
+        log(new ServiceCreated(ONE), new ServiceUpdated(TWO), new ServiceUpdated(THREE)).iterator();
+
+    Iterator<Revision> revisions = Revisions.of(Stream.generate(log::next)).iterator();
+
+    assertThat(revisions.next().spec()).isEqualTo(ONE);
+    assertThat(log).hasNext();
+  }
+
   private static List<Revision> revisions(ServiceEvent... events) {
+    return Revisions.of(log(events).stream()).toList();
+  }
+
+  private static List<LoggedEvent> log(ServiceEvent... events) {
     List<LoggedEvent> log = new ArrayList<>();
     for (ServiceEvent event : events) {
       Meta meta =
           new Meta(Instant.EPOCH, Principal.user("root", 0), Cause.command("1", "POST /services"));
       log.add(new LoggedEvent((log.size() + 1) * 10L, "service|s", new Recorded<>(meta, event)));
     }
-    return Revisions.of(log);
+    return log;
   }
 }
