@@ -53,7 +53,7 @@ public final class SwarmApi {
     ForwardedNetworks.add(routes, engineProxy, lifecycle);
   }
 
-  /** A dry run stays on this manager, which alone notices when the client leaves. */
+  /** A dry run stays on this manager, so that it takes no time from the leader. */
   private static Handler changing(Gate gate, Idempotency keyed, Handler handler) {
     Handler real = gate.leading(keyed.once(handler));
     Handler tried = gate.reading(handler);

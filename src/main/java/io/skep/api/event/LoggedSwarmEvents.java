@@ -8,7 +8,6 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +26,6 @@ import org.apache.pekko.stream.javadsl.Source;
  */
 public final class LoggedSwarmEvents implements SwarmEvents {
   static final int BUFFER = 8192;
-  private static final int PAGE = 1000;
 
   private final SwarmLifecycle lifecycle;
 
@@ -94,26 +92,21 @@ public final class LoggedSwarmEvents implements SwarmEvents {
         .orElseGet(Source::empty);
   }
 
+  /** Filters in the stream and not in the iterator, so that it can be cancelled between events. */
   private static Source<SwarmEvent, NotUsed> history(ActiveSwarm swarm, Instant since, long last) {
-    return Source.fromIterator(() -> events(swarm, since, last))
+    return Source.fromIterator(() -> events(swarm, last))
+        .mapConcat(event -> event.stream().toList())
+        .filter(event -> !event.time().isBefore(since))
         .withAttributes(ActorAttributes.dispatcher("pekko.actor.default-blocking-io-dispatcher"));
   }
 
-  private static Iterator<SwarmEvent> events(ActiveSwarm swarm, Instant since, long last) {
+  private static Iterator<Optional<SwarmEvent>> events(ActiveSwarm swarm, long last) {
     EventDerivation derivation = new EventDerivation(SwarmView.empty());
-    return logged(swarm, last)
-        .flatMap(event -> derivation.next(event).stream())
-        .filter(event -> !event.time().isBefore(since))
-        .iterator();
+    return logged(swarm, last).map(derivation::next).iterator();
   }
 
   /** Returns all events of the swarm's log up to this index. */
   static Stream<LoggedEvent> logged(ActiveSwarm swarm, long last) {
-    return Stream.iterate(
-            swarm.history().after(0, PAGE),
-            page -> !page.isEmpty(),
-            page -> swarm.history().after(page.getLast().index(), PAGE))
-        .flatMap(List::stream)
-        .takeWhile(event -> event.index() <= last);
+    return swarm.history().all().takeWhile(event -> event.index() <= last);
   }
 }

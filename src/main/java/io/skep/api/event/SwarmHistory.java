@@ -1,5 +1,6 @@
 package io.skep.api.event;
 
+import io.skep.api.http.ApiRequest;
 import io.skep.journal.Pages;
 import io.skep.state.LoggedEvent;
 import io.skep.state.history.EventHistory;
@@ -39,6 +40,23 @@ public interface SwarmHistory {
   /** Returns all events after an index in order, read lazily. */
   default Stream<LoggedEvent> from(long index) {
     return Pages.stream(() -> after(index, PAGE), last -> after(last.index(), PAGE));
+  }
+
+  /** Returns the same history, whose reads end with an ApiException once the client has left. */
+  default SwarmHistory readFor(ApiRequest request) {
+    SwarmHistory all = this;
+    return new SwarmHistory() {
+      @Override
+      public List<LoggedEvent> after(long index, int limit) {
+        request.requireClient();
+        return all.after(index, limit);
+      }
+
+      @Override
+      public Stream<LoggedEvent> of(String persistenceId) {
+        return all.of(persistenceId).peek(event -> request.requireClient());
+      }
+    };
   }
 
   /** Reads from the journal. */

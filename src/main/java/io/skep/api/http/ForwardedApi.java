@@ -5,6 +5,7 @@ import io.skep.model.Principal;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -61,7 +62,13 @@ public final class ForwardedApi {
    * @param principal the client of the other manager
    */
   public CompletionStage<HttpResponse> handle(HttpRequest request, Principal principal) {
-    return handling.handle(request, principal);
+    return handle(request, principal, () -> false);
+  }
+
+  /** The same, but long work ends once the other manager has said that its client has left. */
+  public CompletionStage<HttpResponse> handle(
+      HttpRequest request, Principal principal, BooleanSupplier clientLeft) {
+    return handling.handle(request, principal, clientLeft);
   }
 
   /**

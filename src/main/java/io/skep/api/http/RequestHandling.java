@@ -114,7 +114,8 @@ final class RequestHandling {
   }
 
   /** Handles a request that another manager has forwarded. */
-  CompletionStage<HttpResponse> handle(HttpRequest request, Principal principal) {
+  CompletionStage<HttpResponse> handle(
+      HttpRequest request, Principal principal, BooleanSupplier clientLeft) {
     RequestTarget target = RequestTarget.parse(rawTarget(request));
     Optional<Denial> denial = Authorization.check(Caller.ofApi(principal), Access.CLIENT);
     if (denial.isPresent()) {
@@ -126,12 +127,7 @@ final class RequestHandling {
         .thenCompose(
             body ->
                 answer(
-                    request.method().name(),
-                    target,
-                    principal,
-                    headers(request),
-                    body,
-                    () -> false))
+                    request.method().name(), target, principal, headers(request), body, clientLeft))
         .exceptionally(failure -> failed(request.method().name(), target, failure))
         .thenApply(Rendering::of);
   }

@@ -1,5 +1,6 @@
 package io.skep.api.skep;
 
+import io.skep.api.http.ApiRequest;
 import io.skep.state.LiveView;
 import io.skep.state.history.EventHistory;
 import java.util.function.LongSupplier;
@@ -9,4 +10,9 @@ import java.util.function.LongSupplier;
  *
  * @param lastIndex the index of the last committed event
  */
-public record Audit(EventHistory history, LiveView view, LongSupplier lastIndex) {}
+public record Audit(EventHistory history, LiveView view, LongSupplier lastIndex) {
+  /** Returns the same, but reads end with an ApiException once the client has left. */
+  Audit readFor(ApiRequest request) {
+    return new Audit(history.checkedBy(request::requireClient), view, lastIndex);
+  }
+}

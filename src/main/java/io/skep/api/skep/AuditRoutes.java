@@ -52,7 +52,7 @@ public final class AuditRoutes {
   }
 
   private CompletionStage<ApiResponse> why(ApiRequest request) {
-    Audit source = swarm();
+    Audit source = swarm().readFor(request);
     String kind = request.variable("kind");
     String id = request.variable("id");
     if (!KINDS.contains(kind)) {

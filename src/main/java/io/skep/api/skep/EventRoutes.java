@@ -61,7 +61,7 @@ final class EventRoutes {
   }
 
   private CompletionStage<ApiResponse> events(ApiRequest request) {
-    Audit source = swarm.get();
+    Audit source = swarm.get().readFor(request);
     Query query = request.query();
     Optional<String> cause = query.value("request");
     EventFilter filter =
@@ -96,7 +96,7 @@ final class EventRoutes {
   }
 
   private CompletionStage<ApiResponse> unread(ApiRequest request, long after) {
-    Audit source = swarm.get();
+    Audit source = swarm.get().readFor(request);
     Subscription subscription =
         SubscriptionRoutes.find(source.view().current(), request.variable("id")).value();
     Predicate<LoggedEvent> wanted =

@@ -96,13 +96,14 @@ public final class ExplainRoutes {
     LoggedEvent event = assigned.get();
     json.put("source", "journal");
     json.set("decision", decision(event));
-    json.set("nodes", nodes(verdicts(swarm, event), task.nodeId()));
+    json.set("nodes", nodes(verdicts(swarm, event, request), task.nodeId()));
     return json;
   }
 
-  private static List<Verdict> verdicts(ActiveSwarm swarm, LoggedEvent assigned) {
+  private static List<Verdict> verdicts(
+      ActiveSwarm swarm, LoggedEvent assigned, ApiRequest request) {
     LostHistory.requireKept(swarm.view().current(), decidedAfter(assigned));
-    return PlacementReplay.verdicts(assigned, new Past(swarm))
+    return PlacementReplay.verdicts(assigned, new Past(swarm, request))
         .orElseThrow(
             () -> new ApiException(404, "the journal no longer holds what led to this placement"));
   }
@@ -115,7 +116,7 @@ public final class ExplainRoutes {
   }
 
   /** Past states of the swarm, computed from the nearest snapshot on this manager. */
-  private record Past(ActiveSwarm swarm) implements PlacementReplay.Past {
+  private record Past(ActiveSwarm swarm, ApiRequest request) implements PlacementReplay.Past {
     @Override
     public SwarmView before(long index, Instant time) {
       return swarm.view().before(index, time);
@@ -123,7 +124,7 @@ public final class ExplainRoutes {
 
     @Override
     public Iterator<LoggedEvent> after(long index) {
-      return swarm.history().from(index).iterator();
+      return swarm.history().readFor(request).from(index).iterator();
     }
   }
 

@@ -67,7 +67,7 @@ public final class HistoryRoutes {
                 () -> new ApiException(400, "kind: " + word + " (expected: one of " + KINDS + ")"));
     String asked = request.variable("id");
     return CompletableFuture.supplyAsync(
-        () -> history(swarm.view(), swarm.history(), kind, asked), reader);
+        () -> history(swarm.view(), swarm.history().readFor(request), kind, asked), reader);
   }
 
   private ApiResponse history(LiveView live, SwarmHistory history, EntityKind kind, String asked) {

@@ -67,6 +67,7 @@ final class RebalanceRoutes {
     ObjectNode skipped = result.putObject("skipped");
     SwarmView view = start;
     for (ServiceId id : named.isEmpty() ? new TreeMap<>(start.serviceNames()).values() : named) {
+      request.requireClient();
       Service service = start.service(id).orElseThrow().value();
       Optional<String> obstacle = obstacle(service, !named.isEmpty());
       Effort effort = swarm.questions().effort(request);

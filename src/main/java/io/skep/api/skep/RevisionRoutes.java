@@ -64,7 +64,8 @@ public final class RevisionRoutes {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = source.get();
     String asked = request.variable("id");
-    return CompletableFuture.supplyAsync(() -> list(swarm.history(), view, asked), reader);
+    return CompletableFuture.supplyAsync(
+        () -> list(swarm.history().readFor(request), view, asked), reader);
   }
 
   private ApiResponse list(SwarmHistory history, SwarmView view, String asked) {

@@ -80,7 +80,8 @@ public final class StatsRoutes {
       return CompletableFuture.supplyAsync(
           () -> {
             request.requireClient();
-            return read(source, Period.of(complete(source, since), until, now), service);
+            return read(
+                source.readFor(request), Period.of(complete(source, since), until, now), service);
           },
           READER);
     } catch (RejectedExecutionException busy) {

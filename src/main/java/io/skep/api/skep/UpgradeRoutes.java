@@ -59,14 +59,14 @@ final class UpgradeRoutes {
   private CompletionStage<ApiResponse> status(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     return CompletableFuture.supplyAsync(
-        () -> ApiResponse.json(200, statusOf(swarm)), Thread::startVirtualThread);
+        () -> ApiResponse.json(200, statusOf(swarm, request)), Thread::startVirtualThread);
   }
 
-  private Status statusOf(ActiveSwarm swarm) {
+  private Status statusOf(ActiveSwarm swarm, ApiRequest request) {
     SwarmView view = swarm.view().current();
     WayBack way =
         view.format() == Release.FIRST.format()
-            ? search(swarm.history(), view.index())
+            ? search(swarm.history(), view.index(), request)
             : WayBack.OPEN;
     return new Status(
         UpgradeStatus.of(view),
@@ -75,11 +75,12 @@ final class UpgradeRoutes {
         FormatRules.suspended(view));
   }
 
-  private WayBack search(SwarmHistory history, long last) {
+  private WayBack search(SwarmHistory history, long last, ApiRequest request) {
     Searched before = searched;
     WayBack way =
         before != null && before.history().equals(history) ? before.found() : WayBack.OPEN;
     while (way.closedBy().isEmpty() && way.read() < last) {
+      request.requireClient();
       List<LoggedEvent> page = history.after(way.read(), SwarmHistory.PAGE);
       if (page.isEmpty()) {
         break;

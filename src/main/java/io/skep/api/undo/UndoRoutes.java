@@ -52,9 +52,10 @@ public final class UndoRoutes {
   }
 
   private static ObjectNode plan(ActiveSwarm swarm, Set<String> ids, ApiRequest request) {
+    SwarmHistory history = swarm.history().readFor(request);
     List<Long> indexes = new ArrayList<>();
     for (String id : ids) {
-      List<Long> found = eventsOf(swarm, id, request);
+      List<Long> found = eventsOf(history, swarm.view().current().index(), id);
       if (found.isEmpty()) {
         throw LostHistory.notFound(
             swarm.view().current(), "request " + id + " changed nothing, or does not exist");
@@ -65,11 +66,8 @@ public final class UndoRoutes {
     indexes.sort(Comparator.reverseOrder());
     UndoPlan plan =
         UndoPlan.of(
-            indexes.stream().map(index -> swarm.history().after(index - 1, 1).getFirst()),
-            index ->
-                swarm
-                    .view()
-                    .at(index - 1, after -> swarm.history().after(after, SwarmHistory.PAGE)),
+            indexes.stream().map(index -> history.after(index - 1, 1).getFirst()),
+            index -> swarm.view().at(index - 1, after -> history.after(after, SwarmHistory.PAGE)),
             swarm.view().current());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode steps = json.putArray("steps");
@@ -83,14 +81,13 @@ public final class UndoRoutes {
    * Finds the indexes of what a request did itself, from the end of the log on, as changes are
    * mostly taken back soon. The events of a request are close to each other.
    */
-  private static List<Long> eventsOf(ActiveSwarm swarm, String id, ApiRequest request) {
+  private static List<Long> eventsOf(SwarmHistory history, long last, String id) {
     List<Long> found = new ArrayList<>();
-    long until = swarm.view().current().index();
+    long until = last;
     while (until > 0) {
-      request.requireClient();
       long from = Math.max(0, until - SwarmHistory.PAGE);
 
-      List<Long> here = between(swarm, from, until, id);
+      List<Long> here = between(history, from, until, id);
       if (here.isEmpty() && !found.isEmpty()) {
         return found;
       }
@@ -101,10 +98,10 @@ public final class UndoRoutes {
   }
 
   /** Those of a request after one index and up to another. Pages of large events are short. */
-  private static List<Long> between(ActiveSwarm swarm, long from, long until, String id) {
+  private static List<Long> between(SwarmHistory history, long from, long until, String id) {
     List<Long> found = new ArrayList<>();
     for (long read = from; read < until; ) {
-      List<LoggedEvent> page = swarm.history().after(read, (int) (until - read));
+      List<LoggedEvent> page = history.after(read, (int) (until - read));
       page.stream()
           .filter(event -> event.index() <= until && event.recorded().meta().cause().isOf(id))
           .forEach(event -> found.add(event.index()));

@@ -18,9 +18,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -80,6 +82,8 @@ public final class ForwardedRequest {
   private final ControlClient client;
   private final ReadIndexWait readIndexWait;
   private final Materializer materializer;
+  private final String run = UUID.randomUUID().toString();
+  private final AtomicLong calls = new AtomicLong();
 
   ForwardedRequest(ControlClient client, ReadIndexWait readIndexWait, Materializer materializer) {
     this.client = client;
@@ -120,13 +124,28 @@ public final class ForwardedRequest {
   CompletionStage<Passed> send(
       InetSocketAddress leader, ApiRequest request, Map<String, String> more) {
     boolean streams = isRead(request);
-    HttpRequest http = http(request);
+    String call = run + "-" + calls.incrementAndGet();
+    HttpRequest http = http(request).addHeader(RawHeader.create(AbandonedRequests.HEADER, call));
     for (Map.Entry<String, String> header : more.entrySet()) {
       http = http.addHeader(RawHeader.create(header.getKey(), header.getValue()));
     }
-    return (streams ? client.stream(leader, http) : client.send(leader, http))
+    CompletionStage<HttpResponse> response =
+        streams ? client.stream(leader, http) : client.send(leader, http);
+    AbandonedRequests.watch(
+        response.toCompletableFuture(), request.clientLeft(), () -> abandon(leader, call));
+    return response
         .thenCompose(answer -> answered(leader, answer, streams))
         .exceptionally(failure -> failed(leader, failure));
+  }
+
+  /**
+   * Uses a connection of its own, as long requests may hold all those of the pool. If the notice is
+   * lost, the leader merely finishes the work.
+   */
+  private void abandon(InetSocketAddress leader, String call) {
+    var _ =
+        client.stream(leader, AbandonedRequests.notice(call))
+            .thenAccept(answer -> answer.discardEntityBytes(materializer));
   }
 
   /**
@@ -269,7 +288,7 @@ public final class ForwardedRequest {
    *     gets the response
    */
   static CompletionStage<HttpResponse> receive(
-      ControlRequest request, ForwardedApi api, SwarmJournal journal) {
+      ControlRequest request, ForwardedApi api, SwarmJournal journal, AbandonedRequests abandoned) {
     HttpRequest http = request.http();
     String target = http.getUri().toRelative().toString().substring(PATH.length());
     Principal principal = principal(request);
@@ -280,7 +299,8 @@ public final class ForwardedRequest {
                 .removeHeader(PRINCIPAL)
                 .addHeader(RawHeader.create(PRINCIPAL, principal.toString()))
                 .addHeader(RawHeader.create(RAW_TARGET, target)),
-            principal)
+            principal,
+            abandoned.clientLeft(request))
         .thenApply(
             answer -> {
               journal.spread();

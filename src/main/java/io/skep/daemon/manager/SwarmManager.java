@@ -306,6 +306,7 @@ public final class SwarmManager implements AutoCloseable {
                 context.clock()),
             context.clock(),
             ids);
+    AbandonedRequests abandoned = new AbandonedRequests();
     return JoinRoutes.of(joinService, context.client())
         .and(SessionRoutes.of(node.actors(), gate, logs))
         .and(tunnels.routes())
@@ -314,11 +315,12 @@ public final class SwarmManager implements AutoCloseable {
         .and(new ManagerPromotion(system, context, ids).routes())
         .and(new AddressChangeRoute(system, context.clock(), ids).routes())
         .and(new ContainerAttachmentRoute(system, context.clock(), ids).routes())
+        .and(abandoned.routes())
         .with(
             "*",
             ForwardedRequest.PATH + "/{rest...}",
             Access.MANAGER,
-            request -> ForwardedRequest.receive(request, context.api(), journal));
+            request -> ForwardedRequest.receive(request, context.api(), journal, abandoned));
   }
 
   private void refused(CommandRefused refused, Meta meta) {

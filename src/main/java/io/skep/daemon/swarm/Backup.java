@@ -76,9 +76,17 @@ final class Backup implements PastSource {
     }
   }
 
-  /** Writes a backup to a file that does not exist. */
+  /**
+   * Writes a backup to a file that does not exist.
+   *
+   * @param check runs before each page of events, and ends the backup by throwing
+   */
   static void write(
-      Path file, List<RecipientStanzaWriter> recipients, Header header, EventSource events)
+      Path file,
+      List<RecipientStanzaWriter> recipients,
+      Header header,
+      EventSource events,
+      Runnable check)
       throws IOException {
     try (FileChannel channel =
             FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -91,6 +99,7 @@ final class Backup implements PastSource {
                                 .newEncryptingChannel(channel, recipients))))) {
       out.write(header);
       for (long done = 0; done < header.events(); ) {
+        check.run();
         List<CopiedEvent> next = events.after(done).stream().limit(header.events() - done).toList();
         if (next.isEmpty()) {
           throw new IOException("event " + (done + 1) + " is not on this manager's disk yet");

@@ -59,8 +59,9 @@ public final class BackupRoute {
   /** Catching up is tried even if stale data is allowed, since it usually succeeds. */
   private ApiResponse answer(ApiRequest request, @Nullable Throwable behind) {
     List<RecipientStanzaWriter> recipients = recipients(request);
+    request.requireClient(); // From here on the connection is watched.
     if (behind == null) {
-      return answer(recipients);
+      return written(request, recipients);
     }
     Throwable cause = behind instanceof CompletionException ? behind.getCause() : behind;
     if (request.headers().value(STALE).filter("allowed"::equalsIgnoreCase).isEmpty()) {
@@ -70,7 +71,7 @@ public final class BackupRoute {
               + " in contact with the leader, or --allow-stale to save what this one has): "
               + (cause instanceof ApiException refusal ? refusal.words() : cause));
     }
-    return answer(recipients)
+    return written(request, recipients)
         .with(STALE, "no leader has confirmed that this manager has all events");
   }
 
@@ -94,10 +95,11 @@ public final class BackupRoute {
     return recipients;
   }
 
-  private synchronized ApiResponse answer(List<RecipientStanzaWriter> recipients) {
+  private synchronized ApiResponse written(
+      ApiRequest request, List<RecipientStanzaWriter> recipients) {
     for (int attempt = 1; ; attempt++) {
       try {
-        return attempt(recipients);
+        return attempt(request, recipients);
       } catch (IOException | CopyFailedException | StoreFailedException e) {
         if (attempt == ATTEMPTS) {
           String why =
@@ -111,7 +113,9 @@ public final class BackupRoute {
     }
   }
 
-  private ApiResponse attempt(List<RecipientStanzaWriter> recipients) throws IOException {
+  private ApiResponse attempt(ApiRequest request, List<RecipientStanzaWriter> recipients)
+      throws IOException {
+    request.requireClient();
     LiveView live = gate.manager().view();
     SwarmNode member = host.membership().orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
     NodeContext node = member.context();
@@ -125,7 +129,12 @@ public final class BackupRoute {
         new StoredSwarm(node.folder(), node.state(), node.keys())
             .events(node.settings().all(), work.resolve("source"))) {
       Path file = work.resolve("backup");
-      Backup.write(file, recipients, new Backup.Header(view.format(), last, keys), events);
+      Backup.write(
+          file,
+          recipients,
+          new Backup.Header(view.format(), last, keys),
+          events,
+          request::requireClient);
       if (live.current().horizon().index() != view.horizon().index()) {
         throw new IOException("the retention has removed history meanwhile");
       }

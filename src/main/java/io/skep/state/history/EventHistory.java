@@ -17,20 +17,33 @@ public final class EventHistory {
 
   private final EventLog log;
   private final HistoryReader reader;
+  private final Runnable check;
 
   /** Creates it for this log. */
   public EventHistory(EventLog log) {
+    this(log, new HistoryReader(log), () -> {});
+  }
+
+  private EventHistory(EventLog log, HistoryReader reader, Runnable check) {
     this.log = log;
-    this.reader = new HistoryReader(log);
+    this.reader = reader;
+    this.check = check;
+  }
+
+  /** Returns the same history, but a check runs before each read and ends it by throwing. */
+  public EventHistory checkedBy(Runnable other) {
+    return new EventHistory(log, reader, other);
   }
 
   /** Returns the event with this index. */
   public Optional<LoggedEvent> get(long index) {
+    check.run();
     return log.get(index).map(LoggedEvents::of);
   }
 
   /** Returns at most {@code limit} events after an index, in order. */
   public List<LoggedEvent> after(long index, int limit) {
+    check.run();
     return reader.read(log.read(index, limit));
   }
 
@@ -45,6 +58,7 @@ public final class EventHistory {
       long after, long last, Predicate<StoredEvent> selected, Consumer<LoggedEvent> consumer) {
     long read = after;
     while (read < last) {
+      check.run();
       List<StoredEvent> next = log.read(read, PAGE);
       if (next.isEmpty()) {
         return;
@@ -67,6 +81,11 @@ public final class EventHistory {
    * the stream is consumed, since together they may not fit into the heap.
    */
   public Stream<LoggedEvent> of(String persistenceId) {
-    return log.streamEntity(persistenceId).map(LoggedEvents::of);
+    return log.streamEntity(persistenceId)
+        .map(
+            event -> {
+              check.run();
+              return LoggedEvents.of(event);
+            });
   }
 }

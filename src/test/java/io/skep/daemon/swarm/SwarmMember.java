@@ -6,8 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.api.ActiveSwarm;
 import io.skep.api.SwarmApi;
+import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ForwardedApi;
+import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.skep.Audit;
@@ -31,8 +34,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -49,6 +55,10 @@ public final class SwarmMember implements AutoCloseable {
   private static final String API = "/v1.41";
 
   final ActorSystem<Void> actors = ActorSystem.create(Behaviors.empty(), "swarm-member");
+
+  /** The last request for each path that another manager has forwarded to this one. */
+  final Map<String, ApiRequest> forwarded = new ConcurrentHashMap<>();
+
   private final DataDirectory data;
   private final DaemonOptions options;
   private SwarmHost host;
@@ -129,7 +139,9 @@ public final class SwarmMember implements AutoCloseable {
   private void begin() {
     host = new SwarmHost(options, data, InstantSource.system(), actors);
     EngineProxy engineProxy = EngineProxy.at(options.engine());
-    host.answerBy(new ForwardedApi(Daemon.passedOn(host, engineProxy, MEMORY), actors));
+    Router passedOn = Daemon.passedOn(host, engineProxy, MEMORY);
+    host.answerBy(
+        new ForwardedApi(Router.builder().include(passedOn, this::noting).build(), actors));
     Router.Builder routes = Router.builder();
     SwarmApi.addTo(routes, engineProxy, host, MEMORY);
     Executor readers = Executors.newVirtualThreadPerTaskExecutor();
@@ -139,6 +151,22 @@ public final class SwarmMember implements AutoCloseable {
         .addTo(routes);
     api = new ForwardedApi(routes.build(), actors);
     host.restore();
+  }
+
+  private Handler noting(String method, Handler handler) {
+    return request -> {
+      forwarded.put(method + " " + request.path(), request);
+      return handler.handle(request);
+    };
+  }
+
+  ActiveSwarm swarm() {
+    return host.manager().orElseThrow();
+  }
+
+  /** Sends a request whose client leaves at once. */
+  CompletionStage<HttpResponse> abandon(HttpRequest request) {
+    return api.handle(request, Principal.user("root", 0), () -> true);
   }
 
   private Audit audit(SwarmManager in) {

@@ -54,6 +54,7 @@ public final class WallTest {
       GET keys                      | 401      403      in       403      shut     shut     shut     shut     shut
       GET view-digest/{index}       | 401      403      in       403      shut     shut     shut     shut     shut
       POST ready                    | 401      403      in       403      shut     shut     shut     shut     shut
+      POST abandoned/{id}           | 401      403      in       403      shut     shut     shut     shut     shut
       * api/{rest...}               | 401      403      in       403      shut     shut     shut     shut     shut
       raft requestVote              | shut     shut     in       shut     shut     shut     shut     shut     shut
       raft startLeaderElection      | shut     shut     in       shut     shut     shut     shut     shut     shut

@@ -1,0 +1,54 @@
+package io.skep.daemon.swarm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.api.Questions;
+import io.skep.api.http.ApiRequest;
+import io.skep.daemon.manager.SessionPeers;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The leader learns that the client of a follower has left. */
+@Tag("exhaustive")
+final class AbandonedRebalancingTest {
+  private static final String PATH = "/skep/v1/rebalance";
+
+  @Test
+  void theLeaderDoesNotPlanForAClientThatHasLeftAFollower(@TempDir Path folder) {
+    CompletableFuture<String> busy = new CompletableFuture<>();
+    try (SwarmMember leader = SwarmMember.founder(folder.resolve("first"));
+        SwarmMember follower = leader.joinedBy(folder.resolve("second"), "Manager")) {
+      follower.catchUp();
+      follower.post(PATH, "{}");
+      ApiRequest waitedFor = leader.forwarded.remove("POST " + PATH);
+      for (int thread = 0; thread < 2; thread++) {
+        leader.swarm().questions().answer(Questions.Kind.PLANS, waitedFor, busy::join);
+      }
+
+      var response =
+          follower.abandon(HttpRequest.POST(PATH).withEntity(ContentTypes.APPLICATION_JSON, "{}"));
+
+      Awaitility.await()
+          .atMost(SessionPeers.PATIENCE)
+          .until(
+              () ->
+                  leader
+                      .forwarded
+                      .getOrDefault("POST " + PATH, waitedFor)
+                      .clientLeft()
+                      .getAsBoolean());
+      assertThat(waitedFor.clientLeft().getAsBoolean()).isFalse();
+      busy.complete("");
+      assertThat(SessionPeers.await(response.toCompletableFuture()).status().intValue())
+          .isEqualTo(400);
+    } finally {
+      busy.complete("");
+    }
+  }
+}
