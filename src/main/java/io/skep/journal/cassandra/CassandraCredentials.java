@@ -23,7 +23,7 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
   static final String USERNAME = "SKEP_CASSANDRA_USERNAME";
   static final String PASSWORD = "SKEP_CASSANDRA_PASSWORD";
 
-  /** Nobody sees them in an editor. One that belongs to a password needs a backslash before it. */
+  /** Nobody sees them in an editor, so they are no part of a name. A password may end in them. */
   private static final String BLANKS_AT_END = "(?m)(?<!\\\\)[ \\t]+$";
 
   private final Optional<Path> file;
@@ -45,16 +45,22 @@ final class CassandraCredentials extends PlainTextAuthProviderBase {
     if (file.isEmpty()) {
       return credentials(endPoint, environment.get(USERNAME), environment.get(PASSWORD));
     }
-    var read = new Properties();
     try {
-      read.load(new StringReader(TextFile.read(file.get()).replaceAll(BLANKS_AT_END, "")));
+      var text = TextFile.read(file.get());
+      return credentials(
+          endPoint, value(text.replaceAll(BLANKS_AT_END, ""), "username"), value(text, "password"));
     } catch (IOException e) {
       throw new AuthenticationException(endPoint, String.valueOf(e.getMessage()), e);
     } catch (IllegalArgumentException e) {
       throw new AuthenticationException(
           endPoint, file.get() + " cannot be read: " + e.getClass().getSimpleName(), e);
     }
-    return credentials(endPoint, read.getProperty("username"), read.getProperty("password"));
+  }
+
+  private static @Nullable String value(String text, String key) throws IOException {
+    var read = new Properties();
+    read.load(new StringReader(text));
+    return read.getProperty(key);
   }
 
   private Credentials credentials(

@@ -42,7 +42,7 @@ final class CassandraCredentialsTest {
   @ParameterizedTest
   @EnumSource
   void filesAreReadHoweverTheyWereSaved(SavedAs way) throws IOException {
-    var file = way.write(dir.resolve("c"), "username = u \npassword = ü\\  \n\n");
+    var file = way.write(dir.resolve("c"), "username = u \npassword = ü\\ \n\n");
     var read = new CassandraCredentials(Optional.of(file), Map.of()).getCredentials(CASSANDRA, "");
     assertThat(read.getUsername()).containsExactly('u');
     assertThat(read.getPassword()).containsExactly('ü', ' ');
@@ -53,6 +53,15 @@ final class CassandraCredentialsTest {
     var client = Optional.of(new TlsFiles.Client(certificate, key));
     assertThat(new TlsFiles(Optional.of(certificate), client, true).context().getProtocol())
         .isEqualTo("TLS");
+  }
+
+  /** Both releases read it so. */
+  @ParameterizedTest
+  @EnumSource
+  void blanksAtTheEndOfAPasswordBelongToIt(SavedAs way) throws IOException {
+    var file = way.write(dir.resolve("c"), "password = p \t\nusername = u\n");
+    var read = new CassandraCredentials(Optional.of(file), Map.of()).getCredentials(CASSANDRA, "");
+    assertThat(read.getPassword()).containsExactly('p', ' ', '\t');
   }
 
   @Test
