@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class RecentEvents {
   private static final int KEPT = 2_048;
 
+  private static final long KEPT_BYTES = 16 << 20;
+
+  private final int[] sizes = new int[KEPT];
+  private long bytes;
   private final @Nullable StoredEvent[] ring = new StoredEvent[KEPT];
   private long oldest = 1;
   private long newest;
@@ -19,16 +23,28 @@ public final class RecentEvents {
   /** Creates an empty cache. */
   public RecentEvents() {}
 
-  /** Adds committed events, in order. */
-  public synchronized void add(List<StoredEvent> newer) {
-    for (var event : newer) {
-      if (event.index() != newest + 1) {
-        oldest = event.index();
-      }
-      newest = event.index();
-      oldest = Math.max(oldest, newest - KEPT + 1);
-      ring[slot(newest)] = event;
+  /** Adds the next committed event, which has this many bytes in the store. */
+  public synchronized void add(StoredEvent event, int size) {
+    if (event.index() != newest + 1) {
+      forgetBefore(newest + 1);
+      oldest = event.index();
     }
+    forgetBefore(event.index() - KEPT + 1);
+    newest = event.index();
+    ring[slot(newest)] = event;
+    sizes[slot(newest)] = size;
+    bytes += size;
+    while (bytes > KEPT_BYTES) {
+      forgetBefore(oldest + 1);
+    }
+  }
+
+  private void forgetBefore(long index) {
+    for (long at = oldest; at < index && at <= newest; at++) {
+      ring[slot(at)] = null;
+      bytes -= sizes[slot(at)];
+    }
+    oldest = Math.max(oldest, index);
   }
 
   /**
@@ -37,7 +53,7 @@ public final class RecentEvents {
    */
   public synchronized void check(List<StoredEvent> stored) {
     if (stored.stream().anyMatch(StoredEvent::isEmptied)) {
-      oldest = newest + 1;
+      forgetBefore(newest + 1);
     }
   }
 

@@ -114,7 +114,7 @@ final class CassandraEventLog implements EventLog {
 
   /** Adds rows that have been committed; must be called in order. */
   void committed(List<LogRow> rows) {
-    recent.add(rows.stream().map(this::event).toList());
+    rows.forEach(row -> recent.add(event(row), row.size()));
     subscriptions.forEach(LogSubscription::wake);
   }
 

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
  */
 final class EntityTable {
   private final CqlSession session;
+  private final LargeRows large;
   private final long partitionSize;
   private final PreparedStatement forward;
   private final PreparedStatement deletedTo;
@@ -28,8 +29,9 @@ final class EntityTable {
   /**
    * @param partitionSize the plugin's {@code target-partition-size}
    */
-  EntityTable(CqlSession session, String keyspace, long partitionSize) {
+  EntityTable(CqlSession session, String keyspace, long partitionSize, LargeRows large) {
     this.session = session;
+    this.large = large;
     this.partitionSize = partitionSize;
     var one = " FROM " + keyspace + ".messages WHERE persistence_id = ? AND partition_nr = ?";
     this.forward =
@@ -136,11 +138,15 @@ final class EntityTable {
       Predicate<Stored> taken) {
     long last = from - 1;
     for (long partition = partition(from); ; partition++) {
-      var rows = session.execute(forward.bind(persistenceId, partition, from, to));
+      var rows =
+          large.read(
+              forward.bind(persistenceId, partition, from, to),
+              LargeRows.Series.ofEntity(persistenceId),
+              last + 1);
       boolean empty = true;
-      for (var row : rows) {
+      while (rows.hasNext()) {
         empty = false;
-        var stored = stored(row);
+        var stored = stored(rows.next());
         if (stored.sequenceNr() > last
             && counts.test(stored.event().term(), stored.event().index())) {
           last = stored.sequenceNr();

@@ -12,6 +12,9 @@ import java.util.function.Consumer;
 record KeyspaceScans(CqlSession session, String keyspace) {
   private static final int PAGE = 200;
 
+  /** For the events of a keyspace that has {@link LargeRows}. */
+  private static final int SHORT_PAGE = 16;
+
   /** The first index of the last partition of the log, however many before it are missing. */
   long lastBucket() {
     long last = 0;
@@ -23,9 +26,14 @@ record KeyspaceScans(CqlSession session, String keyspace) {
 
   /** Passes on the rows of the entities' table as rows of the log, valid or not, in any order. */
   void entityRows(Consumer<LogRow> taken) {
+    boolean large = false;
+    for (var row : all("SELECT DISTINCT bucket FROM %s.skep_log")) {
+      large |= row.getLong(0) <= LargeRows.NOTES;
+    }
     for (var row :
         all(
-            "SELECT persistence_id, sequence_nr, timestamp, writer_uuid, event_manifest, event FROM %s.messages")) {
+            "SELECT persistence_id, sequence_nr, timestamp, writer_uuid, event_manifest, event FROM %s.messages",
+            large ? SHORT_PAGE : PAGE)) {
       taken.accept(
           EntityTable.stored(row).inLog(Objects.requireNonNull(row.getString("persistence_id"))));
     }
@@ -56,7 +64,11 @@ record KeyspaceScans(CqlSession session, String keyspace) {
   }
 
   private ResultSet all(String query) {
+    return all(query, PAGE);
+  }
+
+  private ResultSet all(String query, int page) {
     return session.execute(
-        SimpleStatement.newInstance(query.replace("%s", keyspace)).setPageSize(PAGE));
+        SimpleStatement.newInstance(query.replace("%s", keyspace)).setPageSize(page));
   }
 }

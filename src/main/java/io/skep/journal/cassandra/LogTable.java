@@ -18,6 +18,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * The log's table, {@code skep_log}. Calls block until Cassandra responds and fail with the
@@ -32,15 +33,11 @@ final class LogTable {
   /** A page ends after this many bytes, so that large events do not fill the heap. */
   static final long PAGE_BYTES = 4 << 20;
 
-  /**
-   * The rows with payloads in one answer. Cassandra can only limit their number, not their size.
-   */
-  private static final int ROWS_AT_ONCE = 128;
-
   /** How many empty partitions in a row mean that the log has ended. */
   private static final int EMPTY_BUCKETS = 3;
 
   private final CqlSession session;
+  private final LargeRows large;
   private final PreparedStatement insert;
   private final PreparedStatement select;
   private final PreparedStatement places;
@@ -48,8 +45,9 @@ final class LogTable {
   private final PreparedStatement exists;
   private final PreparedStatement highest;
 
-  LogTable(CqlSession session, String keyspace) {
+  LogTable(CqlSession session, String keyspace, LargeRows large) {
     this.session = session;
+    this.large = large;
     this.insert =
         session.prepare(
             "INSERT INTO "
@@ -81,6 +79,7 @@ final class LogTable {
 
   /** Writes rows, atomically within each partition. Writing the same rows again has no effect. */
   void write(List<LogRow> rows) {
+    large.note(rows);
     var statements = new ArrayList<BatchableStatement<?>>();
     long bucket = -1;
     for (var row : rows) {
@@ -95,6 +94,7 @@ final class LogTable {
 
   /** Writes rows concurrently and one by one, so they may be of any total size. */
   void writeEach(List<LogRow> rows) {
+    large.note(rows);
     Replies.awaitAll(
         rows.stream().map(row -> session.executeAsync((Statement<?>) statement(row))).toList());
   }
@@ -111,7 +111,13 @@ final class LogTable {
 
   /** Like {@link #between}, but reads the rows only as far as they are asked for. */
   Iterator<LogRow> rows(long from, long to) {
-    return range(select, ROWS_AT_ONCE, from, to, LogTable::row);
+    return range(
+        from,
+        to,
+        first ->
+            large.read(
+                select.bind(first / BUCKET, first, to), LargeRows.Series.ofLog(first), first),
+        LogTable::row);
   }
 
   /**
@@ -140,7 +146,14 @@ final class LogTable {
 
   /** Like {@link #between}, but reads only the keys, and only as far as they are asked for. */
   Iterator<LogPlace> places(long from, long to) {
-    return range(places, PAGE + 1, from, to, row -> new LogPlace(row.getLong(0), row.getLong(1)));
+    return range(
+        from,
+        to,
+        first ->
+            session
+                .execute(places.bind(first / BUCKET, first, to).setPageSize(PAGE + 1))
+                .iterator(),
+        row -> new LogPlace(row.getLong(0), row.getLong(1)));
   }
 
   /** Writes a row of this size outside the log. It expires after a second. */
@@ -167,8 +180,11 @@ final class LogTable {
     return found;
   }
 
-  private <T> Iterator<T> range(
-      PreparedStatement query, int atOnce, long from, long to, Function<Row, T> read) {
+  /**
+   * @param partition returns the rows from an index to the end of its partition or of the range
+   */
+  private static <T> Iterator<T> range(
+      long from, long to, LongFunction<Iterator<Row>> partition, Function<Row, T> read) {
     return new Iterator<>() {
       private long next = from;
       private Iterator<Row> rows = Collections.emptyIterator();
@@ -176,8 +192,7 @@ final class LogTable {
       @Override
       public boolean hasNext() {
         while (!rows.hasNext() && next <= to) {
-          rows =
-              session.execute(query.bind(next / BUCKET, next, to).setPageSize(atOnce)).iterator();
+          rows = partition.apply(next);
           next = (next / BUCKET + 1) * BUCKET;
         }
         return rows.hasNext();

@@ -11,10 +11,11 @@ record Tables(
     LossReports reports) {
 
   static Tables on(CqlSession session, String keyspace, long partitionSize) {
+    var large = new LargeRows(session, keyspace);
     return new Tables(
-        new LogTable(session, keyspace),
+        new LogTable(session, keyspace, large),
         new TermTable(session, keyspace),
-        new EntityTable(session, keyspace, partitionSize),
+        new EntityTable(session, keyspace, partitionSize, large),
         new EntityRows(session, keyspace, partitionSize),
         new LossReports(session, keyspace));
   }

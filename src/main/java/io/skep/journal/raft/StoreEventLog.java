@@ -85,12 +85,13 @@ final class StoreEventLog implements EventLog {
   /** Called by the thread that applies the log when new events are in the store. */
   void applied(List<EventStore.IndexedRow> events) {
     if (!subscriptions.isEmpty()) {
-      // Large events are not cached, which bounds the memory of the cache.
-      recent.add(
-          events.stream()
-              .filter(each -> each.row().body().payload().sealed().length <= EventStore.LARGE)
-              .map(reader::event)
-              .toList());
+      for (var each : events) {
+        int size = each.row().body().payload().sealed().length;
+        // Large events are not cached, so that a page from the cache is small.
+        if (size <= EventStore.LARGE) {
+          recent.add(reader.event(each), size);
+        }
+      }
       subscriptions.forEach(LogSubscription::wake);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.journal.TermOpened;
 import io.skep.journal.WriteTooLargeException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -71,6 +72,28 @@ final class LongLogTest {
       try (var source = CassandraKeyspace.source(keyspace.settings(), new PlainCipher(1))) {
         assertThat(source.last()).isEqualTo(25);
       }
+    }
+  }
+
+  /** Cassandra limits an answer by rows, so the reader must know where the large ones begin. */
+  @Test
+  void anAnswerHasManySmallRowsOrFewLargeOnes() {
+    try (var leader = new TestManager(keyspace.server, keyspace.name, "m1").elected(1)) {
+      leader.write("a", 1, texts(150));
+      var large = "x".repeat(500_000);
+      for (int number = 151; number <= 174; number += 3) {
+        leader.write("a", number, large, large, large);
+      }
+      List<Integer> answers = new ArrayList<>();
+      var tables = keyspace.tables(answers);
+
+      assertThat(tables.log().between(2, 175).size()).isEqualTo(174);
+      assertThat(answers).containsExactly(16, 128, 6 + 9, 9, 6);
+
+      answers.clear();
+      tables.entities().read("a", 1, 174, (term, index) -> true, stored -> true);
+      assertThat(answers).containsExactly(16, 128, 6 + 9, 9, 6);
+      assertThat(leader.log().streamEntity("a").count()).isEqualTo(174);
     }
   }
 

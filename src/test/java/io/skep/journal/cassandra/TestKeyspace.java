@@ -1,12 +1,15 @@
 package io.skep.journal.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.ResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,23 @@ public final class TestKeyspace implements AutoCloseable {
 
   Tables tables() {
     return Tables.on(session(), name, 500_000);
+  }
+
+  /** The same, but the number of rows in each answer with events is added to a list. */
+  Tables tables(List<Integer> answers) {
+    InvocationHandler counting =
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(session(), arguments);
+          if (result instanceof ResultSet rows && rows.getColumnDefinitions().size() > 2) {
+            answers.add(rows.getAvailableWithoutFetching());
+          }
+          return result;
+        };
+    Class<?>[] types = {CqlSession.class};
+    return Tables.on(
+        (CqlSession) Proxy.newProxyInstance(getClass().getClassLoader(), types, counting),
+        name,
+        500_000);
   }
 
   /** Removes a range of the log, as if it had never been written. */
