@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Stores secrets without encryption. */
+/** Stores secrets without encryption. An empty payload stands for one whose key is gone. */
 final class PlainBox implements SecretBox {
   @Override
   public Sealed seal(String text) {
@@ -26,6 +26,6 @@ final class PlainBox implements SecretBox {
 
   @Override
   public Optional<byte[]> payload(String object, SealedBytes sealed) {
-    return Optional.of(sealed.bytes());
+    return Optional.of(sealed.bytes()).filter(bytes -> bytes.length > 0);
   }
 }

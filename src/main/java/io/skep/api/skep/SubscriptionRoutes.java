@@ -158,9 +158,12 @@ final class SubscriptionRoutes {
         request,
         EntityKind.SUBSCRIPTION,
         asked,
-        () ->
-            carryOut(swarm, find(swarm.view().current(), asked).id(), new Redeliver(), request)
-                .thenApply(done -> ApiResponse.empty(204)));
+        () -> {
+          Found<SubscriptionId, Subscription> found = find(swarm.view().current(), asked);
+          ErrorResponses.require(found.value().lostSecret(found.id(), swarm.secrets()));
+          return carryOut(swarm, found.id(), new Redeliver(), request)
+              .thenApply(done -> ApiResponse.empty(204));
+        });
   }
 
   /**

@@ -9,6 +9,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -215,6 +216,15 @@ public record CauseReport(
     if (task.nodeId() == null) {
       return List.of("skep explain " + brief);
     }
+    TaskSpec present = view.service(task.serviceId()).orElseThrow().value().spec().taskTemplate();
+    List<String> next =
+        LostPayloads.advice(
+                EventSummary.reason(task.status()), task.spec(), task.serviceName(), present)
+            .orElseGet(() -> afterFailure(brief, task));
+    return next.isEmpty() ? List.of("docker service inspect --pretty " + task.serviceName()) : next;
+  }
+
+  private static List<String> afterFailure(String brief, Task task) {
     List<String> next = new ArrayList<>();
     if (task.revision() > 1 && task.state().isTerminal()) {
       next.add("skep rollback " + task.serviceName() + " --revision " + (task.revision() - 1));
@@ -222,6 +232,6 @@ public record CauseReport(
     if (task.state() == TaskState.FAILED) {
       next.add("docker service logs " + brief);
     }
-    return next.isEmpty() ? List.of("docker service inspect --pretty " + task.serviceName()) : next;
+    return next;
   }
 }

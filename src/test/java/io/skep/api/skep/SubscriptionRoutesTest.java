@@ -11,11 +11,14 @@ import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
 import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.entity.payload.PayloadCommand.CreatePayload;
+import io.skep.entity.subscription.SubscriptionCommand.CreateSubscription;
+import io.skep.entity.subscription.SubscriptionSpec;
 import io.skep.model.Cause;
 import io.skep.model.ConfigId;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.model.SealedBytes;
+import io.skep.model.SubscriptionId;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.simulation.InMemoryCommands;
 import io.skep.simulation.InMemoryLog;
@@ -107,6 +110,22 @@ final class SubscriptionRoutesTest {
     assertThat(send("POST", PATH, asked).status()).isEqualTo(409);
     assertThat(send("DELETE", PATH + "/ci", "").status()).isEqualTo(204);
     assertThat(send("GET", PATH + "/ci/events", "").status()).isEqualTo(404);
+  }
+
+  @Test
+  void aWebhookThatHasLostItsSecretIsNotStartedAgain() throws IOException {
+    send("POST", PATH, "{\"name\":\"ci\",\"webhook\":{\"url\":\"http://127.0.0.1:1/\"}}");
+    var whole = swarm.view().current().shared().subscriptions().values().iterator().next().value();
+    var spec = new SubscriptionSpec("old", whole.spec().events(), whole.spec().webhook());
+    Meta meta = new Meta(Life.START, Principal.system("test"), Cause.command("r1", "test"));
+    var create = new CreateSubscription(spec, 0, new SealedBytes(new byte[0]));
+    assertThat(swarm.commands().subscription(new SubscriptionId("s2"), create, meta)).isCompleted();
+
+    RawClient.Answer answer = send("POST", PATH + "/old/redeliver", "");
+
+    assertThat(answer.status()).isEqualTo(400);
+    assertThat(answer.body()).contains("lost its signing secret", "skep subscription rm old");
+    assertThat(send("POST", PATH + "/ci/redeliver", "").status()).isEqualTo(204);
   }
 
   @ParameterizedTest

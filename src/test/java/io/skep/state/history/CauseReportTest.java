@@ -2,6 +2,8 @@ package io.skep.state.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.api.json.DockerMapper;
 import io.skep.entity.node.NodeEvent.NodeJoined;
 import io.skep.entity.node.NodeEvent.NodeStatusChanged;
 import io.skep.entity.node.NodeEvent.NodeUpdated;
@@ -21,6 +23,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateState;
@@ -31,6 +34,7 @@ import io.skep.state.LoggedEvent;
 import io.skep.testdata.Life;
 import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Specs;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +80,11 @@ final class CauseReportTest {
 
   /** Adds the events of a task whose image is not found; returns the index of the last one. */
   private long rejected(String id, @Nullable String replaces, long cause) {
+    return rejected(id, replaces, cause, Specs.task("alpine:nosuch"), NO_IMAGE);
+  }
+
+  private long rejected(
+      String id, @Nullable String replaces, long cause, TaskSpec spec, String error) {
     long created =
         log.write(
             "task|" + id,
@@ -86,7 +95,7 @@ final class CauseReportTest {
                 1,
                 null,
                 2,
-                Specs.task("alpine:nosuch"),
+                spec,
                 null,
                 TaskState.RUNNING,
                 null,
@@ -99,7 +108,7 @@ final class CauseReportTest {
             Cause.event(created));
     return log.write(
         "task|" + id,
-        new TaskStatusChanged(status(TaskState.REJECTED, NO_IMAGE)),
+        new TaskStatusChanged(status(TaskState.REJECTED, error)),
         Cause.event(assigned));
   }
 
@@ -130,6 +139,35 @@ final class CauseReportTest {
             "it replaced zvhzi2x, rejected for the same reason",
             "root updated shop_web: image alpine:latest -> alpine:nosuch (revision 2)");
     assertThat(causeReport.next()).containsExactly("skep rollback shop_web --revision 1");
+  }
+
+  /** After a restore from an export, the earlier revisions lack the content too. */
+  @Test
+  void aSecretOrConfigWithoutContentIsToBeReplaced() throws IOException {
+    ServiceSpec spec =
+        DockerMapper.read(
+            new ObjectMapper()
+                .readTree(
+                    """
+                {"Name":"shop_web","Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{"ContainerSpec":{"Image":"a",
+                 "Secrets":[{"SecretID":"x","SecretName":"db","File":{"Name":"password"}}],
+                 "Configs":[{"ConfigID":"y","ConfigName":"db","File":{"Name":"/my conf"}}]}}}
+                """),
+            ServiceSpec.class);
+    long updated = log.write(SERVICE, new ServiceUpdated(spec), ROOT, COMMAND);
+    rejected("t1", null, updated, spec.taskTemplate(), "secret not found: db");
+    rejected("t2", null, updated, spec.taskTemplate(), "config not found: db");
+
+    assertThat(story("task", "t1").next())
+        .containsExactly(
+            "docker secret create NEW FILE  # replaces secret db, which has no content",
+            "docker service update --secret-rm db --secret-add source=NEW,target=password shop_web");
+    assertThat(story("task", "t2").next().getLast())
+        .endsWith("--config-rm db --config-add 'source=NEW,target=/my conf' shop_web");
+
+    log.write(SERVICE, new ServiceUpdated(spec("a")), ROOT, COMMAND);
+    assertThat(story("task", "t1").next())
+        .containsExactly("docker service inspect --pretty shop_web");
   }
 
   @Test

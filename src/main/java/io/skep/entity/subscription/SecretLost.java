@@ -1,0 +1,17 @@
+package io.skep.entity.subscription;
+
+import io.skep.model.Rejection;
+
+/** The webhook of the subscription with this name cannot sign, as the key of its secret is gone. */
+public record SecretLost(String name) implements Rejection {
+  @Override
+  public Code code() {
+    return Code.FAILED_PRECONDITION;
+  }
+
+  @Override
+  public String message() {
+    return "the webhook of subscription %1$s has lost its signing secret, as after a restore from an export; remove it with 'skep subscription rm %1$s' and create it again"
+        .formatted(name);
+  }
+}
