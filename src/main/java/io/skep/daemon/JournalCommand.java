@@ -9,12 +9,11 @@ import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.JournalCopy.Copied;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -57,21 +56,7 @@ final class JournalCommand {
         description = "the other journal, which must be empty")
     private String to = "";
 
-    @Option(
-        names = "--data-dir",
-        paramLabel = "DIR",
-        description = "the daemon's data directory (default: ${DEFAULT-VALUE})",
-        defaultValue = "/var/lib/skep")
-    private Path dataDir = Path.of("/var/lib/skep");
-
-    @Option(
-        names = "--config",
-        paramLabel = "FILE",
-        description = "the daemon's configuration file, with the settings for Cassandra")
-    private @Nullable Path config;
-
-    @Option(names = "--json", description = "print JSON")
-    private boolean json;
+    @Mixin private JournalOptions options = new JournalOptions();
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -83,10 +68,10 @@ final class JournalCommand {
       try (ProgressLine progress = new ProgressLine(err)) {
         copied =
             JournalMove.move(
-                dataDir.toAbsolutePath(),
+                options.dataDir(),
                 kind("--from", from),
                 target,
-                Settings.load(config).all(),
+                options.settings(),
                 UnlockKeyPrompt.on(err),
                 (step, events, all) -> progress.events(step.toString(), events, all));
       } catch (CopyFailedException | EventUnreadableException e) {
@@ -100,7 +85,7 @@ final class JournalCommand {
 
     private void print(Copied copied, JournalKind target) throws IOException {
       PrintWriter out = spec.commandLine().getOut();
-      if (json) {
+      if (options.json()) {
         out.println(
             JSON.writeValueAsString(
                 Map.of("events", copied.events(), "root", copied.root().toString())));

@@ -30,21 +30,7 @@ final class KeyspaceCommand {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int SHOWN = 20;
 
-  @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "the daemon's data directory (default: ${DEFAULT-VALUE})",
-      defaultValue = "/var/lib/skep")
-  private Path dataDir = Path.of("/var/lib/skep");
-
-  @Option(
-      names = "--config",
-      paramLabel = "FILE",
-      description = "the daemon's configuration file, with the settings for Cassandra")
-  private @Nullable Path config;
-
-  @Option(names = "--json", description = "print JSON")
-  private boolean json;
+  @Mixin private JournalOptions options = new JournalOptions();
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
@@ -139,9 +125,8 @@ final class KeyspaceCommand {
   private int run(Work work) {
     PrintWriter err = spec.commandLine().getErr();
     try (KeyspaceRepair keyspace =
-        new KeyspaceRepair(
-            dataDir.toAbsolutePath(), Settings.load(config).all(), UnlockKeyPrompt.on(err))) {
-      if (!json) {
+        new KeyspaceRepair(options.dataDir(), options.settings(), UnlockKeyPrompt.on(err))) {
+      if (!options.json()) {
         err.println("reading the whole keyspace, which takes minutes for a long log");
         err.flush();
       }
@@ -158,7 +143,7 @@ final class KeyspaceCommand {
 
   private void print(Done done, Findings found) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    if (json) {
+    if (options.json()) {
       Map<String, Object> fields = new TreeMap<>(done.fields());
       fields.putAll(
           Map.of("events", found.events(), "whole", found.whole(), "missing", found.missing()));
