@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +28,8 @@ import picocli.CommandLine.Spec;
 final class KeyspaceCommand {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int SHOWN = 20;
+  private static final String REPLACED =
+      "Replaced events cannot be put back. See 'If no copy is left' in docs/cassandra-repair.md.";
 
   @Mixin private JournalOptions options = new JournalOptions();
 
@@ -91,12 +92,15 @@ final class KeyspaceCommand {
     private Done repair(KeyspaceRepair keyspace) throws IOException {
       long restored = backup == null ? keyspace.refill() : keyspace.refill(backup, key());
       List<String> lines = new ArrayList<>(List.of("events put back: " + restored));
-      List<String> givenUp = acceptLoss ? keyspace.check().missing() : List.of();
-      if (!givenUp.isEmpty()) {
-        Optional<Path> aside = keyspace.acceptLoss(Instant.now(), RestoreCommand.user());
+      Findings found = acceptLoss ? keyspace.check() : null;
+      List<String> givenUp = found == null ? List.of() : found.missing();
+      if (found != null && !givenUp.isEmpty()) {
+        List<Path> aside = keyspace.acceptLoss(found, Instant.now(), RestoreCommand.user());
         givenUp.forEach(each -> lines.add("given up: " + each));
-        aside.ifPresent(
-            path -> lines.add("This manager's copy of the newest events is in " + path));
+        aside.forEach(path -> lines.add("kept as evidence: " + path));
+        lines.add(
+            "Later changes are undone, also those that revoked access. Follow 'After a restore' in"
+                + " docs/backup.md.");
       }
       return new Done(
           Map.of("restored", restored, "givenUp", givenUp),
@@ -157,7 +161,7 @@ final class KeyspaceCommand {
       out.println(
           found.missing().isEmpty()
               ? "Cassandra has all " + found.events() + " events."
-              : done.advice());
+              : found.replaced() ? REPLACED : done.advice());
     }
     out.flush();
   }

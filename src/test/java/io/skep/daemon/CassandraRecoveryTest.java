@@ -3,12 +3,15 @@ package io.skep.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.RawClient;
 import io.skep.journal.cassandra.TestKeyspace;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,8 +82,16 @@ final class CassandraRecoveryTest {
     assertThat(keyspace.highest()).isGreaterThanOrEqualTo(backedUp);
     assertThat(journal("copy", "--from", "cassandra", "--to", "raft").err())
         .contains("Cassandra has lost event");
-    assertThat(journal("repair", "--accept-loss").orThrow()).contains("given up: event");
-    Files.move(folder.resolve("data/swarm/tree"), folder.resolve("evidence"));
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Path state = folder.resolve("data/swarm/state.json");
+      ObjectNode known = (ObjectNode) LocalDaemon.json(Files.readString(state));
+      known.putArray("managers").add("127.0.0.1:" + other.getLocalPort());
+      Files.writeString(state, known.toString());
+      assertThat(journal("repair", "--accept-loss").err())
+          .contains("nothing was given up", ":" + other.getLocalPort());
+    }
+    assertThat(journal("repair", "--accept-loss").orThrow())
+        .contains("given up: event", "swarm/tree.lost-", "revoked access");
     try (LocalDaemon daemon = daemon()) {
       awaitWrites(daemon);
       assertThat(daemon.get("/configs").findValuesAsText("Name"))

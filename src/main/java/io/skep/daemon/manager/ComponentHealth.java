@@ -87,7 +87,7 @@ public final class ComponentHealth {
     return manager
         .tree()
         .trouble()
-        .map(why -> "This manager does not sign its log any more: " + why)
+        .map(why -> "This manager does not sign its log any more: " + why + "; see docs/proof.md")
         .orElse(Health.OK);
   }
 

@@ -1,6 +1,7 @@
 package io.skep.daemon.swarm;
 
 import com.typesafe.config.Config;
+import io.skep.ca.control.ControlClient;
 import io.skep.daemon.DataDirectory;
 import io.skep.daemon.StartupException;
 import io.skep.entity.cluster.Branch;
@@ -17,16 +18,20 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Checks and repairs the keyspace of the swarm in a manager's data directory. */
 public final class KeyspaceRepair implements AutoCloseable {
+  private static final int CONNECT_MILLIS = 2_000;
+
   private final IdSource ids = new IdSource(new SecureRandom());
   private final Path dataDir;
   private final StoredSwarm swarm;
@@ -95,18 +100,54 @@ public final class KeyspaceRepair implements AutoCloseable {
   /**
    * Gives up the newest events if they are missing.
    *
-   * @return where this manager's copy of the newest events was moved
-   * @throws StartupException if the daemon is running
+   * @return where this manager's copy of the newest events and its hashes were moved
+   * @throws StartupException if the daemon is running, or if another manager is and may still have
+   *     the events
    */
-  public Optional<Path> acceptLoss(Instant now, Principal user) throws IOException {
+  public List<Path> acceptLoss(JournalRepair.Findings found, Instant now, Principal user)
+      throws IOException {
     try (DataDirectory _ = DataDirectory.lock(dataDir)) {
-      return keyspace.acceptLoss(
-          swarm.state().nodeId().value(),
-          now,
-          (log, lost, shared) -> {
-            String words = "skep journal repair --accept-loss: " + String.join("; ", lost);
-            return branch(log, shared, new Meta(now, user, Cause.command(ids.next(), words)));
-          });
+      if (!found.replaced()) {
+        requireOthersStopped();
+      }
+      List<Path> aside = new ArrayList<>();
+      keyspace
+          .acceptLoss(
+              swarm.state().nodeId().value(),
+              now,
+              (log, lost, shared) -> {
+                String words = "skep journal repair --accept-loss: " + String.join("; ", lost);
+                return branch(log, shared, new Meta(now, user, Cause.command(ids.next(), words)));
+              })
+          .ifPresent(aside::add);
+      Path tree = swarm.folder().resolve("tree");
+      if (Files.exists(tree)) {
+        aside.add(Files.move(tree, tree.resolveSibling("tree.lost-" + now.toEpochMilli())));
+      }
+      return aside;
+    }
+  }
+
+  private void requireOthersStopped() {
+    List<String> running =
+        swarm.state().managers().stream().filter(KeyspaceRepair::listens).toList();
+    if (!running.isEmpty()) {
+      throw new StartupException(
+          "nothing was given up: the managers at "
+              + String.join(", ", running)
+              + " are running, and may still have the events (expected: 'skep journal repair' on"
+              + " each of them first; then all managers stopped)");
+    }
+  }
+
+  private static boolean listens(String manager) {
+    InetSocketAddress address = ControlClient.address(manager);
+    try (Socket socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
+      return true;
+    } catch (IOException stopped) {
+      return false;
     }
   }
 

@@ -36,8 +36,10 @@ public final class JournalRepair implements AutoCloseable {
    * @param events how long the log must be
    * @param whole the last event before the first hole
    * @param missing what the keyspace lacks, in words; empty if it is whole
+   * @param replaced whether a later leader has used indexes of lost events, which cannot return
+   *     then
    */
-  public record Findings(long events, long whole, List<String> missing) {}
+  public record Findings(long events, long whole, List<String> missing, boolean replaced) {}
 
   /** Creates the events that record an accepted loss in the log. */
   public interface Notice {
@@ -61,7 +63,11 @@ public final class JournalRepair implements AutoCloseable {
   public Findings check() throws IOException {
     var seen = files.seen();
     var survey = asking(() -> LogSurvey.of(tables, scans, seen));
-    return new Findings(survey.end(), survey.present().nextClearBit(1) - 1L, survey.words());
+    return new Findings(
+        survey.end(),
+        survey.present().nextClearBit(1) - 1L,
+        survey.words(),
+        !survey.replaced().isEmpty());
   }
 
   /**
