@@ -17,6 +17,7 @@ import io.skep.scheduler.Placements;
 import io.skep.scheduler.Placements.Placed;
 import io.skep.scheduler.Placements.Waiting;
 import io.skep.scheduler.Scheduler;
+import io.skep.scheduler.UnreportedReasons;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -79,6 +80,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
   private final TimerScheduler<Message> timers;
   private final ViewListener listener;
   private final Scheduler scheduler;
+  private final UnreportedReasons reasons;
   private SwarmView seen;
 
   /** The index that the view must reach before the next round. */
@@ -102,6 +104,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
     this.listener = (view, events) -> context.getSelf().tell(new Changed(view, events));
     this.seen = live.listen(listener);
     this.scheduler = Scheduler.of(seen, clock.instant());
+    this.reasons = new UnreportedReasons(scheduler);
     flushSoon();
   }
 
@@ -155,7 +158,8 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
   }
 
   private void flushSoon() {
-    if (!flushing && !inFlight && seen.index() >= settled && (due || scheduler.hasWork())) {
+    boolean hasWork = due || scheduler.hasWork() || !reasons.isEmpty();
+    if (!flushing && !inFlight && seen.index() >= settled && hasWork) {
       flushing = true;
       getContext().getSelf().tell(Signal.FLUSH);
     }
@@ -172,7 +176,9 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
         .wakeAt()
         .map(at -> Collections.min(List.of(Duration.between(now, at), LONGEST_SLEEP)))
         .ifPresent(wait -> timers.startSingleTimer(new Due(), wait.plusMillis(1)));
-    if (found.isEmpty()) {
+    reasons.add(found.waiting());
+    List<Waiting> unplaceable = reasons.take(Batches.SIZE);
+    if (found.placed().isEmpty() && unplaceable.isEmpty()) {
       return;
     }
     inFlight = true;
@@ -188,7 +194,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
         Batches.send(turns, turn -> assigned(view, placed.get(turn), turn, now))
             .thenCombine(
                 Batches.send(
-                    found.waiting(),
+                    unplaceable,
                     waiting -> command(view, waiting.task(), explain(waiting, now), now)),
                 (results, explained) -> results.stream().flatMap(Optional::stream).toList());
     getContext()

@@ -30,6 +30,7 @@ final class PendingTasks {
   private final Map<ServiceId, Set<TaskId>> held = new HashMap<>();
 
   private final Map<TaskId, Instant> deadlines = new HashMap<>();
+  private final Map<TaskId, String> reasons = new HashMap<>();
   private boolean roomMayHaveCome;
 
   void put(TaskId id, Versioned<Task> entry) {
@@ -43,6 +44,7 @@ final class PendingTasks {
     all.remove(id);
     Optional.ofNullable(places.remove(id)).ifPresent(untried::remove);
     deadlines.remove(id);
+    reasons.remove(id);
   }
 
   boolean contains(TaskId id) {
@@ -60,6 +62,17 @@ final class PendingTasks {
   /** Leaves the task alone until room may have come. */
   void tried(TaskId id) {
     Optional.ofNullable(places.get(id)).ifPresent(untried::remove);
+  }
+
+  /** Like {@link #tried}, with the reason why it got no node. */
+  void waits(TaskId id, String reason) {
+    tried(id);
+    reasons.put(id, reason);
+  }
+
+  /** Returns why the task waits; empty if it does not, or if its status says so already. */
+  Optional<String> newReason(TaskId id) {
+    return Optional.ofNullable(reasons.get(id)).filter(why -> !why.equals(task(id).status().err()));
   }
 
   /**

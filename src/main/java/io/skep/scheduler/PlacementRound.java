@@ -153,9 +153,7 @@ final class PlacementRound {
   }
 
   private void wait(TaskId id, String error) {
-    pending.tried(id);
-    if (!error.equals(pending.task(id).status().err())) {
-      waiting.add(new Waiting(id, error));
-    }
+    pending.waits(id, error);
+    pending.newReason(id).ifPresent(reason -> waiting.add(new Waiting(id, reason)));
   }
 }

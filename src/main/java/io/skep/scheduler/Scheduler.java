@@ -168,6 +168,10 @@ public final class Scheduler {
     }
   }
 
+  PendingTasks pending() {
+    return pending;
+  }
+
   /** Whether {@link #place} has new tasks or nodes to consider. */
   public boolean hasWork() {
     return pending.hasWork();

@@ -3,23 +3,30 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.diagnosis.health.Troubles;
+import io.skep.entity.task.TaskCommand;
 import io.skep.model.IdSource;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
 import io.skep.model.limit.Size;
+import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
+import io.skep.orchestrator.TrialSwarm;
+import io.skep.scheduler.Scheduler;
+import io.skep.scheduler.UnreportedReasons;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The orchestrator works in bounded steps, whatever is stored. */
@@ -108,5 +115,33 @@ final class LimitLawsTest {
 
   private int removed(Limits limits, ServiceId id) {
     return new TaskReaper(limits).plan(swarm.view(), id, swarm.clock().instant()).orders().size();
+  }
+
+  @Test
+  void manyTasksWithoutANodeAreExplainedInTurnsAndOnlyWhileTheyWait() {
+    swarm.join("n1", 4, Map.of());
+    Specs big = Specs.replicated("big", 50).constraints("node.labels.none==1");
+    ServiceId many = swarm.create(big.build());
+    ServiceId one =
+        swarm.create(Specs.replicated("one", 1).constraints("node.labels.none==1").build());
+    Instant now = swarm.clock().instant();
+    Scheduler scheduler = Scheduler.of(swarm.view());
+    TrialSwarm trial =
+        new TrialSwarm(
+            swarm.view(), (before, after, event) -> scheduler.follow(after, List.of(event)));
+    Stream.of(many, one)
+        .flatMap(id -> plan(LIMITS, id).stream())
+        .forEach(order -> trial.carryOut(order, "test", now));
+    UnreportedReasons reasons = new UnreportedReasons(scheduler);
+    reasons.add(scheduler.place(now).waiting());
+
+    assertThat(reasons.take(3))
+        .extracting(waiting -> trial.view().task(waiting.task()).orElseThrow().value().serviceId())
+        .containsExactly(many, one, many);
+    for (TaskId task : trial.view().tasksOf(many)) {
+      trial.tell(task, new TaskCommand.DesireTaskState(TaskState.REMOVE), swarm.user());
+    }
+    assertThat(reasons.take(100)).isEmpty();
+    assertThat(reasons.isEmpty()).isTrue();
   }
 }

@@ -1,0 +1,54 @@
+package io.skep.scheduler;
+
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.scheduler.Placements.Waiting;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+
+/**
+ * The pending tasks whose reasons for waiting are still to be recorded. They are handed out a few
+ * at a time, and the services take turns, so that thousands of them delay neither placements nor
+ * the reasons of other services. Not thread-safe.
+ */
+public final class UnreportedReasons {
+  private final PendingTasks pending;
+  private final SequencedMap<ServiceId, SequencedSet<TaskId>> turns = new LinkedHashMap<>();
+
+  /** Creates an empty queue for the tasks of this scheduler. */
+  public UnreportedReasons(Scheduler scheduler) {
+    this.pending = scheduler.pending();
+  }
+
+  /** Adds what a round has just found. */
+  public void add(List<Waiting> found) {
+    for (Waiting waiting : found) {
+      turns
+          .computeIfAbsent(pending.task(waiting.task()).serviceId(), id -> new LinkedHashSet<>())
+          .add(waiting.task());
+    }
+  }
+
+  public boolean isEmpty() {
+    return turns.isEmpty();
+  }
+
+  /** Removes and returns the present reasons of tasks that still wait. */
+  public List<Waiting> take(int most) {
+    List<Waiting> taken = new ArrayList<>();
+    while (taken.size() < most && !turns.isEmpty()) {
+      Map.Entry<ServiceId, SequencedSet<TaskId>> turn = turns.pollFirstEntry();
+      TaskId task = turn.getValue().removeFirst();
+      pending.newReason(task).ifPresent(error -> taken.add(new Waiting(task, error)));
+      if (!turn.getValue().isEmpty()) {
+        turns.put(turn.getKey(), turn.getValue());
+      }
+    }
+    return taken;
+  }
+}
