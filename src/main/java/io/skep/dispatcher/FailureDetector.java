@@ -343,7 +343,7 @@ final class FailureDetector {
     }
     if (now - absence.since >= grace) {
       long seconds = TimeUnit.NANOSECONDS.toSeconds(grace);
-      return new Fall(node, Step.DOWN, absence.why + " and not back within " + seconds + " s");
+      return new Fall(node, Step.DOWN, absence.why + "; not back within " + seconds + " s");
     }
     if (signs.onlyDaemonGone().test(node)) {
       absence.answered = now;

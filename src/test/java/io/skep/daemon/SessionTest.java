@@ -112,6 +112,32 @@ final class SessionTest extends SessionBench {
     awaitState(W1, NodeState.READY);
   }
 
+  /** The last leader has restarted, and knows nothing until it has read its log. */
+  @Test
+  void anAgentDoesNotWaitForEverWithAFormerLeader() {
+    Manager m1 = manager("m1");
+    Manager m2 = manager("m2");
+    m1.where(led(0, null));
+    m2.lead(2);
+    m2.where(led(2, m2, m1, m2));
+    worker("w1").know(led(1, m1, m1, m2));
+    awaitState(W1, NodeState.READY);
+  }
+
+  @Test
+  void anAgentLeavesALeaderThatIsCutOffAndNeverLearnsOfItsSuccessor() {
+    Manager m1 = manager("m1");
+    Manager m2 = manager("m2");
+    m1.lead(1);
+    m1.where(led(1, m1, m1, m2));
+    Worker w1 = worker("w1");
+    w1.know(led(1, m1, m1, m2));
+    awaitState(W1, NodeState.READY);
+    m2.where(led(2, m2, m1, m2));
+    m1.where(led(1, null, m1, m2));
+    await().atMost(SOON).until(() -> w1.heard.contains(led(2, m2, m1, m2)));
+  }
+
   @Test
   void anAgentFollowsTheLeadershipAndItsTasksRunOn() {
     Manager m1 = manager("m1");

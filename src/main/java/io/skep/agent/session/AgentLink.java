@@ -69,6 +69,10 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private Frame.Pace pace = Frame.Pace.NORMAL;
   private boolean wasRegistered;
   private boolean leads;
+
+  /** Whether the connected manager has named itself as the leader, in its last word on that. */
+  private boolean confirmed;
+
   private long attempt;
   private @Nullable String manager;
   private @Nullable ActorRef<DispatcherMessage> session;
@@ -176,6 +180,10 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     if (!said.session().equals(session)) {
       return this;
     }
+    confirmed = manager != null && manager.equals(said.managers().leader());
+    if (!confirmed && !timers.isTimerActive(Timer.LOBBY)) {
+      timers.startSingleTimer(Timer.LOBBY, pace.times(LOBBY));
+    }
     if (known.doubts(said.managers())) {
       timers.startSingleTimer(Timer.DOUBT, DOUBT);
     }
@@ -214,9 +222,12 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     }
   }
 
-  /** Leaves a manager that has not named a leader. It may be cut off from the others. */
+  /**
+   * Leaves a manager that has not named a leader, even if it was the leader before. It may be cut
+   * off from the others, or still be reading its log.
+   */
   private void giveUpWaiting() {
-    if (session != null && !known.leads(manager)) {
+    if (session != null && !(confirmed && known.leads(manager))) {
       known.fail(manager);
       drop("it knows no leader");
       callSoon();
@@ -227,6 +238,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     ActorRef<DispatcherMessage> before = session;
     session = null;
     manager = null;
+    confirmed = false;
+    timers.cancel(Timer.LOBBY);
     attempt++;
     if (before != null) {
       before.tell(new End(why));

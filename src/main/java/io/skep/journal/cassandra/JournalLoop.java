@@ -263,6 +263,8 @@ final class JournalLoop implements Runnable {
   private void publish(List<LogRow> rows) {
     witness.local().add(rows);
     log.committed(rows);
+    // Agents believe the manager that names the highest term.
+    rows.forEach(row -> leadership.seen(row.term()));
   }
 
   /** A loss that a step has run into is checked before it is announced, to learn its extent. */
