@@ -33,7 +33,7 @@ public final class EmptiedPayload {
   }
 
   /** Returns the SHA-256 of a payload. */
-  static byte[] digest(byte[] payload) {
+  public static byte[] digest(byte[] payload) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(payload);
     } catch (NoSuchAlgorithmException e) {

@@ -1,6 +1,11 @@
 package io.skep.state;
 
+import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.network.NetworkEvent;
+import io.skep.entity.secret.SecretEvent;
+import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
@@ -16,6 +21,35 @@ import org.pcollections.PMap;
  */
 final class EmptiedFold {
   private EmptiedFold() {}
+
+  /**
+   * Whether an event has its content although earlier ones of its object have lost theirs, as when
+   * it was put back from an older copy. It then counts as emptied too.
+   */
+  static boolean isLeftOver(SwarmView view, LoggedEvent logged) {
+    if (!view.horizon().isAhead()) {
+      return false;
+    }
+    SharedObjects shared = view.shared();
+    String id = logged.id();
+    return switch (logged.recorded().event()) {
+      case ServiceEvent event ->
+          !(event instanceof ServiceEvent.ServiceCreated)
+              && !view.services().containsKey(new ServiceId(id));
+      case TaskEvent event ->
+          !(event instanceof TaskEvent.TaskCreated) && !view.tasks().containsKey(new TaskId(id));
+      case SecretEvent event ->
+          !(event instanceof SecretEvent.SecretCreated)
+              && !shared.secrets().containsKey(new SecretId(id));
+      case ConfigEvent event ->
+          !(event instanceof ConfigEvent.ConfigCreated)
+              && !shared.configs().containsKey(new ConfigId(id));
+      case NetworkEvent event ->
+          !(event instanceof NetworkEvent.NetworkCreated)
+              && !shared.networks().containsKey(new NetworkId(id));
+      default -> false;
+    };
+  }
 
   static SwarmView apply(SwarmView view, LoggedEvent logged) {
     SwarmView before = view.withHorizon(logged.index(), view.horizon().ahead(true));

@@ -46,7 +46,7 @@ final class Fold {
 
   static SwarmView apply(SwarmView view, LoggedEvent logged) {
     SwarmView next =
-        logged.recorded().event() instanceof EmptiedEvent
+        logged.recorded().event() instanceof EmptiedEvent || EmptiedFold.isLeftOver(view, logged)
             ? EmptiedFold.apply(view, logged)
             : DataHomes.follow(view, changed(view, logged), logged);
     return logged.derived() == null ? next : DerivedStates.in(next, logged.derived());

@@ -63,6 +63,17 @@ final class Replay {
         before.applyAll(left.subList(known, horizon)).equals(then),
         horizon,
         known);
+    List<LoggedEvent> mixed = new ArrayList<>(left.subList(0, horizon));
+    for (int at = known; at < (known + horizon) / 2; at++) {
+      if (left.get(at).derived() == null) {
+        mixed.set(at, log.get(at));
+      }
+    }
+    Laws.hold(
+        "events that a repair has put back with their content do not change the view at the horizon",
+        SwarmView.empty().applyAll(mixed).equals(then),
+        horizon,
+        known);
   }
 
   private static SwarmView stored(SwarmView view) {

@@ -83,7 +83,7 @@ public final class JournalRepair implements AutoCloseable {
     if (backup != null) {
       copies.add(taken -> rowsOf(backup, taken));
     }
-    return asking(() -> new LogRefill(tables, scans, new KeyCheck(cipher)).run(seen, copies));
+    return asking(() -> new LogRefill(tables, scans, cipher).run(seen, copies));
   }
 
   private void ownRows(Consumer<LogRow> taken) {

@@ -55,6 +55,11 @@ record KeyspaceScans(CqlSession session, String keyspace) {
     }
   }
 
+  /** Whether the events of any entity are marked as deleted. */
+  boolean hasDeletions() {
+    return all("SELECT persistence_id FROM %s.metadata LIMIT 1").one() != null;
+  }
+
   /** Deletes all snapshots. Entities then recover from their events. */
   void deleteSnapshots() {
     var delete = session.prepare("DELETE FROM " + keyspace + ".snapshots WHERE persistence_id = ?");

@@ -1,5 +1,6 @@
 package io.skep.journal.cassandra;
 
+import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopyFailedException;
 import java.time.Instant;
@@ -13,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Writes lost rows again, from wherever a copy is left. It only adds rows, exactly as they were, so
- * it may run beside managers and can be repeated.
+ * Writes lost rows again, from wherever a copy is left. It only adds rows, as they were or as the
+ * retention has left them, so it may run beside managers and can be repeated.
  */
 final class LogRefill {
   private static final int BATCH_ROWS = 256;
@@ -22,17 +23,17 @@ final class LogRefill {
 
   private final Tables tables;
   private final KeyspaceScans scans;
-  private final KeyCheck key;
+  private final PayloadCipher cipher;
 
   /** Copies of committed rows, in any order. Can be read several times. */
   interface Copies {
     void each(Consumer<LogRow> taken);
   }
 
-  LogRefill(Tables tables, KeyspaceScans scans, KeyCheck key) {
+  LogRefill(Tables tables, KeyspaceScans scans, PayloadCipher cipher) {
     this.tables = tables;
     this.scans = scans;
-    this.key = key;
+    this.cipher = cipher;
   }
 
   /**
@@ -83,7 +84,10 @@ final class LogRefill {
     long term = Math.max(open.term(), lost.lastKey());
     requireUndisturbed(
         term == open.term()
-            || tables.terms().take(open, term, UUID.randomUUID(), open.election(), key.create()));
+            || tables
+                .terms()
+                .take(
+                    open, term, UUID.randomUUID(), open.election(), new KeyCheck(cipher).create()));
     for (var row : lost.values()) {
       var node = TermOpened.read(row.payload().bytes()).node();
       requireUndisturbed(
@@ -102,7 +106,16 @@ final class LogRefill {
   /** Stops before a hole that cannot be filled: rows after it would not continue the log. */
   private long refillLog(LogSurvey survey, List<Copies> copies) {
     var available = (BitSet) survey.present().clone();
-    copies.forEach(copy -> copy.each(row -> LogSurvey.mark(available, row, survey.terms())));
+    var emptied = new BitSet();
+    for (var copy : copies) {
+      copy.each(
+          row -> {
+            if (LogSurvey.mark(available, row, survey.terms()) && row.isEmptied()) {
+              emptied.set(LogSurvey.bit(row.index()));
+            }
+          });
+    }
+    boolean hasDeletions = scans.hasDeletions();
     int stop = Math.max(available.nextClearBit(1), survey.present().length());
     var done = (BitSet) survey.present().clone();
     var waiting = new Waiting(true);
@@ -112,12 +125,19 @@ final class LogRefill {
             if (row.index() < stop
                 && !done.get(LogSurvey.bit(row.index()))
                 && LogSurvey.mark(done, row, survey.terms())) {
-              waiting.add(row);
+              boolean removed =
+                  emptied.get(LogSurvey.bit(row.index())) || (hasDeletions && isDeleted(row));
+              waiting.add(removed && !row.isEmptied() ? Sealing.emptied(cipher, row) : row);
             }
           });
     }
     waiting.write();
     return done.cardinality() - (long) survey.present().cardinality();
+  }
+
+  /** Whether the retention has removed the event's content after the copy was made. */
+  private boolean isDeleted(LogRow row) {
+    return !row.isOwn() && tables.entities().deletedTo(row.persistenceId()) >= row.sequenceNr();
   }
 
   private long refillEntities(LogSurvey survey) {

@@ -1,5 +1,6 @@
 package io.skep.journal.cassandra;
 
+import io.skep.journal.EmptiedPayload;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.PayloadCodec;
 
@@ -21,6 +22,12 @@ final class Sealing {
 
   byte[] openEvent(EncryptedBlob encryptedBlob, String persistenceId, long sequenceNr) {
     return cipher.open(encryptedBlob.bytes(), event(persistenceId, sequenceNr));
+  }
+
+  /** Returns a row as the retention leaves it. */
+  static LogRow emptied(PayloadCipher cipher, LogRow row) {
+    var clear = cipher.open(row.payload().bytes(), event(row.persistenceId(), row.sequenceNr()));
+    return row.emptied(EmptiedPayload.digest(clear));
   }
 
   Object readEvent(EncryptedBlob encryptedBlob, String persistenceId, long sequenceNr) {

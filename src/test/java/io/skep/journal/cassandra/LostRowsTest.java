@@ -58,6 +58,22 @@ final class LostRowsTest {
   }
 
   @Test
+  void aRepairDoesNotBringBackWhatTheRetentionHasRemoved() throws IOException {
+    try (var leader = manager("m1").elected(1);
+        var repair = repair("m1")) {
+      leader.write("gone", 1, "one", "two", "three");
+      leader.write("kept", 1, "four");
+      leader.journal().empty("gone", 4).toCompletableFuture().join();
+      var before = keyspace.tables().log().between(2, 5);
+      keyspace.loseLog(3, 5);
+      assertThat(repair.refill(null)).isEqualTo(3);
+      var after = keyspace.tables().log().between(2, 5);
+      assertThat(after).extracting(LogRow::isEmptied).containsExactly(true, true, true, false);
+      assertThat(after.get(1).payload().bytes()).isEqualTo(before.get(1).payload().bytes());
+    }
+  }
+
+  @Test
   void aFreshManagerDoesNotBeginItsTermInAHole() throws IOException {
     List<String> before;
     try (var leader = manager("m1").elected(1)) {
