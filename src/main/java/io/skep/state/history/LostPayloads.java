@@ -27,7 +27,7 @@ final class LostPayloads {
    * @param present what the service gives to new tasks
    */
   static Optional<List<String>> advice(
-      String error, TaskSpec failed, String service, TaskSpec present) {
+      String error, TaskSpec failed, String service, @Nullable TaskSpec present) {
     return uses(failed).stream()
         .filter(use -> error.endsWith(use.kind() + " not found: " + use.name()))
         .findFirst()
@@ -51,9 +51,9 @@ final class LostPayloads {
     return word.matches("[\\w.,=/-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
-  private static List<Use> uses(TaskSpec spec) {
+  private static List<Use> uses(@Nullable TaskSpec spec) {
     List<Use> uses = new ArrayList<>();
-    ContainerSpec container = spec.containerSpec();
+    ContainerSpec container = spec == null ? null : spec.containerSpec();
     if (container != null && container.secrets() != null) {
       for (var each : container.secrets()) {
         uses.add(
