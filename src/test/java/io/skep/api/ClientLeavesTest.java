@@ -12,11 +12,18 @@ import io.skep.api.skep.AuditRoutes;
 import io.skep.api.skep.NativeRoutes;
 import io.skep.api.skep.StatsRoutes;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.model.Cause;
+import io.skep.model.Meta;
+import io.skep.model.Principal;
+import io.skep.model.Recorded;
 import io.skep.state.history.EventHistory;
+import io.skep.testdata.Life;
 import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Specs;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -66,6 +73,24 @@ final class ClientLeavesTest extends ApiBench {
       left = () -> true;
       assertThat(client.get("/skep/v1/" + path).body()).as(path).contains(ENDED);
     }
+  }
+
+  /** The command line always sends {@code after}. */
+  @Test
+  void eventsSinceAMomentAreNotSearchedFromTheStartOfTheLog() throws IOException {
+    for (int day = 1; day <= 200; day++) {
+      Meta meta =
+          new Meta(
+              Life.START.plus(Duration.ofDays(day)),
+              Principal.system("t"),
+              Cause.command("r", "t"));
+      log.write("service|s1", new Recorded<>(meta, new ServiceUpdated(Specs.service("web", day))));
+    }
+    Instant since = Life.START.plus(Duration.ofDays(200));
+
+    assertThat(client.get("/skep/v1/events?after=0&since=" + since).body())
+        .containsOnlyOnce("data:");
+    assertThat(log.eventsRead()).isLessThan(30);
   }
 
   private Handler leaving(Handler handler) {

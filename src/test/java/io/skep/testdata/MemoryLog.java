@@ -18,6 +18,7 @@ public final class MemoryLog implements EventLog {
   private final List<StoredEvent> events = new ArrayList<>();
   private final LiveView view = new LiveView();
   private int reads;
+  private long eventsRead;
 
   /** Writes an event that was caused by the test itself. */
   public long write(String persistenceId, Object event, Cause cause) {
@@ -51,6 +52,11 @@ public final class MemoryLog implements EventLog {
     return reads;
   }
 
+  /** Returns how many events these reads have returned. */
+  public synchronized long eventsRead() {
+    return eventsRead;
+  }
+
   @Override
   public synchronized long lastIndex() {
     return events.size();
@@ -60,6 +66,7 @@ public final class MemoryLog implements EventLog {
   public synchronized List<StoredEvent> read(long afterIndex, int limit) {
     reads++;
     int from = (int) Math.min(afterIndex, events.size());
+    eventsRead += Math.min(events.size() - from, limit);
     return List.copyOf(events.subList(from, Math.min(events.size(), from + limit)));
   }
 

@@ -77,7 +77,10 @@ final class EventRoutes {
             source.history());
     // The filter comes first, as it remembers what each event led to.
     Predicate<LoggedEvent> wanted = filter.and(types(query));
-    Optional<Long> after = lastSeen(request).or(() -> query.value("after").map(this::after));
+    Optional<Long> after =
+        lastSeen(request)
+            .or(() -> query.value("after").map(this::after))
+            .filter(index -> index > 0);
     boolean bare = !query.text("format").equals("cloudevents");
     return CompletableFuture.supplyAsync(
         () -> {
