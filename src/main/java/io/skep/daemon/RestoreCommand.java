@@ -265,8 +265,9 @@ final class RestoreCommand implements Callable<Integer> {
     }
     if (!takeOver && !drain && restored.services() > 0) {
       out.println(
-          "Its services and scheduled jobs will run here with their real secrets. For a drill"
-              + " without them, restore with --drain.");
+          "Its services and scheduled jobs will run here"
+              + (export == null ? " with their real secrets" : "")
+              + ". For a drill without them, restore with --drain.");
     }
   }
 }
