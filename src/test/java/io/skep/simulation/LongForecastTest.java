@@ -76,7 +76,7 @@ final class LongForecastTest {
     UpdateConfig config =
         new UpdateConfig(
             random.nextInt(4),
-            random.nextInt(3) * 7 * SECOND,
+            random.nextInt(3) * 7L * SECOND,
             List.of("pause", "continue", "rollback").get(random.nextInt(3)),
             SECOND,
             random.nextInt(3) * 0.3f,
