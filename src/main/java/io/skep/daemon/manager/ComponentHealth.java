@@ -79,6 +79,12 @@ public final class ComponentHealth {
         .journal()
         .unavailable()
         .map(why -> "This manager cannot write the swarm's events: " + why.getMessage())
+        .or(
+            () ->
+                manager
+                    .system()
+                    .stuck()
+                    .map(why -> "This manager has stopped reading its log: " + why))
         .or(() -> Troubles.ofWrites(manager.system().journal().longestWait()))
         .orElse(Health.OK);
   }

@@ -6,16 +6,13 @@ import io.skep.daemon.StartupException;
 import io.skep.diagnosis.health.Elections;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
-import io.skep.journal.StoredEvent;
 import io.skep.journal.SwarmJournal;
-import io.skep.journal.TermOpened;
 import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipListener;
 import io.skep.raft.Managers;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.ViewArchive;
-import io.skep.state.history.HistoryReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,9 +46,8 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
   private final String swarm;
   private final SwarmJournal journal;
   private final Managers managers;
-  private final Consumer<List<LoggedEvent>> follower;
   private final LiveView view;
-  private final HistoryReader reader;
+  private final ViewFeed events;
   private final LeaderCommands commands = new LeaderCommands();
   private final EventLog.Subscription feed;
   private final ActorRef<Leader.Message> leader;
@@ -75,12 +71,11 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
       Consumer<List<LoggedEvent>> follower,
       LeaderServicesFactory factory) {
     this.swarm = swarm;
-    this.follower = follower;
     this.journal = journal;
     this.managers = journal.managers();
     this.view = new LiveView(archive);
-    this.reader = new HistoryReader(journal.log());
-    this.feed = journal.log().subscribe(view.current().index(), this::feed);
+    this.events = new ViewFeed(journal.log(), follower, view, elections);
+    this.feed = journal.log().subscribe(view.current().index(), events);
     this.leader =
         actors.systemActorOf(
             Leader.create(
@@ -98,15 +93,9 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
     LeaderServices.Dependencies dependencies(ManagerSystem manager);
   }
 
-  private void feed(List<StoredEvent> events) {
-    List<LoggedEvent> logged = reader.read(events);
-    follower.accept(logged);
-    view.feed(logged);
-    for (StoredEvent event : events) {
-      if (event.persistenceId().equals(TermOpened.PERSISTENCE_ID)) {
-        elections.opened(event.writtenAt());
-      }
-    }
+  /** Why this manager's view has stopped following the log; empty if it has not. */
+  Optional<String> stuck() {
+    return events.failure();
   }
 
   /** The terms that have begun since this manager started. */
@@ -205,7 +194,8 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
     return knowsItsSwarm()
         ? Optional.empty()
         : Optional.of(
-            LocalNodeStatus.UNREAD_WORDS + databaseTrouble().map(why -> ": " + why).orElse(""));
+            LocalNodeStatus.UNREAD_WORDS
+                + stuck().or(this::databaseTrouble).map(why -> ": " + why).orElse(""));
   }
 
   private static boolean isForGood(JournalUnavailableException why) {

@@ -1,0 +1,56 @@
+package io.skep.daemon.manager;
+
+import io.skep.diagnosis.health.Elections;
+import io.skep.journal.EventListener;
+import io.skep.journal.EventLog;
+import io.skep.journal.JournalUnavailableException;
+import io.skep.journal.StoredEvent;
+import io.skep.journal.TermOpened;
+import io.skep.state.LiveView;
+import io.skep.state.LoggedEvent;
+import io.skep.state.history.HistoryReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the events of the log to this manager's view, and knows why if that has stopped. */
+final class ViewFeed implements EventListener {
+  private final HistoryReader reader;
+  private final Consumer<List<LoggedEvent>> follower;
+  private final LiveView view;
+  private final Elections elections;
+  private volatile @Nullable String failure;
+
+  ViewFeed(EventLog log, Consumer<List<LoggedEvent>> follower, LiveView view, Elections elections) {
+    this.reader = new HistoryReader(log);
+    this.follower = follower;
+    this.view = view;
+    this.elections = elections;
+  }
+
+  @Override
+  public void onEvents(List<StoredEvent> events) {
+    try {
+      List<LoggedEvent> logged = reader.read(events);
+      follower.accept(logged);
+      view.feed(logged);
+    } catch (JournalUnavailableException retried) {
+      throw retried;
+    } catch (RuntimeException e) {
+      failure =
+          "it cannot apply the events after " + view.current().index() + ": " + e.getMessage();
+      throw e;
+    }
+    for (StoredEvent event : events) {
+      if (event.persistenceId().equals(TermOpened.PERSISTENCE_ID)) {
+        elections.opened(event.writtenAt());
+      }
+    }
+  }
+
+  /** Why the view has stopped until the daemon restarts; empty if it has not. */
+  Optional<String> failure() {
+    return Optional.ofNullable(failure);
+  }
+}
