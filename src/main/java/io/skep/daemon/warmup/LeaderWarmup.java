@@ -56,6 +56,7 @@ final class LeaderWarmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWarmup.class);
   private static final Duration LED = Duration.ofSeconds(20);
   private static final Duration ANSWER = Duration.ofSeconds(10);
+  private static final Duration SETTLING = Duration.ofMillis(200);
   private static final String SERVICES = "/v1.41/services";
 
   private final Path folder;
@@ -115,8 +116,18 @@ final class LeaderWarmup implements AutoCloseable {
       Router.Builder routes = Router.builder();
       ActiveSwarm active = active(system, journal, box, ids);
       SwarmApi.addTo(routes, engineProxy, new WarmupSwarm(active), settings.keyMemory());
-      return write(new ForwardedApi(routes.build(), actors), writes);
+      int made = write(new ForwardedApi(routes.build(), actors), writes);
+      awaitNoTasks(system);
+      return made;
     }
+  }
+
+  /** Plans that the end of the swarm interrupts would be logged as warnings. */
+  private static void awaitNoTasks(ManagerSystem system) throws InterruptedException {
+    long deadline = System.nanoTime() + ANSWER.toNanos();
+    do {
+      Thread.sleep(SETTLING);
+    } while (!system.view().current().tasks().isEmpty() && System.nanoTime() - deadline < 0);
   }
 
   private static LeaderServices.Dependencies dependencies(
