@@ -25,7 +25,7 @@ final class UpdateWindow implements Window {
   private final ServiceId service;
   private final boolean global;
   private final Map<Slot, Set<TaskId>> tasks = new HashMap<>();
-  private final Set<Slot> moving = new HashSet<>();
+  private final Set<Slot> moving = new TreeSet<>(SlotTasks.ORDER);
   private final Map<Slot, Rest> resting = new HashMap<>();
 
   /** The resting slots that are still to be updated, in the order of their turns. */
@@ -93,8 +93,7 @@ final class UpdateWindow implements Window {
       return false;
     }
     waiting.stream().limit(update.places()).map(Rest::slot).toList().forEach(this::wake);
-    List<SlotTasks> shown =
-        moving.stream().sorted(SlotTasks.ORDER).map(slot -> read(context, slot)).toList();
+    List<SlotTasks> shown = moving.stream().map(slot -> read(context, slot)).toList();
     shown.forEach(slot -> restarts.tend(slot, update.isStartFirst()));
     update.draft(shown, List.of(), restingLoad);
     if (!timed.isEmpty()) {
