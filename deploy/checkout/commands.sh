@@ -17,8 +17,8 @@ In this checkout (see CONTRIBUTING.md):
   try-example, try-package, try-tutorial, try-upgrade
                 Try the example stack, the packages, the tutorial or an upgrade.
   bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
-  bench-gossip, bench-history, bench-journal, bench-many-services,
-  bench-network, bench-proof, bench-scale
+  bench-gossip, bench-history, bench-journal, bench-limits,
+  bench-many-services, bench-network, bench-proof, bench-scale
                 Run a benchmark; see docs/benchmarks.md.
 USAGE
 }
@@ -34,6 +34,7 @@ program_of() {
     bench-gossip) echo io.skep.membership.GossipBench ;;
     bench-history) echo io.skep.bench.HistoryBench ;;
     bench-journal) echo io.skep.journal.bench.JournalBenchmark ;;
+    bench-limits) echo io.skep.bench.LimitsBench ;;
     bench-many-services) echo io.skep.agent.network.ManyServicesBench ;;
     bench-network) echo io.skep.multijvm.NetworkBench ;;
     bench-proof) echo io.skep.bench.ProofBench ;;
