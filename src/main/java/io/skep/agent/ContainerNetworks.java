@@ -4,6 +4,7 @@ import io.skep.model.ObservedContainer;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
+import io.skep.protocol.OverlayAttachment;
 import io.skep.protocol.OverlayNetwork;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +57,12 @@ public interface ContainerNetworks extends AutoCloseable {
    * @throws io.skep.agent.engine.EngineException (unavailable) if this takes too long
    */
   void settle();
+
+  /**
+   * Waits in the same way for a plain container that has just got an address. The answer with the
+   * address may overtake the managers' news of its network.
+   */
+  void settle(OverlayAttachment attachment);
 
   /**
    * Waits until a container has answered the requests that it has received, but not longer than the

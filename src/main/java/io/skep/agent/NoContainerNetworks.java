@@ -4,6 +4,7 @@ import io.skep.agent.ContainerNetworks.PlainContainers;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
+import io.skep.protocol.OverlayAttachment;
 import io.skep.protocol.OverlayNetwork;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,11 @@ final class NoContainerNetworks implements ContainerNetworks {
 
   @Override
   public void settle() {
+    // There is nothing to wait for.
+  }
+
+  @Override
+  public void settle(OverlayAttachment attachment) {
     // There is nothing to wait for.
   }
 

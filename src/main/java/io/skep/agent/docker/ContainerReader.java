@@ -113,7 +113,8 @@ final class ContainerReader {
         all,
         labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER),
         servers.isEmpty() ? List.of() : List.of(servers.split(",")),
-        details.links());
+        details.links(),
+        "");
   }
 
   /**

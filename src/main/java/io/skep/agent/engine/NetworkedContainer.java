@@ -10,13 +10,14 @@ import java.util.Set;
  * @param task the id of its task; empty for a plain container
  * @param pid its first process, through which its network namespace is found
  * @param addresses its IPv4 addresses by the network's id in the swarm; {@link NetworkEngine#MESH}
- *     stands for the bridge of the routing mesh
- * @param addresses6 its IPv6 addresses in the same way
+ *     stands for the bridge of the routing mesh, or else for the gateway bridge
+ * @param addresses6 its IPv6 addresses in the same way; see also {@link OverlayNames#meshAddress6}
  * @param macs the hardware address of each of its IPv4 addresses
  * @param all its addresses in all networks
  * @param resolved whether it was created to ask this node for names
  * @param nameservers those that its user asked for; empty for the host's
  * @param links the names that its {@code --link} options stand for, by their aliases in lower case
+ * @param resolver the address at which it was created to ask this node for names; empty for none
  */
 public record NetworkedContainer(
     String id,
@@ -29,7 +30,8 @@ public record NetworkedContainer(
     Set<String> all,
     boolean resolved,
     List<String> nameservers,
-    Map<String, String> links) {
+    Map<String, String> links,
+    String resolver) {
   /** Copies the collections. */
   public NetworkedContainer {
     addresses = Map.copyOf(addresses);

@@ -22,13 +22,22 @@ public final class OverlayNames {
   /** The driver option for the name of a bridge. */
   public static final String BRIDGE = "com.docker.network.bridge.name";
 
-  /** The bridge of the containers that take part in the routing mesh. */
+  /** The bridge of the tasks that publish ports in the routing mesh, and have no gateway bridge. */
   public static final String MESH_BRIDGE = "skepmesh";
 
   /** The IPv6 addresses in this bridge, the same on every node. */
   public static final String MESH_SUBNET6 = "fd53:6b65:7001::/64";
 
-  /** Where containers find the node's name server, on every node. */
+  /**
+   * The network, and its bridge, through which containers of overlay networks reach the outside and
+   * are reached at published ports. Engines keep a network of this name out of {@code /etc/hosts}.
+   */
+  public static final String GATEWAY_BRIDGE = "docker_gwbridge";
+
+  /** The IPv6 addresses in this bridge, the same on every node. */
+  public static final String GATEWAY_SUBNET6 = "fd53:6b65:7002::/64";
+
+  /** Where containers find the name server if their overlay network has an address on the host. */
   public static final String NAME_SERVER = "169.254.53.53";
 
   /** An Ethernet frame without the 50 bytes that VXLAN adds to it, as in Docker. */
@@ -56,6 +65,15 @@ public final class OverlayNames {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /**
+   * The IPv6 address that a node gives a container in one of the two bridges above, if the engine
+   * gives none. The host has the subnet's address 1.
+   */
+  public static String meshAddress6(String subnet6, String ipv4) {
+    long number = Ipv4Block.address(ipv4).orElseThrow();
+    return IpBlock.text(IpBlock.plus(IpBlock.first(subnet6), number));
   }
 
   /** The UDP port of encrypted networks, on all nodes: the one after that of the others. */

@@ -41,6 +41,10 @@ record NameRecords(
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     @JsonSetter(nulls = Nulls.AS_EMPTY)
     Map<String, String> links();
+
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonSetter(nulls = Nulls.AS_EMPTY)
+    String resolver();
   }
 
   /** Copies the collections. */

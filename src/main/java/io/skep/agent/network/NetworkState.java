@@ -68,6 +68,11 @@ record NetworkState(
         : new NetworkState(version, port, nodes.minusAll(others), networks, services, tasks);
   }
 
+  /** Whether a task or plain container holds this address in a network. */
+  boolean hasAddress(String network, String address) {
+    return tasks.values().stream().anyMatch(task -> address.equals(task.addresses().get(network)));
+  }
+
   Optional<Peer> node(String id) {
     return Optional.ofNullable(nodes.get(id));
   }

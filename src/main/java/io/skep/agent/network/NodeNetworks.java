@@ -6,11 +6,13 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.OverlayNames;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.OverlayAttachment;
 import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -174,8 +177,20 @@ public final class NodeNetworks implements ContainerNetworks {
     containers.changed();
     ask();
     long mine = asked;
+    await(() -> done >= mine);
+  }
+
+  @Override
+  public void settle(OverlayAttachment attachment) {
+    String network = attachment.network().id();
+    String address = OverlayNames.ip(attachment);
+    await(() -> state.hasAddress(network, address));
+    settle();
+  }
+
+  private synchronized void await(BooleanSupplier reached) {
     long end = System.nanoTime() + LIMIT.toNanos();
-    while (done < mine) {
+    while (!reached.getAsBoolean()) {
       long left = (end - System.nanoTime()) / 1_000_000;
       if (left <= 0 || closed) {
         throw EngineException.unavailable(

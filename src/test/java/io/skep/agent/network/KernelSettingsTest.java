@@ -111,7 +111,8 @@ final class KernelSettingsTest {
             Set.of("10.0.1.5"),
             true,
             List.of(),
-            Map.of());
+            Map.of(),
+            "");
     return WantedNetworks.of(
         new Endpoints(state), SELF, "", List.of(network), List.of(client), Set.of(), port -> true);
   }

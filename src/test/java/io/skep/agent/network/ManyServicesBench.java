@@ -62,7 +62,8 @@ public final class ManyServicesBench {
               Set.of(address),
               true,
               List.of(),
-              Map.of()));
+              Map.of(),
+              ""));
     }
     networks = NodeNetworks.start(new NodeId("n0"), engine());
     networks.listen(done -> inLine.release());

@@ -96,7 +96,8 @@ final class NameTableTest {
             Set.of("10.0.1.3", "172.17.0.2"),
             true,
             List.of(),
-            Map.of());
+            Map.of(),
+            "");
     List<OverlayNetwork> present = List.of(network("back", "10.0.1.0/24"));
     NameRecords records = NameRecords.of(STATE, present, List.of(client), Set.of("169.254.53.53"));
     Path file = folder.resolve("names.json");
