@@ -241,7 +241,14 @@ public final class NetworkFeed {
                 vips,
                 aliases,
                 ports,
-                "true".equals(labels.get(MASQUERADE))));
+                "true".equals(labels.get(MASQUERADE)),
+                publishing(labels)));
+  }
+
+  private static Map<String, String> publishing(Map<String, String> labels) {
+    Map<String, String> publishing = new TreeMap<>(labels);
+    publishing.keySet().removeIf(key -> !key.startsWith(ServiceEndpoint.PUBLISH_LABELS));
+    return publishing;
   }
 
   private static Optional<TaskEndpoint> task(SwarmView view, TaskId id) {

@@ -86,6 +86,7 @@ public record NetworkUpdate(
    * @param aliases its other names, by network; has a key for each of its networks
    * @param ports those in the routing mesh
    * @param masquerade whether its tasks see the address of a node in place of the client's
+   * @param publishing the labels of the service that begin with {@link #PUBLISH_LABELS}, whole
    */
   public record ServiceEndpoint(
       String id,
@@ -93,12 +94,28 @@ public record NetworkUpdate(
       Map<String, String> virtualIps,
       Map<String, List<String>> aliases,
       List<PortConfig> ports,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean masquerade) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean masquerade,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> publishing) {
+    /** How the labels begin that say on which addresses ports are published. */
+    public static final String PUBLISH_LABELS = "io.skep.publish.";
+
     /** Copies the collections. */
     public ServiceEndpoint {
       virtualIps = Immutable.sortedOrEmpty(virtualIps);
       aliases = Immutable.sortedOrEmpty(aliases);
       ports = List.copyOf(ports);
+      publishing = Immutable.sortedOrEmpty(publishing);
+    }
+
+    /** A service whose ports are published on every address. */
+    public ServiceEndpoint(
+        String id,
+        String name,
+        Map<String, String> virtualIps,
+        Map<String, List<String>> aliases,
+        List<PortConfig> ports,
+        boolean masquerade) {
+      this(id, name, virtualIps, aliases, ports, masquerade, Map.of());
     }
   }
 
