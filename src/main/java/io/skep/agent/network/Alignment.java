@@ -34,6 +34,9 @@ final class Alignment {
   private final StringBuilder script = new StringBuilder();
   private final List<String> differences = new ArrayList<>();
 
+  /** The bridges of the wanted devices. */
+  private List<String> overlays = List.of();
+
   /**
    * Begins a comparison.
    *
@@ -73,6 +76,7 @@ final class Alignment {
 
   /** Creates, corrects and removes VXLAN devices, so that these remain. */
   void devices(List<VxlanDevice> wanted) {
+    overlays = wanted.stream().map(VxlanDevice::master).filter(name -> !name.isEmpty()).toList();
     Map<String, JsonNode> present = is.devices();
     Set<String> names = new HashSet<>();
     wanted.forEach(device -> names.add(device.name()));
@@ -218,7 +222,7 @@ final class Alignment {
       wanted.forEach(setting -> script.append(setting.command()));
     }
     for (KernelSetting each : wanted.stream().filter(KernelSetting::differs).toList()) {
-      if (each.file().contains(OverlayNames.MESH_BRIDGE)) {
+      if (MeshAddresses.BRIDGES.stream().anyMatch(each.file()::contains)) {
         script.append(each.command()); // The engine has made the bridge or a port of it.
       } else {
         differs(each.file() + " is not " + each.value(), each.command().strip());
@@ -228,36 +232,22 @@ final class Alignment {
 
   /** Lets a task reach its own published port, for which a packet returns to where it came from. */
   void ownPorts() {
-    for (String port : is.oneWayPorts(OverlayNames.MESH_BRIDGE)) {
-      script.append("bridge link set dev ").append(port).append(" hairpin on 2>/dev/null\n");
-    }
-  }
-
-  /** Lets the mesh's connections pass the engine's firewall rules, after those of the user. */
-  void passage() {
-    passage("iptables", is.lines(Section.FORWARD));
-    passage("ip6tables", is.lines(Section.FORWARD6));
-  }
-
-  private void passage(String tool, List<String> chain) {
-    List<String> rules = chain.stream().filter(line -> line.startsWith("-A ")).toList();
-    if (chain.isEmpty()) {
-      return; // The engine leaves the firewall alone.
-    }
-    int end = rules.lastIndexOf("-A DOCKER-USER -j RETURN");
-    int place = end < 0 ? rules.size() + 1 : end + 1;
-    for (String rule : passages()) {
-      if (!rules.contains("-A DOCKER-USER " + rule)) {
-        differs(tool + ": no " + rule, "%s -w -I DOCKER-USER %d %s".formatted(tool, place, rule));
+    for (String bridge : MeshAddresses.BRIDGES) {
+      for (String port : is.oneWayPorts(bridge)) {
+        script.append("bridge link set dev ").append(port).append(" hairpin on 2>/dev/null\n");
       }
     }
   }
 
-  static List<String> passages() {
-    return Stream.of(MeshAddresses.DEVICE, OverlayNames.MESH_BRIDGE)
-        .flatMap(device -> Stream.of("-i " + device, "-o " + device))
-        .map(way -> way + " -m conntrack --ctstate DNAT -j ACCEPT")
-        .toList();
+  /**
+   * Lets the packets of the mesh, and of the overlay networks that {@link #devices} was given, pass
+   * the engine's firewall rules.
+   */
+  void passage() {
+    Stream.concat(
+            MeshPassages.corrections("iptables", is.lines(Section.FORWARD), overlays).stream(),
+            MeshPassages.corrections("ip6tables", is.lines(Section.FORWARD6), overlays).stream())
+        .forEach(each -> differs(each.what(), each.command()));
   }
 
   /**

@@ -18,6 +18,7 @@ record KernelSetting(String file, String value) {
           new KernelSetting(ipv4(MeshAddresses.DEVICE, "rp_filter"), "2"),
           new KernelSetting(ipv4(MeshAddresses.DEVICE, "route_localnet"), "1"),
           new KernelSetting(ipv4(OverlayNames.MESH_BRIDGE, "route_localnet"), "1"),
+          new KernelSetting(ipv4(OverlayNames.GATEWAY_BRIDGE, "route_localnet"), "1"),
           new KernelSetting("/proc/sys/net/ipv4/ip_forward", "1"));
 
   private static String ipv4(String device, String name) {

@@ -43,8 +43,6 @@ final class Mesh {
       set nodes6 { type ipv6_addr; }
       set self { type ipv4_addr . ipv4_addr; }
       set self6 { type ipv6_addr . ipv6_addr; }
-      set here { type ipv4_addr; }
-      set here6 { type ipv6_addr; }
       set masked_tcp { type inet_service; }
       set masked_udp { type inet_service; }
       set masked_sctp { type inet_service; }
@@ -195,10 +193,6 @@ final class Mesh {
     }
     strangers(table, MeshAddresses.VXLAN, encrypted);
     overlays.forEach(network -> strangers(table, network.vxlan(), network.isEncrypted()));
-    for (NetworkedContainer container : local.values()) {
-      element(table, "here", container.addresses().get(NetworkEngine.MESH));
-      element(table, "here6", container.addresses6().get(NetworkEngine.MESH));
-    }
     for (String protocol : List.of("tcp", "udp", "sctp")) {
       table.rule(
           "masks",
@@ -224,12 +218,6 @@ final class Mesh {
     } else {
       table.rule("strangers", ofNetwork + " ip saddr != @nodes drop");
       table.rule("strangers", ofNetwork + " ip6 saddr != @nodes6 drop");
-    }
-  }
-
-  private static void element(Ruleset.Builder table, String set, @Nullable String address) {
-    if (address != null) {
-      table.element(set, address);
     }
   }
 
@@ -319,6 +307,7 @@ final class Mesh {
         iifname "MESH" ct original zone set ether saddr map @zones
         }
         chain marks { type filter hook prerouting priority mangle;
+        iifname { "BRIDGE" } ct state new meta mark set meta mark | INSIDE
         iifname "MESH" ct state new ct mark set ether saddr map @peers
         ct direction reply ct mark & MARK != 0 meta mark set ct mark
         }
@@ -337,8 +326,7 @@ final class Mesh {
         oifname "MESH" ip saddr . ip daddr @self masquerade
         oifname "MESH" ip6 saddr . ip6 daddr @self6 masquerade
         oifname { "MESH", "BRIDGE" } ip saddr 127.0.0.0/8 masquerade
-        oifname { "MESH", "BRIDGE" } ct status dnat ip saddr @here masquerade
-        oifname { "MESH", "BRIDGE" } ct status dnat ip6 saddr @here6 masquerade
+        oifname { "MESH", "BRIDGE" } ct status dnat meta mark & INSIDE != 0 masquerade
         oifname { "MESH", "BRIDGE" } ct status dnat jump masks
         }
         chain guard_input { type filter hook input priority -10;
@@ -357,10 +345,11 @@ final class Mesh {
         }
         """
         .replace("NAMES", OverlayNames.NAME_SERVER)
+        .replace("INSIDE", "0x20000")
         .replace("PORT", String.valueOf(port))
         .replace("TUNNEL", Tunnel.DEVICE)
         .replace("MARK", "0x%x".formatted(MeshAddresses.MARK))
         .replace("MESH", MeshAddresses.DEVICE)
-        .replace("BRIDGE", OverlayNames.MESH_BRIDGE);
+        .replace("BRIDGE", String.join("\", \"", MeshAddresses.BRIDGES));
   }
 }

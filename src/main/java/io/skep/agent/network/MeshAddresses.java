@@ -1,6 +1,8 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.OverlayNames;
 import io.skep.model.spec.Ipv4Block;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -10,6 +12,10 @@ import java.util.OptionalInt;
 final class MeshAddresses {
   /** The device of the routing mesh on each node. */
   static final String DEVICE = "vxm";
+
+  /** The bridges in which the mesh reaches the containers of this node. */
+  static final List<String> BRIDGES =
+      List.of(OverlayNames.MESH_BRIDGE, OverlayNames.GATEWAY_BRIDGE);
 
   /** Its VXLAN network identifier; those of overlay networks begin with 4096. */
   static final long VXLAN = 4000;

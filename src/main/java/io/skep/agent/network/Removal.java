@@ -17,11 +17,7 @@ final class Removal {
       script.append(quiet("ip %s rule del pref 100 %s".formatted(version, Alignment.MARKED)));
       script.append(quiet("ip %s route flush table %d".formatted(version, Alignment.REPLY_ROUTES)));
     }
-    for (String tool : List.of("iptables", "ip6tables")) {
-      for (String rule : Alignment.passages()) {
-        script.append(quiet(tool + " -w -D DOCKER-USER " + rule));
-      }
-    }
+    script.append(MeshPassages.removal("iptables")).append(MeshPassages.removal("ip6tables"));
     return script.toString();
   }
 
