@@ -1,5 +1,6 @@
 package io.skep.api;
 
+import io.skep.agent.engine.EngineOverlay;
 import io.skep.api.http.ApiException;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.swarm.ContainerAttachments;
@@ -38,6 +39,7 @@ import io.skep.model.spec.node.PluginDescription;
 import io.skep.model.spec.node.Resources;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.protocol.OverlayAttachment;
+import io.skep.protocol.OverlayNetwork;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.security.SecureRandom;
@@ -152,7 +154,7 @@ final class GoldenWorld implements SwarmLifecycle {
   private static ContainerAttachments attachments(ActiveSwarm swarm) {
     return new ContainerAttachments() {
       @Override
-      public CompletionStage<OverlayAttachment> attach(
+      public CompletionStage<Place> attach(
           String container,
           String name,
           String network,
@@ -160,8 +162,16 @@ final class GoldenWorld implements SwarmLifecycle {
           @Nullable String address) {
         SwarmView view = swarm.view().current();
         NetworkId id = NetworkRoutes.find(view, network).id();
+        OverlayNetwork overlay = NetworkFeed.network(view, id).orElseThrow();
         return CompletableFuture.completedFuture(
-            new OverlayAttachment(NetworkFeed.network(view, id).orElseThrow(), "10.0.2.7/24"));
+            new Place(
+                new OverlayAttachment(overlay, "10.0.2.7/24"),
+                new EngineOverlay(overlay, overlay.name(), false)));
+      }
+
+      @Override
+      public CompletionStage<Void> rewired(String container) {
+        return CompletableFuture.allOf();
       }
 
       @Override

@@ -3,10 +3,8 @@ package io.skep.agent.docker;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.ContainerRequest;
-import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.container.ContainerSpec;
-import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.Healthcheck;
 import io.skep.model.spec.node.DiscreteResource;
 import io.skep.model.spec.node.GenericResource;
@@ -57,11 +55,6 @@ final class ContainerJson {
     text("Hostname", spec.hostname());
     ObjectNode labels = body.putObject("Labels");
     request.labels().forEach(labels::put);
-    DnsConfig dns = spec.dnsConfig();
-    List<String> nameservers = dns == null ? null : dns.nameservers();
-    if (nameservers != null && !nameservers.isEmpty() && !request.overlays().isEmpty()) {
-      labels.put(TaskLabels.NAME_SERVERS, String.join(",", nameservers));
-    }
     ObjectNode exposed = body.putObject("ExposedPorts");
     for (PortConfig port : request.hostPorts()) {
       exposed.putObject(HostConfigJson.target(port));

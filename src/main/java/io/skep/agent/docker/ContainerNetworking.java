@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.EngineException;
-import io.skep.agent.engine.EngineException.Kind;
+import io.skep.agent.engine.EngineOverlay;
+import io.skep.agent.engine.NodeResolver;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NodeNetwork;
-import io.skep.protocol.OverlayAttachment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,57 +30,77 @@ final class ContainerNetworking {
    */
   record Joined(String name, String mode, ObjectNode endpoint) {}
 
-  private final EngineApi api;
+  private final EngineNetworks networks;
   private final MadeNetworks made;
+  private final GatewayEndpoints gateways;
 
-  ContainerNetworking(EngineApi api, MadeNetworks made) {
-    this.api = api;
+  ContainerNetworking(EngineNetworks networks, MadeNetworks made, GatewayEndpoints gateways) {
+    this.networks = networks;
     this.made = made;
+    this.gateways = gateways;
   }
 
   /**
-   * Finds or creates the networks. Throws {@link EngineException} (refused) for a network that a
-   * container cannot join.
+   * Finds or creates the networks, and adds the first of them and the name servers to the body of
+   * the create request. Throws {@link EngineException} (refused) for a network that a container
+   * cannot join.
    */
-  List<Joined> resolve(ContainerRequest request) {
+  List<Joined> prepare(ContainerRequest request, ObjectNode body) {
+    // Overlays are made first, so that the engine chooses other subnets for its own bridges.
+    List<EngineOverlay> overlays =
+        request.overlays().stream().map(each -> made.ensure(each.network())).toList();
     List<Joined> joined = new ArrayList<>();
+    List<WayOut> ways = new ArrayList<>();
     for (NetworkAttachment attachment : request.networks()) {
-      String target = Objects.requireNonNullElse(attachment.target(), "");
-      JsonNode network = find(target);
-      String name = network.path("Name").asText(target);
-      if ("swarm".equals(network.path("Scope").asText())) {
-        throw EngineException.refused(
-            "network " + name + " belongs to the swarm of the engine itself");
-      }
+      JsonNode network = find(Objects.requireNonNullElse(attachment.target(), ""));
+      String name = EngineNetworks.name(network);
       joined.add(new Joined(name, name, endpoint(attachment.aliases(), attachment.driverOpts())));
+      ways.add(new WayOut(OverlayJson.wayOut(network), 0));
     }
     for (NodeNetwork each : request.made()) {
-      made.ensure(each);
+      ways.add(new WayOut(OverlayJson.wayOut(made.ensure(each)), 0));
       joined.add(new Joined(each.name(), DEFAULT, endpoint(each.aliases(), each.driverOpts())));
     }
-    if (request.mesh()) {
-      made.ensureMesh();
-      ObjectNode endpoint = EngineApi.JSON.createObjectNode();
-      if (api.version().isAtLeast(EngineApiVersion.GATEWAY_PRIORITY)) {
-        endpoint.put("GwPriority", 1);
+    if (overlays.isEmpty()) {
+      if (request.mesh()) {
+        joined.add(mesh());
       }
-      joined.add(new Joined(OverlayJson.MESH_NAME, DEFAULT, endpoint));
+    } else {
+      NodeResolver.put(body, overlays, request.mesh() || !joined.isEmpty());
+      for (int i = 0; i < overlays.size(); i++) {
+        EngineOverlay overlay = overlays.get(i);
+        ObjectNode endpoint = OverlayJson.endpoint(request.overlays().get(i));
+        joined.add(new Joined(overlay.name(), DEFAULT, endpoint));
+        ways.add(WayOut.of(overlay));
+      }
+      if (request.mesh() || WayOut.gatewayPriority(ways).isPresent()) {
+        ObjectNode endpoint = gateways.endpoint(joined.size(), request.mesh() ? 1 : 0);
+        joined.add(new Joined(gateways.ensureFor(request.name()), DEFAULT, endpoint));
+      }
     }
-    for (OverlayAttachment each : request.overlays()) {
-      made.ensure(each.network());
-      joined.add(new Joined(each.network().name(), DEFAULT, OverlayJson.endpoint(each)));
-    }
+    putFirst(joined, body);
     return joined;
   }
 
-  private JsonNode find(String target) {
-    try {
-      return api.get("/networks/" + QueryString.encode(target), QueryString.NONE);
-    } catch (EngineException e) {
-      throw e.kind() == Kind.NOT_FOUND
-          ? EngineException.refused("network " + target + " not found")
-          : e;
+  private Joined mesh() {
+    made.ensureMesh();
+    ObjectNode endpoint = EngineApi.JSON.createObjectNode();
+    if (networks.isRecent()) {
+      endpoint.put("GwPriority", 1);
     }
+    return new Joined(OverlayJson.MESH_NAME, DEFAULT, endpoint);
+  }
+
+  private JsonNode find(String target) {
+    JsonNode network =
+        networks
+            .named(target)
+            .orElseThrow(() -> EngineException.refused("network " + target + " not found"));
+    if ("swarm".equals(network.path("Scope").asText())) {
+      throw EngineException.refused(
+          "network " + EngineNetworks.name(network) + " belongs to the swarm of the engine itself");
+    }
+    return network;
   }
 
   private static ObjectNode endpoint(
@@ -96,7 +116,7 @@ final class ContainerNetworking {
     return endpoint;
   }
 
-  void putFirst(List<Joined> joined, ObjectNode body) {
+  private static void putFirst(List<Joined> joined, ObjectNode body) {
     String mode = joined.isEmpty() ? DEFAULT : joined.getFirst().mode();
     body.withObject("/HostConfig").put("NetworkMode", mode);
     if (!joined.isEmpty()
@@ -107,19 +127,6 @@ final class ContainerNetworking {
   }
 
   void connectRest(List<Joined> joined, String container) {
-    joined.stream().skip(1).forEach(network -> connect(network, container));
-  }
-
-  private void connect(Joined network, String container) {
-    ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", container);
-    body.set("EndpointConfig", network.endpoint());
-    try {
-      api.post(
-          "/networks/" + QueryString.encode(network.name()) + "/connect", QueryString.NONE, body);
-    } catch (EngineException e) {
-      if (!e.words().contains("already exists in network")) {
-        throw e;
-      }
-    }
+    joined.stream().skip(1).forEach(it -> networks.connect(it.name(), container, it.endpoint()));
   }
 }

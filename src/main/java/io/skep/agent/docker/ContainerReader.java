@@ -6,18 +6,12 @@ import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.engine.NetworkEngine;
-import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Parses the engine's JSON descriptions of containers. */
 final class ContainerReader {
@@ -49,72 +43,6 @@ final class ContainerReader {
         json.path("Id").asText(),
         labels(json.path("Labels")),
         phase(json.path("State").asText()) == Phase.RUNNING);
-  }
-
-  /** What the list of containers does not tell about one; see {@link NetworkedContainer}. */
-  record Details(long pid, Map<String, String> links) {
-    static final Details GONE = new Details(0, Map.of());
-  }
-
-  /** Parses the response of {@code /containers/ID/json}. */
-  static Details details(JsonNode json) {
-    Map<String, String> links = new TreeMap<>();
-    for (Map.Entry<String, JsonNode> network : json.at("/NetworkSettings/Networks").properties()) {
-      for (JsonNode link : network.getValue().path("Links")) {
-        // NAME, NAME:ALIAS, or /NAME:/CONTAINER/ALIAS
-        String text = link.asText().replaceFirst("^/", "");
-        for (String suffix : List.of("", "." + network.getKey())) {
-          links.put(
-              (text.replaceFirst(".*[:/]", "") + suffix).toLowerCase(Locale.ROOT),
-              text.replaceFirst(":.*", "") + suffix);
-        }
-      }
-    }
-    return new Details(inspected(json).pid(), links);
-  }
-
-  /**
-   * Parses one element of {@code /containers/json} as a container in networks of the swarm.
-   *
-   * @param ids the ids of these networks in the swarm, by their names on the engine
-   */
-  static NetworkedContainer networked(JsonNode json, Details details, Map<String, String> ids) {
-    Map<String, String> addresses = new TreeMap<>();
-    Map<String, String> addresses6 = new TreeMap<>();
-    Map<String, String> macs = new TreeMap<>();
-    Set<String> all = new TreeSet<>();
-    json.path("NetworkSettings")
-        .path("Networks")
-        .properties()
-        .forEach(
-            joined -> {
-              String id = ids.get(joined.getKey());
-              String ipv4 = joined.getValue().path("IPAddress").asText("");
-              String ipv6 = joined.getValue().path("GlobalIPv6Address").asText("");
-              Stream.of(ipv4, ipv6).filter(address -> !address.isEmpty()).forEach(all::add);
-              if (id != null && !ipv4.isEmpty()) {
-                addresses.put(id, ipv4);
-                macs.put(ipv4, joined.getValue().path("MacAddress").asText(""));
-              }
-              if (id != null && !ipv6.isEmpty()) {
-                addresses6.put(id, ipv6);
-              }
-            });
-    JsonNode labels = json.path("Labels");
-    String servers = labels.path(TaskLabels.NAME_SERVERS).asText("");
-    return new NetworkedContainer(
-        json.path("Id").asText(),
-        json.path("Names").path(0).asText().replaceFirst("^/", ""),
-        labels.path(TaskLabels.TASK_ID).asText(""),
-        details.pid(),
-        addresses,
-        addresses6,
-        macs,
-        all,
-        labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER),
-        servers.isEmpty() ? List.of() : List.of(servers.split(",")),
-        details.links(),
-        "");
   }
 
   /**

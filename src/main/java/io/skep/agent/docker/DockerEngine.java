@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
-import io.skep.agent.docker.ContainerReader.Details;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
@@ -15,6 +14,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineEvent;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineException.Kind;
+import io.skep.agent.engine.EngineOverlay;
 import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
@@ -29,12 +29,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,18 +44,13 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
           + "\"],"
           + "\"event\":[\"die\",\"oom\",\"destroy\",\"health_status\"]}";
 
-  private static final String NETWORK_EVENTS =
-      "{\"event\":[\"start\",\"die\",\"destroy\",\"rename\",\"connect\",\"disconnect\"]}";
-
   private final EngineApi api;
-
-  /** Those of containers in the swarm's networks, until an event of the container. */
-  private final Map<String, Details> details = new ConcurrentHashMap<>();
-
   private final boolean local;
   private final List<GenericResource> resources;
   private final MadeNetworks made;
   private final ContainerNetworking networks;
+  private final GatewayEndpoints gateways;
+  private final NetworkedContainers networked;
   private final Interruptions interruptions;
 
   /** Kept until the events end, as only a restart of the engine changes it. */
@@ -81,8 +74,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     this.local = "unix".equals(address.getScheme());
     api = new EngineApi(address);
     interruptions = new Interruptions(api);
-    made = new MadeNetworks(api);
-    networks = new ContainerNetworking(api, made);
+    EngineNetworks engines = new EngineNetworks(api);
+    made = new MadeNetworks(engines);
+    gateways = new GatewayEndpoints(api, engines, made);
+    networks = new ContainerNetworking(engines, made, gateways);
+    networked = new NetworkedContainers(api, engines);
   }
 
   @Override
@@ -120,7 +116,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     Map<String, String> headers =
         registryAuth == null ? Map.of() : Map.of("X-Registry-Auth", registryAuth);
     try (Response response = api.stream(Method.POST, "/images/create", queryString, headers);
-        MappingIterator<JsonNode> progress = json(response)) {
+        MappingIterator<JsonNode> progress = EngineApi.values(response)) {
       while (progress.hasNextValue()) {
         JsonNode step = progress.nextValue();
         answered.run(); // the engine's first output comes after the image's manifest
@@ -139,7 +135,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   public boolean isRemoteVolume(String name) {
     // Only other drivers allow other names.
     return !name.matches("[\\w.-]+")
-        || find("/volumes/" + name)
+        || api.find("/volumes/" + name)
             .filter(
                 volume ->
                     VolumeReader.isRemote(volume, local ? VolumeReader::mountTable : () -> ""))
@@ -149,7 +145,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   @Override
   public boolean hasImage(String image) {
     String digest = image.substring(image.indexOf('@') + 1);
-    return find("/images/" + image + "/json")
+    return api.find("/images/" + image + "/json")
         .filter(found -> !image.contains("@") || hasDigest(found, digest))
         .isPresent();
   }
@@ -182,77 +178,32 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public List<NetworkedContainer> networked() {
-    Map<String, String> ids = made.idsByName();
-    if (ids.isEmpty()) {
-      return List.of();
-    }
-    String names =
-        ids.keySet().stream()
-            .map(name -> EngineApi.JSON.getNodeFactory().textNode(name).toString())
-            .collect(Collectors.joining(",", "{\"network\":[", "]}"));
-    List<NetworkedContainer> found = new ArrayList<>();
-    for (JsonNode each : api.get("/containers/json", QueryString.of("filters", names))) {
-      Details more = details(each.path("Id").asText());
-      if (more.pid() > 0) {
-        found.add(ContainerReader.networked(each, more, ids));
-      }
-    }
-    return found;
+    return networked.running();
   }
 
   @Override
-  public void ensure(OverlayNetwork network) {
-    made.alone(
-        () -> {
-          made.ensure(network);
-          return true;
-        });
+  public EngineOverlay ensure(OverlayNetwork network) {
+    return made.alone(() -> made.ensure(network));
+  }
+
+  @Override
+  public boolean alignGateway(String container) {
+    return made.alone(() -> gateways.align(container));
   }
 
   @Override
   public Map<String, NetworkEngine.Listed> containers() {
-    Map<String, NetworkEngine.Listed> found = new HashMap<>();
-    for (JsonNode each : api.get("/containers/json", QueryString.of("all", 1))) {
-      NetworkEngine.Listed container = ContainerReader.named(each);
-      found.put(container.id(), container);
-      // An image that was committed from a container passes its label on; the oldest comes last.
-      found.put(each.path("Labels").path(TaskLabels.CONTAINER).asText(""), container);
-    }
-    return found;
+    return networked.all();
   }
 
   @Override
   public Optional<String> hostname(String container) {
-    return find(path(container, "/json")).map(found -> found.at("/Config/Hostname").asText());
-  }
-
-  /** Its first process is 0 if it does not run any more. */
-  private Details details(String container) {
-    Details known = details.getOrDefault(container, Details.GONE);
-    if (known.pid() == 0) {
-      known = find(path(container, "/json")).map(ContainerReader::details).orElse(Details.GONE);
-      details.put(container, known);
-    }
-    return known;
+    return api.find(path(container, "/json")).map(found -> found.at("/Config/Hostname").asText());
   }
 
   @Override
   public void watchNetworks(Runnable changed) {
-    try (Response response =
-        api.stream(Method.GET, "/events", QueryString.of("filters", NETWORK_EVENTS), Map.of())) {
-      details.clear();
-      changed.run();
-      MappingIterator<JsonNode> events = json(response);
-      while (events.hasNextValue()) {
-        JsonNode event = events.nextValue();
-        details.remove(event.at("/Actor/ID").asText());
-        details.remove(event.at("/Actor/Attributes/container").asText()); // of a network's event
-        changed.run();
-      }
-    } catch (IOException e) {
-      throw api.broken(e);
-    }
-    throw EngineException.unavailable("engine: the events end");
+    networked.watch(changed);
   }
 
   private String createIn(ContainerRequest request) {
@@ -262,8 +213,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
         .forEach(
             file ->
                 HostConfigJson.addFile(body.withObjectProperty("HostConfig"), file, confinement()));
-    List<ContainerNetworking.Joined> joined = networks.resolve(request);
-    networks.putFirst(joined, body);
+    List<ContainerNetworking.Joined> joined = networks.prepare(request, body);
     String id = create(request, body);
     networks.connectRest(joined, id);
     return id;
@@ -293,12 +243,12 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public Optional<ContainerView> inspect(String container) {
-    return find(path(container, "/json")).map(ContainerReader::inspected);
+    return api.find(path(container, "/json")).map(ContainerReader::inspected);
   }
 
   @Override
   public boolean wasInterrupted(String container) {
-    return find(path(container, "/json")).filter(interruptions::ended).isPresent();
+    return api.find(path(container, "/json")).filter(interruptions::ended).isPresent();
   }
 
   @Override
@@ -357,7 +307,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     try (Response response =
         api.stream(Method.GET, "/events", QueryString.of("filters", EVENTS), Map.of())) {
       watcher.connected(); // must come before readValues, which waits for data
-      MappingIterator<JsonNode> events = json(response);
+      MappingIterator<JsonNode> events = EngineApi.values(response);
       while (events.hasNextValue()) {
         JsonNode event = events.nextValue();
         JsonNode actor = event.path("Actor");
@@ -373,21 +323,6 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       confinement = null;
     }
     throw EngineException.unavailable("engine: the events end");
-  }
-
-  private static MappingIterator<JsonNode> json(Response response) throws IOException {
-    return EngineApi.JSON.readerFor(JsonNode.class).readValues(response.getBody());
-  }
-
-  private Optional<JsonNode> find(String path) {
-    try {
-      return Optional.of(api.get(path, QueryString.NONE));
-    } catch (EngineException e) {
-      if (e.kind() == Kind.NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw e;
-    }
   }
 
   private static void unlessGone(Runnable call) {

@@ -2,6 +2,7 @@ package io.skep.agent.docker;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,23 @@ final class EngineApi implements Closeable {
     try (Response response = open(Method.GET, path, queryString, null, Map.of())) {
       return read(response);
     }
+  }
+
+  /** Gets an object that may not exist. */
+  Optional<JsonNode> find(String path) {
+    try {
+      return Optional.of(get(path, QueryString.NONE));
+    } catch (EngineException e) {
+      if (e.kind() == EngineException.Kind.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** The objects in a streaming response. */
+  static MappingIterator<JsonNode> values(Response response) throws IOException {
+    return JSON.readerFor(JsonNode.class).readValues(response.getBody());
   }
 
   JsonNode post(String path, QueryString queryString, @Nullable JsonNode body) {

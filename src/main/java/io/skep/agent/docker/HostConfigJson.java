@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
-import io.skep.agent.engine.OverlayNames;
 import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ResourceLimits;
@@ -13,7 +12,6 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.node.Resources;
-import io.skep.protocol.OverlayAttachment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +35,7 @@ final class HostConfigJson {
   static ObjectNode of(ContainerRequest request) {
     HostConfigJson host = new HostConfigJson();
     host.system(request.spec());
-    host.names(request);
+    host.names(request.spec());
     host.limits(request.resources());
     host.ports(request.hostPorts());
     host.logs(request.logDriver());
@@ -86,23 +84,12 @@ final class HostConfigJson {
     }
   }
 
-  private void names(ContainerRequest request) {
-    ContainerSpec spec = request.spec();
+  private void names(ContainerSpec spec) {
     DnsConfig dns = spec.dnsConfig();
     if (dns != null) {
       list("Dns", dns.nameservers());
       list("DnsSearch", dns.search());
       list("DnsOptions", dns.options());
-    }
-    if (!request.overlays().isEmpty()) {
-      // The node's own server asks those of the spec for names that it does not know.
-      json.remove("Dns");
-      boolean others = request.mesh() || !request.made().isEmpty() || !request.networks().isEmpty();
-      list(
-          "Dns",
-          List.of(
-              OverlayNames.nameServer(
-                  request.overlays().stream().map(OverlayAttachment::network).toList(), others)));
     }
     List<String> hosts = spec.hosts();
     if (hosts != null) {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineException.Kind;
+import io.skep.agent.engine.EngineOverlay;
 import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.NodeNetwork;
@@ -13,25 +15,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Networks that this node has created on its engine for networks of the swarm. They have the same
- * name as the swarm's network, and are marked with a label. All other methods must be called within
- * {@link #alone}.
+ * Networks that this node has created on its engine for networks of the swarm. They are marked with
+ * a label, and have the name of the swarm's network. If that is taken, an overlay's id is appended
+ * to it. All other methods must be called within {@link #alone}.
  */
 final class MadeNetworks {
-  private static final Set<String> ENDED = Set.of("exited", "dead", "removing");
-
-  private final EngineApi api;
+  private final EngineNetworks networks;
+  private final GatewayNetwork gateway;
   private final Lock lock = new ReentrantLock();
 
-  MadeNetworks(EngineApi api) {
-    this.api = api;
+  MadeNetworks(EngineNetworks networks) {
+    this.networks = networks;
+    this.gateway = new GatewayNetwork(networks);
   }
 
   /** Runs work that creates, uses or removes such networks, under a lock. */
@@ -49,46 +50,93 @@ final class MadeNetworks {
     }
   }
 
-  /** Creates the network if it does not exist. */
-  void ensure(NodeNetwork wanted) {
-    ensure(wanted.id(), wanted.name(), () -> body(wanted));
+  /** Creates the network if it does not exist; returns the engine's description of it. */
+  JsonNode ensure(NodeNetwork wanted) {
+    return find(wanted.id()).orElseGet(() -> create(body(wanted)));
   }
 
-  /** Creates the node's part of an overlay network if it does not exist. */
-  void ensure(OverlayNetwork wanted) {
-    ensure(wanted.id(), wanted.name(), () -> OverlayJson.of(wanted));
+  /**
+   * Creates the node's part of an overlay network if it does not exist. One with the old layout is
+   * made anew as soon as no container needs it.
+   */
+  EngineOverlay ensure(OverlayNetwork wanted) {
+    Optional<JsonNode> found = find(wanted.id());
+    if (found.isPresent()) {
+      boolean onHost = OverlayJson.isOnHost(found.get());
+      if (!onHost || !networks.removeUnused(found.get())) {
+        return new EngineOverlay(wanted, EngineNetworks.name(found.get()), onHost);
+      }
+    }
+    String name = wanted.name();
+    boolean taken =
+        networks.all().stream()
+            .anyMatch(
+                other -> EngineNetworks.name(other).equals(wanted.name()) && !givesWay(other));
+    if (taken || name.equals(OverlayNames.GATEWAY_BRIDGE) || name.equals(OverlayJson.MESH_NAME)) {
+      name += "-" + wanted.id();
+    }
+    ObjectNode body = OverlayJson.of(wanted, name, networks.isRecent());
+    try {
+      networks.create(body);
+    } catch (EngineException e) {
+      if (e.isTemporary() || !madeRoom(wanted)) {
+        throw e;
+      }
+      networks.create(body);
+    }
+    return new EngineOverlay(wanted, name, false);
+  }
+
+  /**
+   * Removes the networks whose subnets overlap an overlay's; returns whether there were any. Throws
+   * (refused) if one of them has to stay.
+   */
+  private boolean madeRoom(OverlayNetwork wanted) {
+    boolean any = false;
+    for (JsonNode other : networks.all()) {
+      Optional<String> overlap = Overlaps.between(wanted, other);
+      if (overlap.isPresent() && !givesWay(other)) {
+        throw EngineException.refused(overlap.get());
+      }
+      any |= overlap.isPresent();
+    }
+    return any;
+  }
+
+  /** Removes a network that is in the way, if this node has made it and nothing needs it. */
+  private boolean givesWay(JsonNode other) {
+    String id = EngineNetworks.swarmId(other);
+    return !id.isEmpty()
+        && !other.path("Labels").has(TaskLabels.NETWORK_ORIGINAL)
+        && networks.removeUnused(other);
   }
 
   /** Creates the bridge for the routing mesh if it does not exist. */
   void ensureMesh() {
-    ensure(NetworkEngine.MESH, OverlayJson.MESH_NAME, OverlayJson::mesh);
+    if (find(NetworkEngine.MESH).isEmpty()) {
+      create(OverlayJson.mesh());
+    }
   }
 
-  private void ensure(String id, String name, Supplier<ObjectNode> wanted) {
-    if (labelled(TaskLabels.NETWORK_ID + "=" + id).isEmpty()) {
-      ObjectNode body = wanted.get();
-      try {
-        create(body);
-      } catch (EngineException e) {
-        if (e.kind() != Kind.CONFLICT || !cleared(name)) {
-          throw e;
-        }
-        create(body);
+  /** Creates or adopts the gateway network. */
+  void ensureGateway() {
+    gateway.ensure();
+  }
+
+  private Optional<JsonNode> find(String id) {
+    return networks.labelled(TaskLabels.NETWORK_ID + "=" + id).stream().findFirst();
+  }
+
+  private JsonNode create(JsonNode body) {
+    try {
+      networks.create(body);
+    } catch (EngineException e) {
+      if (e.kind() != Kind.CONFLICT || !cleared(EngineNetworks.name(body))) {
+        throw e;
       }
+      networks.create(body);
     }
-  }
-
-  /** The networks on this engine that were made for the swarm, with their ids in it, by name. */
-  Map<String, String> idsByName() {
-    Map<String, String> ids = new TreeMap<>();
-    for (JsonNode each : labelled(TaskLabels.NETWORK_ID)) {
-      ids.put(each.path("Name").asText(), each.path("Labels").path(TaskLabels.NETWORK_ID).asText());
-    }
-    return ids;
-  }
-
-  private void create(JsonNode body) {
-    api.post("/networks/create", QueryString.NONE, body);
+    return body;
   }
 
   /**
@@ -96,60 +144,31 @@ final class MadeNetworks {
    * returns whether it is gone.
    */
   private boolean cleared(String name) {
-    return labelled(TaskLabels.NETWORK_ID).stream()
-        .filter(each -> each.path("Name").asText().equals(name))
+    return networks.labelled(TaskLabels.NETWORK_ID).stream()
+        .filter(each -> EngineNetworks.name(each).equals(name))
         .findFirst()
-        .map(this::removed)
+        .map(networks::remove)
         .orElse(false);
   }
 
-  /** Removes the networks that are not wanted; returns whether all of them are gone. */
+  /**
+   * Removes the networks that are not wanted, and the gateway network after the last overlay.
+   * Returns whether all of them are gone.
+   */
   boolean keep(Set<String> wanted) {
     boolean all = true;
-    for (JsonNode each : labelled(TaskLabels.NETWORK_ID)) {
-      if (!wanted.contains(each.path("Labels").path(TaskLabels.NETWORK_ID).asText())) {
-        all &= !isNeeded(each.path("Name").asText()) && removed(each);
+    boolean overlays = false;
+    JsonNode ours = null;
+    for (JsonNode each : networks.labelled(TaskLabels.NETWORK_ID)) {
+      String id = EngineNetworks.swarmId(each);
+      if (id.equals(NetworkEngine.GATEWAY)) {
+        ours = each;
+      } else if (wanted.contains(id) || !networks.removeUnused(each)) {
+        all &= wanted.contains(id);
+        overlays |= OverlayJson.isOverlay(each);
       }
     }
-    return all;
-  }
-
-  /**
-   * Whether a container still needs the network. Docker itself would remove a network whose
-   * containers have been created but not started.
-   */
-  private boolean isNeeded(String name) {
-    QueryString queryString = QueryString.of("all", 1).and("filters", filter("network", name));
-    for (JsonNode container : api.get("/containers/json", queryString)) {
-      boolean isTask = container.path("Labels").has(TaskLabels.TASK_ID);
-      if (!isTask || !ENDED.contains(container.path("State").asText())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private boolean removed(JsonNode network) {
-    try {
-      api.delete("/networks/" + network.path("Id").asText(), QueryString.NONE);
-      return true;
-    } catch (EngineException e) {
-      if (e.isTemporary()) {
-        throw e;
-      }
-      return e.kind() == Kind.NOT_FOUND;
-    }
-  }
-
-  private List<JsonNode> labelled(String label) {
-    JsonNode found = api.get("/networks", QueryString.of("filters", filter("label", label)));
-    return found.valueStream().toList();
-  }
-
-  private static String filter(String key, String value) {
-    ObjectNode filter = EngineApi.JSON.createObjectNode();
-    filter.putArray(key).add(value);
-    return filter.toString();
+    return (ours == null || overlays || gateway.removeUnused(ours)) && all;
   }
 
   private ObjectNode body(NodeNetwork wanted) {
@@ -189,12 +208,7 @@ final class MadeNetworks {
    * not accept labels together with {@code ConfigFrom}.
    */
   private ObjectNode configured(String from) {
-    JsonNode config;
-    try {
-      config = api.get("/networks/" + QueryString.encode(from), QueryString.NONE);
-    } catch (EngineException e) {
-      throw e.kind() == Kind.NOT_FOUND ? missing(from) : e;
-    }
+    JsonNode config = networks.named(from).orElseThrow(() -> missing(from));
     if (!config.path("ConfigOnly").asBoolean()) {
       throw missing(from);
     }

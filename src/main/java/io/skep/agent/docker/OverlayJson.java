@@ -1,5 +1,6 @@
 package io.skep.agent.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.NetworkEngine;
@@ -22,10 +23,27 @@ final class OverlayJson {
 
   private OverlayJson() {}
 
-  static ObjectNode of(OverlayNetwork network) {
-    ObjectNode body = bridge(network.name(), OverlayNames.bridge(network.vxlan()), network.id());
-    body.put("Internal", network.internal());
-    body.withObject("/Options").put(OverlayNames.MTU, "" + OverlayNames.mtu(network));
+  /**
+   * A bridge without an address on the host, and without a way out.
+   *
+   * @param name its name on the engine
+   * @param recent whether the engine can keep IPv6 addresses off the host too
+   */
+  static ObjectNode of(OverlayNetwork network, String name, boolean recent) {
+    ObjectNode body = bridge(name, OverlayNames.bridge(network.vxlan()), network.id());
+    body.put("Internal", true);
+    ObjectNode labels = body.withObject("/Labels");
+    labels.put(TaskLabels.NETWORK_INTERNAL, Boolean.toString(network.internal()));
+    if (!name.equals(network.name())) {
+      labels.put(TaskLabels.NETWORK_NAME, network.name());
+    }
+    boolean ipv6 = network.pools().stream().anyMatch(pool -> !pool.ofIpv4());
+    ObjectNode options = body.withObject("/Options");
+    options.put(OverlayNames.MTU, "" + OverlayNames.mtu(network));
+    options.put("com.docker.network.bridge.inhibit_ipv4", "true");
+    if (ipv6 && recent) {
+      options.put("com.docker.network.bridge.gateway_mode_ipv6", "isolated");
+    }
     ArrayNode config = body.withObject("/IPAM").put("Driver", "default").putArray("Config");
     for (IpamPool pool : network.pools()) {
       String gateway = String.valueOf(pool.gateway());
@@ -37,22 +55,45 @@ final class OverlayJson {
           .put("Gateway", gateway)
           .put("IPRange", gateway + (pool.ofIpv4() ? "/32" : "/128"));
     }
-    body.put("EnableIPv6", network.pools().stream().anyMatch(pool -> !pool.ofIpv4()));
-    return body;
+    return body.put("EnableIPv6", ipv6);
+  }
+
+  /** Whether a network that the engine describes stands for an overlay. */
+  static boolean isOverlay(JsonNode network) {
+    return !EngineNetworks.swarmId(network).isEmpty()
+        && OverlayNames.isOverlay(network.path("Options").path(OverlayNames.BRIDGE).asText());
+  }
+
+  /** Whether an overlay, as the engine describes it, has the old layout. */
+  static boolean isOnHost(JsonNode overlay) {
+    return !overlay.path("Labels").has(TaskLabels.NETWORK_INTERNAL);
+  }
+
+  /** How containers leave any network that the engine describes. */
+  static WayOut.Kind wayOut(JsonNode network) {
+    if (network.path("Labels").path(TaskLabels.NETWORK_INTERNAL).asText().equals("false")) {
+      return WayOut.Kind.GATEWAY;
+    }
+    return network.path("Internal").asBoolean() ? WayOut.Kind.CLOSED : WayOut.Kind.OWN;
   }
 
   /** The network of the routing mesh on this node. */
   static ObjectNode mesh() {
-    ObjectNode body = bridge(MESH_NAME, OverlayNames.MESH_BRIDGE, NetworkEngine.MESH);
-    if (OverlayNames.hasIpv6()) {
-      body.put("EnableIPv6", true);
-      body.withObject("/IPAM")
-          .put("Driver", "default")
-          .putArray("Config")
-          .addObject()
-          .put("Subnet", OverlayNames.MESH_SUBNET6);
-    }
-    body.withObject("/Options").put("com.docker.network.bridge.enable_icc", "false");
+    return toOutside(MESH_NAME, OverlayNames.MESH_BRIDGE, NetworkEngine.MESH);
+  }
+
+  /** The network through which containers of overlays reach the outside. */
+  static ObjectNode gateway() {
+    return toOutside(
+        OverlayNames.GATEWAY_BRIDGE, OverlayNames.GATEWAY_BRIDGE, NetworkEngine.GATEWAY);
+  }
+
+  /** With IPv6, the engine would turn on forwarding, which costs a host its advertised routes. */
+  private static ObjectNode toOutside(String name, String device, String id) {
+    ObjectNode body = bridge(name, device, id).put("EnableIPv6", false);
+    body.withObject("/Options")
+        .put("com.docker.network.bridge.enable_icc", "false")
+        .put("com.docker.network.bridge.enable_ip_masquerade", "true");
     return body;
   }
 

@@ -13,14 +13,28 @@ public interface NetworkEngine {
   /** The id of the bridge that connects containers to the routing mesh. */
   String MESH = "mesh";
 
+  /** The id of {@link OverlayNames#GATEWAY_BRIDGE}, if this node has made it. */
+  String GATEWAY = "gateway";
+
   /** Whether the containers run on this host, so that its kernel connects them. */
   boolean isLocal();
 
-  /** Lists the running containers that are in networks made for the swarm. */
+  /**
+   * Lists the running containers that are in networks made for the swarm, or that have left them
+   * and still ask this node for names.
+   */
   List<NetworkedContainer> networked();
 
   /** Makes this node's part of an overlay network, unless it exists. */
-  void ensure(OverlayNetwork network);
+  EngineOverlay ensure(OverlayNetwork network);
+
+  /**
+   * Connects a container to the gateway network or disconnects it, as its other networks require.
+   * Does nothing if the container is gone.
+   *
+   * @return whether the container runs and is in an overlay network, or has just left the last
+   */
+  boolean alignGateway(String container);
 
   /** A container on the engine. */
   record Listed(String id, String name, boolean running) {}

@@ -22,6 +22,9 @@ public final class OverlayNames {
   /** The driver option for the name of a bridge. */
   public static final String BRIDGE = "com.docker.network.bridge.name";
 
+  /** The driver option of an endpoint for the name of its interface, since Docker 28. */
+  public static final String INTERFACE = "com.docker.network.endpoint.ifname";
+
   /** The bridge of the tasks that publish ports in the routing mesh, and have no gateway bridge. */
   public static final String MESH_BRIDGE = "skepmesh";
 

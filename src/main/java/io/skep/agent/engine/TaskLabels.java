@@ -32,6 +32,24 @@ public final class TaskLabels {
   public static final String NETWORK_CONFIG = "io.skep.network.config-from";
 
   /**
+   * On an overlay without an address on the host: whether its user made it internal. To the engine,
+   * all of them are.
+   */
+  public static final String NETWORK_INTERNAL = "io.skep.network.internal";
+
+  /** On an overlay whose name another network of the engine has: its name in the swarm. */
+  public static final String NETWORK_NAME = "io.skep.network.name";
+
+  /** On a gateway network that stands for one that the engine had: the settings of that one. */
+  public static final String NETWORK_ORIGINAL = "io.skep.network.original";
+
+  /** Among the driver options of an endpoint: the node has added it as the container's way out. */
+  public static final String GATEWAY_ENDPOINT = "io.skep.gateway";
+
+  /** On a container in overlay networks: the address at which it asks the node for names. */
+  public static final String RESOLVER = "io.skep.resolver";
+
+  /**
    * On a plain container that was created in networks of the swarm: the key by which the managers
    * know it, as it had no id yet.
    */

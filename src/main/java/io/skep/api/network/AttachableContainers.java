@@ -2,6 +2,8 @@ package io.skep.api.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.EngineOverlay;
+import io.skep.agent.engine.NodeResolver;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.api.Gate;
@@ -12,10 +14,11 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
+import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.swarm.ContainerAttachments;
+import io.skep.api.swarm.ContainerAttachments.Place;
 import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.protocol.OverlayAttachment;
-import io.skep.protocol.OverlayNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +28,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /**
  * Creates containers in networks of the swarm, as for {@code docker run --network}. The managers
@@ -95,7 +97,7 @@ public final class AttachableContainers {
    * Leaves an unknown network to the engine, which refuses to start the container. If its creation
    * failed, clients would take it for a missing image and pull that.
    */
-  private static CompletionStage<Optional<OverlayAttachment>> unlessUnknown(Throwable failure) {
+  private static CompletionStage<Optional<Place>> unlessUnknown(Throwable failure) {
     Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
     return why instanceof ApiException refusal && refusal.status() == 404
         ? CompletableFuture.completedFuture(Optional.empty())
@@ -108,7 +110,7 @@ public final class AttachableContainers {
     private final Handler creation;
     private final ObjectNode container;
     private final String key = UUID.randomUUID().toString();
-    private final List<OverlayAttachment> attached = new ArrayList<>();
+    private final List<EngineOverlay> attached = new ArrayList<>();
 
     Creation(ApiRequest request, Handler creation) {
       this.request = request;
@@ -121,7 +123,8 @@ public final class AttachableContainers {
       for (String network : networks) {
         all = all.thenCompose(before -> attach(network));
       }
-      return all.thenCompose(done -> creation.handle(request.withBody(Json.line(container))))
+      return all.thenCompose(done -> creation.handle(request.withBody(Json.line(resolving()))))
+          .thenCompose(this::withWayOut)
           .thenApply(
               answer -> {
                 if (answer.status() != 201) {
@@ -156,30 +159,39 @@ public final class AttachableContainers {
                   endpoints.set(network, endpoint);
                   return;
                 }
-                OverlayAttachment attachment = found.get();
-                attached.add(attachment);
-                String engines = attachment.network().name();
+                attached.add(found.get().overlay());
+                String engines = found.get().overlay().name();
                 endpoints.set(engines, endpoint);
                 if (container.at(MODE).asText("").equals(network)) {
                   container.withObject("/HostConfig").put("NetworkMode", engines);
                 }
-                resolve();
               });
     }
 
-    /** Lets the container ask this node for names, which asks its own servers for others. */
-    private void resolve() {
-      ObjectNode labels = container.withObject("/Labels");
-      labels.put(TaskLabels.CONTAINER, key);
-      ObjectNode host = container.withObject("/HostConfig");
-      if (!labels.has(TaskLabels.NAME_SERVERS)) {
-        labels.put(
-            TaskLabels.NAME_SERVERS,
-            host.path("Dns").valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
+    /** Lets the container ask this node for names. */
+    private ObjectNode resolving() {
+      if (!attached.isEmpty()) {
+        NodeResolver.put(container, attached, container.at(ENDPOINTS).size() > attached.size());
+        container.withObjectProperty("Labels").put(TaskLabels.CONTAINER, key);
       }
-      List<OverlayNetwork> networks = attached.stream().map(OverlayAttachment::network).toList();
-      boolean others = container.at(ENDPOINTS).size() > networks.size();
-      host.putArray("Dns").add(OverlayNames.nameServer(networks, others));
+      return container;
+    }
+
+    /** Connects the new container to the gateway network, or removes it if that fails. */
+    private CompletionStage<ApiResponse> withWayOut(ApiResponse created) {
+      Optional<ContainerAttachments> ours = lifecycle.attachments();
+      if (created.status() != 201 || attached.isEmpty() || ours.isEmpty()) {
+        return CompletableFuture.completedFuture(created);
+      }
+      String id = MadeNetwork.tree(created).path("Id").asText();
+      return ours.get()
+          .rewired(id)
+          .thenApply(done -> created)
+          .exceptionallyCompose(
+              failure ->
+                  local
+                      .removeContainer(request, id)
+                      .thenCompose(removed -> CompletableFuture.failedFuture(failure)));
     }
 
     private void release() {
@@ -196,7 +208,7 @@ public final class AttachableContainers {
      *
      * @param endpoint may ask for an address, and for aliases, which the engine need not know
      */
-    CompletionStage<OverlayAttachment> attach(String key, String name, ObjectNode endpoint) {
+    CompletionStage<Place> attach(String key, String name, ObjectNode endpoint) {
       ContainerAttachments attachments =
           lifecycle
               .attachments()
@@ -208,7 +220,8 @@ public final class AttachableContainers {
       return attachments
           .attach(key, name, network, aliases, wanted.isEmpty() ? null : wanted)
           .thenApply(
-              attachment -> {
+              place -> {
+                OverlayAttachment attachment = place.attachment();
                 String ip = OverlayNames.ip(attachment);
                 String ipv6 = OverlayNames.ipv6(attachment.network().pools(), ip);
                 ObjectNode ipam = endpoint.putObject("IPAMConfig").put("IPv4Address", ip);
@@ -216,7 +229,7 @@ public final class AttachableContainers {
                   ipam.put("IPv6Address", ipv6);
                 }
                 endpoint.put("MacAddress", OverlayNames.mac(ip));
-                return attachment;
+                return place;
               });
     }
   }

@@ -2,6 +2,7 @@ package io.skep.api.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.OverlayNames;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
@@ -55,11 +56,16 @@ public final class ContainerNetworkIds {
 
   private static ApiResponse translated(JsonNode described, Map<String, String> ids) {
     for (JsonNode container : described.isArray() ? described : List.of(described)) {
+      boolean inSwarm = false;
       for (JsonNode joined : container.at("/NetworkSettings/Networks")) {
         String ours = ids.get(joined.path("NetworkID").asText());
         if (ours != null && joined instanceof ObjectNode endpoint) {
           endpoint.put("NetworkID", ours);
+          inSwarm = true;
         }
+      }
+      if (inSwarm && container.at("/NetworkSettings/Networks") instanceof ObjectNode networks) {
+        networks.remove(OverlayNames.GATEWAY_BRIDGE);
       }
     }
     return ApiResponse.json(200, described);

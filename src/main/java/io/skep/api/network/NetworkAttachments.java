@@ -14,6 +14,7 @@ import io.skep.api.network.AttachableContainers.Attaching;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.LocalNetworks.Made;
 import io.skep.api.proxy.MadeNetwork;
+import io.skep.api.swarm.ContainerAttachments;
 import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.entity.network.Network;
 import java.util.HashSet;
@@ -74,7 +75,8 @@ final class NetworkAttachments {
             engines ->
                 engines.status() == 404 && mayBeOurs(asked)
                     ? container(request).thenCompose(target -> connect(request, asked, target))
-                    : local.answer(request));
+                    : local.answer(request))
+        .thenCompose(answer -> followed(request, answer));
   }
 
   /** A worker does not know the swarm's networks, so its managers must say whether it is one. */
@@ -130,14 +132,14 @@ final class NetworkAttachments {
     return new Attaching(lifecycle, asked)
         .attach(target.id(), target.name(), endpoint)
         .thenCompose(
-            attachment ->
+            place ->
                 local
-                    .connect(request, attachment.network().name(), target.id(), endpoint)
+                    .connect(request, place.overlay().name(), target.id(), endpoint)
                     .thenCompose(
                         answer ->
                             answer.status() == 200
                                 ? CompletableFuture.completedFuture(ApiResponse.empty(200))
-                                : release(target.id(), attachment.network().id())
+                                : release(target.id(), place.overlay().network().id())
                                     .thenApply(released -> answer)));
   }
 
@@ -178,7 +180,18 @@ final class NetworkAttachments {
                         : container(request).thenCompose(it -> disconnect(request, made.get(), it))
                     : networks.apply(asked).isPresent()
                         ? container(request).thenApply(there -> notConnected(asked))
-                        : local.answer(request));
+                        : local.answer(request))
+        .thenCompose(answer -> followed(request, answer));
+  }
+
+  /** Any network that a container joins or leaves may change its need of the gateway network. */
+  private CompletionStage<ApiResponse> followed(ApiRequest request, ApiResponse answer) {
+    Optional<ContainerAttachments> ours = lifecycle.attachments();
+    return answer.status() == 200 && ours.isPresent()
+        ? ours.get()
+            .rewired(DockerMapper.read(request.json(), Attachment.class).named())
+            .thenApply(done -> answer)
+        : CompletableFuture.completedFuture(answer);
   }
 
   /** Also removes what is left in the network of a container that does not exist any more. */

@@ -117,7 +117,7 @@ public final class LocalNetworks {
                         each ->
                             new Made(
                                 each.path("Name").asText(), MadeNetwork.swarmId(each).orElse("")))
-                    .filter(each -> !each.swarmId().equals(NetworkEngine.MESH))
+                    .filter(each -> !List.of("", NetworkEngine.MESH).contains(each.swarmId()))
                     .filter(
                         each ->
                             each.name().equals(asked)
@@ -152,6 +152,13 @@ public final class LocalNetworks {
   /** Inspects a container by name or id. */
   public CompletionStage<ApiResponse> container(ApiRequest request, String name) {
     return about(request, "/containers/" + encoded(name) + "/json");
+  }
+
+  /** Removes a container that has just been created, with its anonymous volumes. */
+  public CompletionStage<ApiResponse> removeContainer(ApiRequest request, String id) {
+    return engineProxy
+        .delete(request.version(), "/containers/" + encoded(id) + "?force=1&v=1")
+        .thenApply(RelayedRequests::answer);
   }
 
   private CompletionStage<ApiResponse> about(ApiRequest request, String path) {

@@ -3,6 +3,7 @@ package io.skep.api.proxy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.api.http.ApiException;
@@ -22,7 +23,7 @@ public final class MadeNetwork {
   /** The id of the swarm network; empty if this is an ordinary network of the engine. */
   public static Optional<String> swarmId(JsonNode network) {
     return Optional.of(network.path("Labels").path(TaskLabels.NETWORK_ID).asText())
-        .filter(id -> !id.isEmpty());
+        .filter(id -> !id.isEmpty() && !id.equals(NetworkEngine.GATEWAY));
   }
 
   /** Converts such a network for clients; any other network is returned unchanged. */
@@ -38,6 +39,9 @@ public final class MadeNetwork {
       made.path("IPAM").path("Config").forEach(pool -> ((ObjectNode) pool).remove("IPRange"));
     }
     if (made.get("Labels") instanceof ObjectNode labels) {
+      if (labels.has(TaskLabels.NETWORK_INTERNAL)) {
+        made.put("Internal", labels.remove(TaskLabels.NETWORK_INTERNAL).asBoolean());
+      }
       made.withObject("/ConfigFrom")
           .put("Network", labels.path(TaskLabels.NETWORK_CONFIG).asText());
       labels.remove(TaskLabels.NETWORK_ID);
@@ -54,7 +58,7 @@ public final class MadeNetwork {
   /** Parses the body of a successful response; returns an empty text node for any other. */
   public static JsonNode tree(ApiResponse engines) {
     try {
-      return engines.status() == 200 && engines.body() instanceof ApiResponse.Whole whole
+      return engines.status() / 100 == 2 && engines.body() instanceof ApiResponse.Whole whole
           ? Json.tree(whole.bytes())
           : JsonNodeFactory.instance.textNode("");
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.skep.api.swarm;
 
+import io.skep.agent.engine.EngineOverlay;
 import io.skep.api.http.ApiException;
 import io.skep.protocol.OverlayAttachment;
 import java.util.List;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * managers decide on their addresses.
  */
 public interface ContainerAttachments {
+  /** A container's address, and the network on the engine in which it has it. */
+  record Place(OverlayAttachment attachment, EngineOverlay overlay) {}
+
   /**
    * Gets an address for a container, and makes sure that the engine has the network. Fails with
    * {@link ApiException}: 404 for a network that the swarm does not have.
@@ -20,12 +24,18 @@ public interface ContainerAttachments {
    * @param network the name or id
    * @param address the one that its user wants; null for any
    */
-  CompletionStage<OverlayAttachment> attach(
+  CompletionStage<Place> attach(
       String container,
       String name,
       String network,
       List<String> aliases,
       @Nullable String address);
+
+  /**
+   * Follows a change of a container's networks: connects it to the gateway network or disconnects
+   * it, and waits until it can use them if it runs.
+   */
+  CompletionStage<Void> rewired(String container);
 
   /** Gives the address back. Does nothing if the container has none in this network. */
   CompletionStage<Void> detach(String container, String networkId);

@@ -3,6 +3,7 @@ package io.skep.daemon.swarm;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.EngineOverlay;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.api.http.ApiException;
 import io.skep.api.swarm.ContainerAttachments;
@@ -68,7 +69,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
   }
 
   @Override
-  public CompletionStage<OverlayAttachment> attach(
+  public CompletionStage<Place> attach(
       String container,
       String name,
       String network,
@@ -84,17 +85,32 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
           }
           OverlayAttachment attachment =
               ask(ContainerAttachmentRoute.ATTACH, wanted, OverlayAttachment.class);
-          Optional<String> obstacle = networks.obstacle(attachment.network());
-          if (obstacle.isPresent()) {
-            ask(
-                ContainerAttachmentRoute.DETACH,
-                new Detach(container, attachment.network().id()),
-                Detached.class);
-            throw new ApiException(501, obstacle.get());
+          try {
+            Optional<String> obstacle = networks.obstacle(attachment.network());
+            if (obstacle.isPresent()) {
+              throw new ApiException(501, obstacle.get());
+            }
+            EngineOverlay overlay = here.ensure(attachment.network());
+            networks.settle(attachment);
+            return new Place(attachment, overlay);
+          } catch (ApiException | EngineException e) {
+            Detach unused = new Detach(container, attachment.network().id());
+            ask(ContainerAttachmentRoute.DETACH, unused, Detached.class);
+            throw e;
           }
-          here.ensure(attachment.network());
-          return attachment;
         });
+  }
+
+  @Override
+  public CompletionStage<Void> rewired(String container) {
+    return async(
+            () -> {
+              if (engine instanceof NetworkEngine here && here.alignGateway(container)) {
+                networks.settle();
+              }
+              return true;
+            })
+        .thenAccept(done -> {});
   }
 
   @Override

@@ -1,0 +1,125 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.EngineException.Kind;
+import io.skep.agent.engine.HostIpv6;
+import io.skep.agent.engine.TaskLabels;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The engine's calls about networks, which it describes as JSON. */
+final class EngineNetworks {
+  private static final Set<String> ENDED = Set.of("exited", "dead", "removing");
+
+  private final EngineApi api;
+
+  EngineNetworks(EngineApi api) {
+    this.api = api;
+  }
+
+  static String name(JsonNode network) {
+    return network.path("Name").asText();
+  }
+
+  /** The value of {@link TaskLabels#NETWORK_ID}; empty if this node has not made the network. */
+  static String swarmId(JsonNode network) {
+    return network.path("Labels").path(TaskLabels.NETWORK_ID).asText();
+  }
+
+  /** Whether the engine is Docker 28 or later, which lets clients choose routes and names. */
+  boolean isRecent() {
+    return api.version().isAtLeast(EngineApiVersion.GATEWAY_PRIORITY);
+  }
+
+  List<JsonNode> all() {
+    return api.get("/networks", QueryString.NONE).valueStream().toList();
+  }
+
+  /** Those with a label, given as {@code KEY} or {@code KEY=VALUE}. */
+  List<JsonNode> labelled(String label) {
+    return api.get("/networks", QueryString.of("filters", filter("label", label)))
+        .valueStream()
+        .toList();
+  }
+
+  Optional<JsonNode> named(String name) {
+    return api.find("/networks/" + QueryString.encode(name));
+  }
+
+  void create(JsonNode body) {
+    if (body.path("EnableIPv6").asBoolean()) {
+      HostIpv6.keepRouters();
+    }
+    api.post("/networks/create", QueryString.NONE, body);
+  }
+
+  /** Removes a network unless a container needs it; returns whether it is gone. */
+  boolean removeUnused(JsonNode network) {
+    return !isNeeded(network) && remove(network);
+  }
+
+  /**
+   * Whether a container still needs the network. Docker itself would remove a network whose
+   * containers have been created but not started.
+   */
+  private boolean isNeeded(JsonNode network) {
+    return members(network).stream()
+        .anyMatch(
+            container ->
+                !container.path("Labels").has(TaskLabels.TASK_ID)
+                    || !ENDED.contains(container.path("State").asText()));
+  }
+
+  /** The containers in a network, running or not. */
+  List<JsonNode> members(JsonNode network) {
+    QueryString query = QueryString.of("all", 1).and("filters", filter("network", name(network)));
+    return api.get("/containers/json", query).valueStream().toList();
+  }
+
+  /** Returns whether the network is gone; the engine keeps one with running containers. */
+  boolean remove(JsonNode network) {
+    try {
+      api.delete("/networks/" + network.path("Id").asText(), QueryString.NONE);
+      return true;
+    } catch (EngineException e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      return e.kind() == Kind.NOT_FOUND;
+    }
+  }
+
+  /** Connects a container, unless it is in the network already. */
+  void connect(String network, String container, JsonNode endpoint) {
+    ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", container);
+    body.set("EndpointConfig", endpoint);
+    try {
+      api.post("/networks/" + QueryString.encode(network) + "/connect", QueryString.NONE, body);
+    } catch (EngineException e) {
+      if (!e.words().contains("already exists in network")) {
+        throw e;
+      }
+    }
+  }
+
+  /** Disconnects a container, unless it has gone or left the network. */
+  void disconnect(String network, String container) {
+    ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", container);
+    try {
+      api.post("/networks/" + QueryString.encode(network) + "/disconnect", QueryString.NONE, body);
+    } catch (EngineException e) {
+      if (e.kind() != Kind.NOT_FOUND && !e.words().contains("is not connected")) {
+        throw e;
+      }
+    }
+  }
+
+  static String filter(String key, String value) {
+    ObjectNode filter = EngineApi.JSON.createObjectNode();
+    filter.putArray(key).add(value);
+    return filter.toString();
+  }
+}

@@ -1,0 +1,131 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.TaskLabels;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * Connects containers of overlay networks to the gateway network, and disconnects them. Called
+ * within {@link MadeNetworks#alone}.
+ */
+final class GatewayEndpoints {
+  /**
+   * The engine takes a container whose name begins like this for an endpoint of its own in {@code
+   * docker_gwbridge}, and removes it from there. It leaves through the mesh's bridge instead.
+   */
+  private static final String ENGINES_OWN = "gateway_";
+
+  private final EngineApi api;
+  private final EngineNetworks networks;
+  private final MadeNetworks made;
+
+  GatewayEndpoints(EngineApi api, EngineNetworks networks, MadeNetworks made) {
+    this.api = api;
+    this.networks = networks;
+    this.made = made;
+  }
+
+  /** Makes sure that the gateway network for a container of this name exists; returns its name. */
+  String ensureFor(String container) {
+    if (container.startsWith(ENGINES_OWN)) {
+      made.ensureMesh();
+      return OverlayJson.MESH_NAME;
+    }
+    made.ensureGateway();
+    return OverlayNames.GATEWAY_BRIDGE;
+  }
+
+  /**
+   * The settings of a container's endpoint in the gateway network.
+   *
+   * @param number that of its interface, which comes after those of the other networks
+   */
+  ObjectNode endpoint(int number, int priority) {
+    ObjectNode endpoint = EngineApi.JSON.createObjectNode();
+    ObjectNode options = endpoint.putObject("DriverOpts").put(TaskLabels.GATEWAY_ENDPOINT, "true");
+    if (networks.isRecent()) {
+      endpoint.put("GwPriority", priority);
+      options.put(OverlayNames.INTERFACE, "eth" + number);
+    }
+    return endpoint;
+  }
+
+  /** See {@link io.skep.agent.engine.NetworkEngine#alignGateway}. */
+  boolean align(String container) {
+    return api.find("/containers/" + QueryString.encode(container) + "/json")
+        .map(this::align)
+        .orElse(false);
+  }
+
+  private boolean align(JsonNode container) {
+    String id = container.path("Id").asText();
+    List<JsonNode> all = networks.all();
+    List<WayOut> ways = new ArrayList<>();
+    String gateway = "";
+    boolean ours = container.at("/Config/Labels").has(TaskLabels.RESOLVER);
+    for (Map.Entry<String, JsonNode> each :
+        container.at("/NetworkSettings/Networks").properties()) {
+      if (each.getValue().path("DriverOpts").has(TaskLabels.GATEWAY_ENDPOINT)) {
+        gateway = each.getKey();
+      } else {
+        int priority = each.getValue().path("GwPriority").asInt();
+        Optional<JsonNode> network = among(all, each.getKey());
+        network.ifPresent(it -> ways.add(new WayOut(OverlayJson.wayOut(it), priority)));
+        ours |= network.filter(OverlayJson::isOverlay).isPresent();
+      }
+    }
+    OptionalInt priority = WayOut.gatewayPriority(ways);
+    // A task may need the gateway network for its published ports.
+    boolean task = container.at("/Config/Labels").has(TaskLabels.TASK_ID);
+    if (priority.isPresent() && gateway.isEmpty()) {
+      int number = freeNumber(container.at("/State/Pid").asLong(), ways.size());
+      networks.connect(
+          ensureFor(container.path("Name").asText().replaceFirst("^/", "")),
+          id,
+          endpoint(number, priority.getAsInt()));
+    } else if (priority.isEmpty() && !gateway.isEmpty() && !task) {
+      networks.disconnect(gateway, id);
+    }
+    return container.at("/State/Running").asBoolean() && (ours || !gateway.isEmpty());
+  }
+
+  /** Until a container starts, it knows a network as its user wrote it, which may be by id. */
+  private static Optional<JsonNode> among(List<JsonNode> all, String key) {
+    return all.stream()
+        .filter(network -> EngineNetworks.name(network).equals(key))
+        .findFirst()
+        .or(() -> all.stream().filter(it -> it.path("Id").asText().startsWith(key)).findFirst());
+  }
+
+  /** A running container that has left a network may have a gap among its interfaces. */
+  private static int freeNumber(long pid, int least) {
+    Set<String> taken = new HashSet<>();
+    if (pid > 0) {
+      try {
+        Files.readAllLines(Path.of("/proc/" + pid + "/net/dev"))
+            .forEach(line -> taken.add(line.replaceFirst(":.*", "").strip()));
+      } catch (IOException e) {
+        if (Files.exists(Path.of("/proc/" + pid + "/net/dev"))) {
+          throw EngineException.unavailable("the interfaces of process " + pid + ": " + e, e);
+        }
+      }
+    }
+    int number = least;
+    while (taken.contains("eth" + number)) {
+      number++;
+    }
+    return number;
+  }
+}

@@ -1,0 +1,136 @@
+package io.skep.agent.docker;
+
+import static io.skep.agent.engine.NetworkEngine.MESH;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.NodeResolver;
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.TaskLabels;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Parses the engine's descriptions of containers as members of the swarm's networks. */
+final class NetworkedReader {
+  private static final String NETWORKS = "/NetworkSettings/Networks";
+
+  /** The ids of networks in the swarm, by their names on the engine. */
+  private final Map<String, String> ids = new HashMap<>();
+
+  private final Set<String> gateways = new HashSet<>();
+  private final boolean ipv6;
+
+  /**
+   * Creates a reader.
+   *
+   * @param made the networks that this node has made
+   * @param ipv6 whether the host has IPv6
+   */
+  NetworkedReader(List<JsonNode> made, boolean ipv6) {
+    this.ipv6 = ipv6;
+    for (JsonNode network : made) {
+      if (!EngineNetworks.swarmId(network).equals(NetworkEngine.GATEWAY)) {
+        ids.put(EngineNetworks.name(network), EngineNetworks.swarmId(network));
+      }
+      gateways.addAll(NodeResolver.oldAddresses(network));
+    }
+  }
+
+  /**
+   * What the list of containers does not tell about one; see {@link NetworkedContainer}.
+   *
+   * @param dns the name servers that the engine has for it
+   */
+  record Details(long pid, Map<String, String> links, List<String> dns) {
+    static final Details GONE = new Details(0, Map.of(), List.of());
+  }
+
+  /** Parses the response of {@code /containers/ID/json}. */
+  static Details details(JsonNode json) {
+    Map<String, String> links = new TreeMap<>();
+    for (Map.Entry<String, JsonNode> network : json.at(NETWORKS).properties()) {
+      for (JsonNode link : network.getValue().path("Links")) {
+        // NAME, NAME:ALIAS, or /NAME:/CONTAINER/ALIAS
+        String text = link.asText().replaceFirst("^/", "");
+        for (String suffix : List.of("", "." + network.getKey())) {
+          links.put(
+              (text.replaceFirst(".*[:/]", "") + suffix).toLowerCase(Locale.ROOT),
+              text.replaceFirst(":.*", "") + suffix);
+        }
+      }
+    }
+    return new Details(
+        json.at("/State/Pid").asLong(),
+        links,
+        json.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList());
+  }
+
+  /** Whether an element of {@code /containers/json} is worth reading with its details. */
+  boolean mayBeOurs(JsonNode json) {
+    return isMember(json)
+        || json.path("Labels").has(TaskLabels.CONTAINER)
+        || json.path("Labels").has(TaskLabels.RESOLVER);
+  }
+
+  private boolean isMember(JsonNode json) {
+    return json.at(NETWORKS).propertyStream().anyMatch(joined -> ids.containsKey(joined.getKey()));
+  }
+
+  /**
+   * Parses one element of {@code /containers/json}. Empty if the container has ended, or neither is
+   * in a network of the swarm nor asks this node for names.
+   */
+  Optional<NetworkedContainer> read(JsonNode json, Details details) {
+    JsonNode labels = json.path("Labels");
+    String resolver = NodeResolver.of(labels, details.dns(), gateways);
+    if (details.pid() == 0 || (resolver.isEmpty() && !isMember(json))) {
+      return Optional.empty();
+    }
+    Map<String, String> addresses = new TreeMap<>();
+    Map<String, String> addresses6 = new TreeMap<>();
+    Map<String, String> macs = new TreeMap<>();
+    Set<String> all = new TreeSet<>();
+    boolean inMesh = json.at(NETWORKS).has(OverlayJson.MESH_NAME);
+    for (Map.Entry<String, JsonNode> joined : json.at(NETWORKS).properties()) {
+      boolean gateway = !inMesh && joined.getKey().equals(OverlayNames.GATEWAY_BRIDGE);
+      String id = gateway ? MESH : ids.get(joined.getKey());
+      String address = joined.getValue().path("IPAddress").asText("");
+      String address6 = joined.getValue().path("GlobalIPv6Address").asText("");
+      if (MESH.equals(id) && ipv6 && address6.isEmpty() && !address.isEmpty()) {
+        String subnet = gateway ? OverlayNames.GATEWAY_SUBNET6 : OverlayNames.MESH_SUBNET6;
+        address6 = OverlayNames.meshAddress6(subnet, address);
+      }
+      Stream.of(address, address6).filter(each -> !each.isEmpty()).forEach(all::add);
+      if (id != null && !address.isEmpty()) {
+        addresses.put(id, address);
+        macs.put(address, joined.getValue().path("MacAddress").asText(""));
+      }
+      if (id != null && !address6.isEmpty()) {
+        addresses6.put(id, address6);
+      }
+    }
+    return Optional.of(
+        new NetworkedContainer(
+            json.path("Id").asText(),
+            json.path("Names").path(0).asText().replaceFirst("^/", ""),
+            labels.path(TaskLabels.TASK_ID).asText(""),
+            details.pid(),
+            addresses,
+            addresses6,
+            macs,
+            all,
+            labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER),
+            NodeResolver.usersServers(labels),
+            details.links(),
+            resolver));
+  }
+}

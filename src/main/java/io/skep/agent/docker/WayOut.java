@@ -1,0 +1,44 @@
+package io.skep.agent.docker;
+
+import io.skep.agent.engine.EngineOverlay;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * What one of a container's networks offers it as a default route.
+ *
+ * @param priority the endpoint's {@code GwPriority}
+ */
+record WayOut(Kind kind, int priority) {
+  /** Where packets for the outside go. */
+  enum Kind {
+    /** Nowhere: the network is internal. */
+    CLOSED,
+    /** To the network's own gateway. */
+    OWN,
+    /** To the gateway network, as this is an overlay without an address on the host. */
+    GATEWAY
+  }
+
+  static WayOut of(EngineOverlay overlay) {
+    Kind open = overlay.onHost() ? Kind.OWN : Kind.GATEWAY;
+    return new WayOut(overlay.network().internal() ? Kind.CLOSED : open, 0);
+  }
+
+  /**
+   * The priority with which a container in these networks joins the gateway network; empty if it
+   * does not. As in Docker Swarm, a network with a gateway of its own makes that unnecessary,
+   * unless the user prefers an overlay to it.
+   */
+  static OptionalInt gatewayPriority(List<WayOut> ways) {
+    OptionalInt overlays = highest(ways, Kind.GATEWAY);
+    OptionalInt own = highest(ways, Kind.OWN);
+    return overlays.isPresent() && (own.isEmpty() || overlays.getAsInt() > own.getAsInt())
+        ? overlays
+        : OptionalInt.empty();
+  }
+
+  private static OptionalInt highest(List<WayOut> ways, Kind kind) {
+    return ways.stream().filter(way -> way.kind() == kind).mapToInt(WayOut::priority).max();
+  }
+}
