@@ -8,6 +8,7 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishLabels;
 import io.skep.model.spec.ResolutionMode;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
@@ -48,7 +49,9 @@ public final class SpecDrift {
         || view.shared().homes().isCalledBack(task)
         || !SocketLabels.of(service.spec())
             .equals(SocketLabels.of(task.serviceLabels(), task.spec()))
-        || !sameEndpoint(task.endpoint(), service.spec().endpointSpec())) {
+        || !sameEndpoint(task.endpoint(), service.spec().endpointSpec())
+        || !PublishLabels.of(service.spec().labels())
+            .bindsLike(PublishLabels.of(task.serviceLabels()), ports(task.endpoint()))) {
       return true;
     }
     TaskSpec wanted = ServiceContext.template(service);

@@ -4,9 +4,11 @@ import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceRejection.NoPortLeft;
 import io.skep.entity.service.ServiceRejection.PortTaken;
 import io.skep.model.Rejection;
+import io.skep.model.Release;
 import io.skep.model.ServiceAddresses;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishLabels;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks published ports: one in the routing mesh belongs to a single service, while services may
@@ -24,7 +27,32 @@ final class PublishedPortRules {
   private static final String NAMED = "named";
   private static final String ON_HOSTS = "published on hosts";
 
+  /** Nodes of an earlier release would publish the ports on all their addresses. */
+  record LimitsNeedUpgrade() implements Rejection {
+    @Override
+    public Code code() {
+      return Code.FAILED_PRECONDITION;
+    }
+
+    @Override
+    public String message() {
+      return ("label %s is unknown to Skep %s, which would publish on all addresses: upgrade all"
+              + " nodes, then run 'skep upgrade finish'")
+          .formatted(PublishLabels.ADDRESS, Release.SECOND.version());
+    }
+  }
+
   private PublishedPortRules() {}
+
+  /** Refuses new limits on addresses as long as a node may not know them. */
+  static Optional<Rejection> tooNew(SwarmView view, @Nullable Service before, ServiceSpec spec) {
+    PublishLabels wanted = PublishLabels.of(spec.labels());
+    return wanted.equals(PublishLabels.NONE)
+            || view.format() >= PublishLabels.FORMAT
+            || (before != null && wanted.equals(PublishLabels.of(before.spec().labels())))
+        ? Optional.empty()
+        : Optional.of(new LimitsNeedUpgrade());
+  }
 
   static void lock(ServiceSpec spec, LockSet locks) {
     for (PortConfig port : Endpoints.ports(spec)) {

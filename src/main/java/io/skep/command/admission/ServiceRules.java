@@ -82,6 +82,7 @@ public final class ServiceRules {
         locks.all(),
         now ->
             against(now, id, spec, publishes)
+                .or(() -> PublishedPortRules.tooNew(now, before, spec))
                 .or(() -> creates ? nameTaken(now, id, name(spec)) : Optional.empty()));
   }
 

@@ -3,6 +3,7 @@ package io.skep.model.spec.validation;
 import io.skep.model.Immutable;
 import io.skep.model.Spelling;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.PublishLabels;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
@@ -38,6 +39,7 @@ public final class OwnLabels {
                   CPU,
                   MEMORY,
                   UpdateDeadline.LABEL,
+                  PublishLabels.ADDRESS,
                   "io.skep.autoscale.cooldown",
                   "io.skep.autoscale.max",
                   "io.skep.autoscale.min",
@@ -68,8 +70,12 @@ public final class OwnLabels {
     return warnings;
   }
 
+  private static boolean isKnown(String key) {
+    return KNOWN.contains(key) || PublishLabels.isOne(key);
+  }
+
   private static Optional<String> unknown(String key) {
-    if (KNOWN.contains(key)) {
+    if (isKnown(key)) {
       return Optional.empty();
     }
     Optional<String> meant =
@@ -86,7 +92,7 @@ public final class OwnLabels {
 
   private static Optional<String> misplaced(String key) {
     return Optional.of(key)
-        .filter(name -> KNOWN.contains(name) && !ALSO_ON_CONTAINERS.contains(name))
+        .filter(name -> isKnown(name) && !ALSO_ON_CONTAINERS.contains(name))
         .map(
             name ->
                 "label "

@@ -5,6 +5,7 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishLabels;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ResolutionMode;
 import io.skep.model.spec.RestartPolicy;
@@ -42,6 +43,7 @@ final class ServiceChecks {
         () -> DataPolicy.check(spec),
         () -> SocketLabels.check(spec),
         () -> endpoint(spec.endpointSpec()),
+        () -> PublishLabels.check(spec),
         () -> job(spec));
   }
 

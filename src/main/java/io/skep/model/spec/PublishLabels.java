@@ -1,0 +1,171 @@
+package io.skep.model.spec;
+
+import io.skep.model.Immutable;
+import io.skep.model.spec.validation.SpecFault;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The labels of a service that limit the addresses on which its ports are published. A label that
+ * cannot be understood closes its ports, so that none is open wider than its author meant.
+ *
+ * @param limits the narrowest first
+ */
+public record PublishLabels(List<PortLimit> limits) {
+  /** The label for all ports. With a dot and a published port or range, it is for those alone. */
+  public static final String ADDRESS = "io.skep.publish.address";
+
+  /** The first format of a swarm in which all nodes obey the labels. */
+  public static final int FORMAT = 3;
+
+  /** No limits. */
+  public static final PublishLabels NONE = new PublishLabels(List.of());
+
+  private static final int LAST_PORT = 65_535;
+  private static final int MOST = 64;
+  private static final Pattern PORTS =
+      Pattern.compile("\\.([1-9][0-9]{0,4})(?:-([1-9][0-9]{0,4}))?(?:/(tcp|udp|sctp))?");
+
+  /**
+   * One label.
+   *
+   * @param first the lowest published port; 0 in the label for all ports
+   * @param protocol empty for all
+   */
+  public record PortLimit(String key, int first, int last, String protocol, PublishScope scope) {
+    boolean covers(PortConfig port) {
+      return port.publishedPort() >= first
+          && port.publishedPort() <= last
+          && (protocol.isEmpty()
+              || protocol.equalsIgnoreCase(Objects.requireNonNullElse(port.protocol(), "tcp")));
+    }
+  }
+
+  /** Copies the list. */
+  public PublishLabels {
+    limits = List.copyOf(limits);
+  }
+
+  /** Reads them from among the labels of a service. */
+  public static PublishLabels of(@Nullable Map<String, String> labels) {
+    List<PortLimit> limits = new ArrayList<>();
+    Immutable.sortedOrEmpty(labels)
+        .forEach(
+            (key, value) -> {
+              if (isOne(key)) {
+                limits.add(
+                    limit(key, parse(value))
+                        .orElse(new PortLimit(key, 0, LAST_PORT, "", PublishScope.NONE)));
+              }
+            });
+    limits.sort(
+        Comparator.<PortLimit>comparingInt(limit -> limit.last() - limit.first())
+            .thenComparing(limit -> limit.protocol().isEmpty()));
+    return new PublishLabels(limits);
+  }
+
+  /** Whether a label of this name is one of them. */
+  public static boolean isOne(String key) {
+    return key.equals(ADDRESS) || key.startsWith(ADDRESS + ".");
+  }
+
+  private static Optional<PortLimit> limit(String key, PublishScope scope) {
+    if (key.equals(ADDRESS)) {
+      return Optional.of(new PortLimit(key, 0, LAST_PORT, "", scope));
+    }
+    Matcher ports = PORTS.matcher(key.substring(ADDRESS.length()));
+    if (!ports.matches()) {
+      return Optional.empty();
+    }
+    int first = Integer.parseInt(ports.group(1));
+    int last = ports.group(2) == null ? first : Integer.parseInt(ports.group(2));
+    String protocol = Objects.requireNonNullElse(ports.group(3), "");
+    return first <= last && last <= LAST_PORT
+        ? Optional.of(new PortLimit(key, first, last, protocol, scope))
+        : Optional.empty();
+  }
+
+  private static PublishScope parse(String value) {
+    String[] entries = value.split(",", MOST + 1);
+    List<String> blocks = new ArrayList<>();
+    for (String entry : entries) {
+      PublishScope.block(entry.strip()).ifPresent(blocks::add);
+    }
+    return entries.length > MOST || blocks.size() < entries.length
+        ? PublishScope.NONE
+        : new PublishScope(blocks);
+  }
+
+  /** Returns where a port is published. */
+  public PublishScope scope(PortConfig port) {
+    for (PortLimit limit : limits) {
+      if (limit.covers(port)) {
+        return limit.scope();
+      }
+    }
+    return PublishScope.ANY;
+  }
+
+  /**
+   * Whether other labels publish these ports in host mode on the same addresses. If not, the tasks
+   * must be replaced, as an engine cannot change the ports of a container.
+   */
+  public boolean bindsLike(PublishLabels other, List<PortConfig> ports) {
+    return equals(other)
+        || ports.stream()
+            .filter(port -> PublishMode.HOST.is(port.publishMode()))
+            .allMatch(port -> scope(port).equals(other.scope(port)));
+  }
+
+  /** Returns the first fault in these labels of a spec. */
+  public static Optional<SpecFault> check(ServiceSpec spec) {
+    Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
+    if (labels.keySet().stream().filter(PublishLabels::isOne).count() > MOST) {
+      return Optional.of(
+          SpecFault.invalid(
+              "too many labels %s.PORT (expected: at most %d)".formatted(ADDRESS, MOST)));
+    }
+    List<PortConfig> ports =
+        Optional.ofNullable(spec.endpointSpec()).map(EndpointSpec::ports).orElse(List.of());
+    PublishLabels all = of(labels);
+    for (PortLimit limit : all.limits) {
+      String expected = all.expected(limit, ports);
+      if (!expected.isEmpty()) {
+        String label = (limit.key() + "=" + labels.get(limit.key())).replaceAll("\\p{C}", "?");
+        return Optional.of(SpecFault.invalid("label " + label + " (expected: " + expected + ")"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Says what a faulty label should be; empty for a sound one. */
+  private String expected(PortLimit limit, List<PortConfig> ports) {
+    List<String> blocks = limit.scope().blocks();
+    if (limit(limit.key(), limit.scope()).isEmpty()) {
+      return "a published port or range after the name, as in .8080, .5000-5099 or .53/udp";
+    }
+    if (blocks.isEmpty()) {
+      return "up to %d addresses or subnets with commas between, such as 127.0.0.1,10.1.0.0/16"
+          .formatted(MOST);
+    }
+    if (blocks.stream().anyMatch(block -> block.matches("fe[89ab][0-9a-f]:.*"))) {
+      return "no link-local IPv6 address";
+    }
+    if (limit.first() > 0 && ports.stream().noneMatch(limit::covers)) {
+      return "a port that the service publishes; it is the published port, not the target";
+    }
+    boolean loopback =
+        blocks.contains("::1/128")
+            && ports.stream()
+                .filter(port -> !PublishMode.HOST.is(port.publishMode()))
+                .anyMatch(port -> scope(port).equals(limit.scope()));
+    return loopback ? "127.0.0.1 in place of ::1, which only ports in host mode can have" : "";
+  }
+}

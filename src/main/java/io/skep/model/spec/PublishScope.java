@@ -1,0 +1,97 @@
+package io.skep.model.spec;
+
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The addresses on which a port is published: those of a node that are in one of these blocks.
+ *
+ * @param blocks in CIDR notation; an address is a block of one
+ */
+public record PublishScope(List<String> blocks) {
+  /** All IPv4 addresses. */
+  public static final String ALL = "0.0.0.0/0";
+
+  /** All IPv6 addresses. */
+  public static final String ALL6 = "::/0";
+
+  /** Every address of a node. */
+  public static final PublishScope ANY = new PublishScope(List.of(ALL, ALL6));
+
+  /** No address. */
+  public static final PublishScope NONE = new PublishScope(List.of());
+
+  private static final Pattern BLOCK =
+      Pattern.compile(
+          "((?:(?:0|[1-9][0-9]{0,2})\\.){3}(?:0|[1-9][0-9]{0,2})|[0-9a-fA-F]{0,4}:[0-9a-fA-F:]{1,38})"
+              + "(?:/([0-9]{1,3}))?");
+
+  /** Sorts the blocks, and drops those that are within another. */
+  public PublishScope {
+    List<String> all = blocks;
+    blocks =
+        all.stream()
+            .filter(block -> all.stream().noneMatch(other -> isWithin(block, other)))
+            .distinct()
+            .sorted()
+            .toList();
+  }
+
+  /** Returns an address or subnet as a block; empty if it is neither. */
+  static Optional<String> block(String text) {
+    var parts = BLOCK.matcher(text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    try {
+      InetAddress address = InetAddress.ofLiteral(parts.group(1));
+      int most = address.getAddress().length * Byte.SIZE;
+      int whole = address.isAnyLocalAddress() ? 0 : most;
+      int bits = parts.group(2) == null ? whole : Integer.parseInt(parts.group(2));
+      return bits > most || text.contains(":") != (most > Integer.SIZE)
+          ? Optional.empty()
+          : Optional.of(IpBlock.text(IpBlock.first(parts.group(1) + "/" + bits)) + "/" + bits);
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isWithin(String block, String other) {
+    return bits(other) < bits(block) && contains(other, IpBlock.first(block));
+  }
+
+  private static int bits(String block) {
+    return Integer.parseInt(block.substring(block.indexOf('/') + 1));
+  }
+
+  private static boolean contains(String block, byte[] address) {
+    byte[] first = IpBlock.first(block);
+    return first.length == address.length
+        && Arrays.equals(first, IpBlock.first(IpBlock.text(address) + "/" + bits(block)));
+  }
+
+  /** Whether an address is in one of the blocks. */
+  public boolean contains(InetAddress address) {
+    return blocks.stream().anyMatch(block -> contains(block, address.getAddress()));
+  }
+
+  /** Returns the address of a block of one; empty for a subnet. */
+  public static Optional<String> single(String block) {
+    return Optional.of(block.substring(0, block.indexOf('/')))
+        .filter(address -> bits(block) == (address.contains(":") ? 128 : 32));
+  }
+
+  /** Names the addresses and subnets, for people. */
+  @Override
+  public String toString() {
+    return blocks.isEmpty()
+        ? "no address"
+        : blocks.stream()
+            .map(block -> single(block).orElse(block))
+            .collect(Collectors.joining(", "));
+  }
+}
