@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions of connected agents, and what was sent in each. Not thread-safe; owned by one actor.
@@ -31,8 +34,8 @@ final class AgentSessions {
     final Map<TaskId, Long> told = new HashMap<>();
     long generation;
 
-    /** Whether the agent knows the networks, so that changes are enough. */
-    boolean knowsNetworks;
+    /** The version of the networks that was sent last. */
+    long sent;
 
     /** The version of the networks that its node's kernel is in line with. */
     long applied;
@@ -42,7 +45,7 @@ final class AgentSessions {
     }
 
     void tell(NetworkUpdate update) {
-      knowsNetworks = true;
+      sent = update.version();
       agent.tell(new AgentMessage.Networks(update));
     }
   }
@@ -59,6 +62,9 @@ final class AgentSessions {
   private final Map<NodeId, Long> generations = new HashMap<>();
   private final DrainedTasks draining = new DrainedTasks();
 
+  /** What the sessions were told of the networks; null while they are told nothing. */
+  private @Nullable NetworkScopes scopes;
+
   AgentSessions(long term, Assignment assignment) {
     this.term = term;
     this.assignment = assignment;
@@ -73,12 +79,16 @@ final class AgentSessions {
     Session session = new Session(agent);
     session.generation = generations.getOrDefault(node, 0L);
     Session last = sessions.put(node, session);
-    if (last != null && last.agent.equals(agent) && last.knowsNetworks) {
+    NetworkScopes known = scopes(view);
+    if (last != null && last.agent.equals(agent)) {
       // The agent only asks for its tasks again.
-      session.knowsNetworks = true;
+      session.sent = last.sent;
       session.applied = last.applied;
-    } else if (NetworkFeed.isNeeded(view)) {
-      session.tell(NetworkFeed.all(view));
+    } else if (known != null) {
+      session.tell(known.all(node.value()));
+    } else if (!view.shared().addresses().isUnused()) {
+      // It may have been away when the last network or published port was removed.
+      session.tell(NetworkFeed.nothing(view, node));
     }
     List<AssignedTask> tasks = assignment.all(view, node, lacking);
     tasks.forEach(task -> session.told.put(task.id(), task.causeIndex()));
@@ -111,6 +121,7 @@ final class AgentSessions {
    * report themselves.
    */
   void follow(SwarmView before, SwarmView after, List<LoggedEvent> events, Instant now) {
+    NetworkScopes known = scopes(before);
     tellNetworks(before, after, events);
     Map<NodeId, Delta> deltas = new LinkedHashMap<>();
     for (LoggedEvent event : events) {
@@ -118,7 +129,7 @@ final class AgentSessions {
           && !(change instanceof TaskEvent.TaskStatusChanged)) {
         TaskId id = new TaskId(event.id());
         if (DrainedTasks.mustWait(before, after, id)) {
-          draining.add(id, after.index(), now);
+          draining.add(id, after.index(), senders(known, before, id), now);
         } else if (!draining.contains(id) || !after.tasks().containsKey(id)) {
           follow(before, after, id, deltas);
         }
@@ -127,6 +138,25 @@ final class AgentSessions {
       }
     }
     tell(deltas);
+  }
+
+  /** Returns the scopes for the view that was followed last; null if nodes need none. */
+  private @Nullable NetworkScopes scopes(SwarmView view) {
+    if (scopes == null && NetworkFeed.isNeeded(view)) {
+      scopes = NetworkScopes.of(NetworkFeed.all(view));
+    }
+    return scopes;
+  }
+
+  /** The nodes that could send connections to a task. */
+  private static List<NodeId> senders(@Nullable NetworkScopes known, SwarmView view, TaskId task) {
+    return known == null
+        ? List.copyOf(view.nodes().keySet())
+        : known.audience(task.value(), ids(view.nodes().keySet())).map(NodeId::new).toList();
+  }
+
+  private static Supplier<Stream<String>> ids(Set<NodeId> nodes) {
+    return () -> nodes.stream().map(NodeId::value);
   }
 
   /** The node's kernel is in line with this version of the networks. */
@@ -142,21 +172,18 @@ final class AgentSessions {
     if (draining.isEmpty()) {
       return;
     }
-    long applied =
-        view.nodes().entrySet().stream()
-            .filter(node -> node.getValue().value().isReady())
-            .mapToLong(node -> appliedBy(node.getKey()))
-            .min()
-            .orElse(Long.MAX_VALUE);
     Map<NodeId, Delta> deltas = new LinkedHashMap<>();
-    draining.release(view, applied, now).forEach(task -> follow(view, view, task, deltas));
+    draining
+        .release(view, (node, version) -> hasApplied(view, node, version), now)
+        .forEach(task -> follow(view, view, task, deltas));
     tell(deltas);
   }
 
-  /** A node without a session may still send connections anywhere. */
-  private long appliedBy(NodeId node) {
+  /** A ready node without a session may still send connections anywhere. */
+  private boolean hasApplied(SwarmView view, NodeId node, long version) {
     Session session = sessions.get(node);
-    return session == null ? 0 : session.knowsNetworks ? session.applied : Long.MAX_VALUE;
+    return view.node(node).filter(each -> each.value().isReady()).isEmpty()
+        || (session != null && session.applied >= Math.min(version, session.sent));
   }
 
   private void tell(Map<NodeId, Delta> deltas) {
@@ -176,28 +203,25 @@ final class AgentSessions {
 
   /** Sends changes of the networks, before the tasks that depend on them. */
   private void tellNetworks(SwarmView before, SwarmView after, List<LoggedEvent> events) {
-    if (!NetworkFeed.isNeeded(after) && !NetworkFeed.isNeeded(before)) {
+    NetworkScopes was = scopes;
+    if (was == null) {
+      NetworkScopes first = scopes(after);
+      if (first != null) {
+        sessions.forEach((node, session) -> session.tell(first.all(node.value())));
+      }
       return;
     }
     NetworkUpdate changes = NetworkFeed.changes(before, after, events);
-    if (changes.isEmpty() && NetworkFeed.isNeeded(before) && NetworkFeed.isNeeded(after)) {
-      return;
-    }
-    NetworkUpdate all =
-        sessions.values().stream().allMatch(session -> session.knowsNetworks)
-            ? changes
-            : NetworkFeed.all(after);
-    for (Session session : sessions.values()) {
-      if (!session.knowsNetworks) {
-        session.tell(all);
-      } else if (!changes.isEmpty()) {
-        session.tell(changes);
-      }
-    }
-    if (!NetworkFeed.isNeeded(after)) {
-      // They miss changes from now on.
-      sessions.values().forEach(session -> session.knowsNetworks = false);
-    }
+    NetworkScopes is = was.with(changes);
+    ScopedChanges.byNode(was, is, changes, ids(sessions.keySet()))
+        .forEach(
+            (node, update) -> {
+              Session session = sessions.get(new NodeId(node));
+              if (session != null) {
+                session.tell(update);
+              }
+            });
+    scopes = NetworkFeed.isNeeded(after) ? is : null;
   }
 
   /**

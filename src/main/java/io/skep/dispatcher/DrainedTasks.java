@@ -1,6 +1,7 @@
 package io.skep.dispatcher;
 
 import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -8,23 +9,39 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 
 /**
- * Tasks that should stop, but may still get connections: their nodes are told only when all other
- * nodes send new connections elsewhere. So an update of a service loses no request. If there is
- * nowhere else, waiting would only make the outage longer.
+ * Tasks that should stop, but may still get connections: their nodes are told only when all nodes
+ * that know them send new connections elsewhere. So an update of a service loses no request. If
+ * there is nowhere else, waiting would only make the outage longer.
  */
 final class DrainedTasks {
   /** How long to wait for nodes that do not answer. */
   static final Duration LIMIT = Duration.ofSeconds(3);
 
-  private record Waiting(long version, Instant until) {}
+  /** Says whether a node has applied all that it was sent up to a version of the networks. */
+  interface Confirmations {
+    boolean hasApplied(NodeId node, long version);
+  }
+
+  private record Waiting(long version, Instant until, Queue<NodeId> senders) {
+    /** Forgets the nodes that have confirmed, so that each is asked about only until it has. */
+    boolean isConfirmed(Confirmations nodes) {
+      while (!senders.isEmpty() && nodes.hasApplied(senders.element(), version)) {
+        senders.remove();
+      }
+      return senders.isEmpty();
+    }
+  }
 
   private final Map<TaskId, Waiting> waiting = new LinkedHashMap<>();
 
@@ -44,9 +61,13 @@ final class DrainedTasks {
         && after.services().containsKey(now.serviceId());
   }
 
-  /** Lets a task wait until all nodes have applied this version of the networks. */
-  void add(TaskId task, long version, Instant now) {
-    waiting.put(task, new Waiting(version, now.plus(LIMIT)));
+  /**
+   * Lets a task wait until some nodes have applied this version of the networks.
+   *
+   * @param senders the nodes that could send it connections
+   */
+  void add(TaskId task, long version, Collection<NodeId> senders, Instant now) {
+    waiting.put(task, new Waiting(version, now.plus(LIMIT), new ArrayDeque<>(senders)));
   }
 
   boolean isEmpty() {
@@ -58,7 +79,7 @@ final class DrainedTasks {
   }
 
   /** Removes and returns the tasks that need not wait any longer. */
-  List<TaskId> release(SwarmView view, long applied, Instant now) {
+  List<TaskId> release(SwarmView view, Confirmations nodes, Instant now) {
     Map<ServiceId, Boolean> served = new HashMap<>();
     List<TaskId> released = new ArrayList<>();
     waiting.forEach(
@@ -68,7 +89,7 @@ final class DrainedTasks {
                   .map(it -> it.value().serviceId())
                   .map(service -> served.computeIfAbsent(service, id -> isServed(view, id)))
                   .orElse(false);
-          if (!elsewhere || each.version() <= applied || !now.isBefore(each.until())) {
+          if (!elsewhere || each.isConfirmed(nodes) || !now.isBefore(each.until())) {
             released.add(task);
           }
         });

@@ -33,6 +33,8 @@ import io.skep.state.SharedObjects;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes what nodes must know of the swarm's networks. Each object is a function of the view, so
- * changes are found by comparing the views before and after the events.
+ * changes are found by comparing the views before and after the events. {@link NetworkScopes}
+ * decides which node gets what.
  */
 public final class NetworkFeed {
   /** A label of services whose tasks should see the address of a node in place of the client's. */
@@ -81,10 +84,19 @@ public final class NetworkFeed {
     return parts.update(view, true);
   }
 
+  /** Returns what makes a node forget all that it was told before. */
+  static NetworkUpdate nothing(SwarmView view, NodeId node) {
+    Parts parts = new Parts();
+    node(view, node).ifPresent(parts.nodes::add); // An agent waits until it knows its own node.
+    return parts.update(view, true);
+  }
+
   /** Returns what these events changed. */
   static NetworkUpdate changes(SwarmView before, SwarmView after, List<LoggedEvent> events) {
     Parts parts = new Parts();
-    Set<String> seen = new LinkedHashSet<>();
+    Set<String> seen = new HashSet<>();
+    Set<NetworkId> networks = new LinkedHashSet<>();
+    Set<TaskId> tasks = new LinkedHashSet<>();
     for (LoggedEvent event : events) {
       String id = event.id();
       if (!seen.add(event.persistenceId())) {
@@ -93,26 +105,32 @@ public final class NetworkFeed {
       switch (event.kind()) {
         case NODE -> {
           NodeId node = new NodeId(id);
-          parts.add(id, node(before, node), node(after, node), parts.nodes::add);
+          Optional<Peer> was = node(before, node);
+          Optional<Peer> is = node(after, node);
+          parts.add(id, was, is, parts.nodes::add);
+          if (!was.map(Peer::name).equals(is.map(Peer::name))) {
+            tasks.addAll(after.tasksOn(node)); // Their host names may contain that of the node.
+          }
+          if (after.node(node).isEmpty()) {
+            networks.addAll(after.shared().networks().keySet()); // Its plain containers are gone.
+          }
         }
-        case NETWORK -> {
-          NetworkId network = new NetworkId(id);
-          parts.add(id, network(before, network), network(after, network), parts.networks::add);
-          parts.containers(containers(before, network), containers(after, network));
-        }
+        case NETWORK -> networks.add(new NetworkId(id));
         case SERVICE -> {
           ServiceId service = new ServiceId(id);
           parts.add(id, service(before, service), service(after, service), parts.services::add);
         }
-        case TASK -> {
-          TaskId task = new TaskId(id);
-          parts.add(id, task(before, task), task(after, task), parts.tasks::add);
-        }
+        case TASK -> tasks.add(new TaskId(id));
         case SWARM, SECRET, CONFIG, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> {
           // Says nothing about networks.
         }
       }
     }
+    for (NetworkId id : networks) {
+      parts.add(id.value(), network(before, id), network(after, id), parts.networks::add);
+      parts.containers(containers(before, id), containers(after, id));
+    }
+    tasks.forEach(id -> parts.add(id.value(), task(before, id), task(after, id), parts.tasks::add));
     return parts.update(after, false);
   }
 
@@ -139,11 +157,14 @@ public final class NetworkFeed {
     }
 
     void containers(List<TaskEndpoint> before, List<TaskEndpoint> after) {
-      after.stream().filter(each -> !before.contains(each)).forEach(tasks::add);
-      before.stream()
-          .map(TaskEndpoint::id)
-          .filter(id -> after.stream().noneMatch(each -> each.id().equals(id)))
-          .forEach(removed::add);
+      Map<String, TaskEndpoint> gone = new LinkedHashMap<>();
+      before.forEach(each -> gone.put(each.id(), each));
+      for (TaskEndpoint each : after) {
+        if (!each.equals(gone.remove(each.id()))) {
+          tasks.add(each);
+        }
+      }
+      removed.addAll(gone.keySet());
     }
 
     NetworkUpdate update(SwarmView view, boolean complete) {

@@ -85,6 +85,16 @@ public record AddressAllocations(
     return Optional.of(new NetworkAllocation(pools, vxlans));
   }
 
+  /** Whether there has been no network but the first, and nothing has had an address in it. */
+  public boolean isUnused() {
+    return lastVxlan < FIRST_VXLAN
+        || (lastVxlan == FIRST_VXLAN
+            && !networks.isEmpty()
+            && networks.values().stream()
+                .flatMap(network -> network.subnets().stream())
+                .allMatch(subnet -> subnet.cursor() < subnet.range().base()));
+  }
+
   /** Whether another network uses this VXLAN network identifier. */
   public boolean isVxlanTaken(long vxlan) {
     return networks.values().stream().anyMatch(other -> other.vxlans().contains(vxlan));

@@ -1,0 +1,23 @@
+package io.skep.dispatcher;
+
+import java.util.Set;
+import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
+import org.pcollections.PMap;
+import org.pcollections.PSet;
+
+/** Sets of ids, each under the id of what they have in common. Immutable. */
+record Groups(PMap<String, PSet<String>> members) {
+  static final Groups NONE = new Groups(HashTreePMap.empty());
+
+  Set<String> of(String key) {
+    return members.getOrDefault(key, HashTreePSet.empty());
+  }
+
+  /** Returns the groups with an id in one of them, or without it. */
+  Groups with(String key, String id, boolean member) {
+    PSet<String> before = members.getOrDefault(key, HashTreePSet.empty());
+    PSet<String> after = member ? before.plus(id) : before.minus(id);
+    return new Groups(after.isEmpty() ? members.minus(key) : members.plus(key, after));
+  }
+}
