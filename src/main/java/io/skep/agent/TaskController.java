@@ -305,10 +305,21 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     Duration pause = backoff.next();
     if (message.why() instanceof EngineException e) {
       getContext().getLog().warn("task {}: retry in {}: {}", id(), pause, e.words());
+      if (e.words().startsWith(TaskStatus.AWAITS_NETWORKS)) {
+        tellWhy(e.words());
+      }
     } else {
       getContext().getLog().error("task {}: retry in {}", id(), pause, message.why());
     }
     timers.startSingleTimer(Word.RETRY, Word.RETRY, pause);
     return this;
+  }
+
+  /** Shows users what the task waits for, once for each reason. */
+  private void tellWhy(String words) {
+    List<TaskStatus> waiting = List.of(steps.statuses().waiting(record.status(), words));
+    if (!record.news(waiting).isEmpty()) {
+      write(waiting);
+    }
   }
 }

@@ -63,7 +63,9 @@ record TaskRecord(
       return false;
     }
     return to.isAfter(state())
-        || (to == state() && !Objects.equals(seen.containerStatus(), status.containerStatus()));
+        || (to == state()
+            && !(Objects.equals(seen.containerStatus(), status.containerStatus())
+                && Objects.equals(seen.err(), status.err())));
   }
 
   TaskRecord told(List<TaskReport> fresh) {

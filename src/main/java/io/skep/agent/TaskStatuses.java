@@ -51,6 +51,12 @@ final class TaskStatuses {
         ports.isEmpty() ? NO_PORTS : new PortStatus(ports));
   }
 
+  /** The task stays as it is, for this reason. */
+  TaskStatus waiting(TaskStatus now, String why) {
+    return new TaskStatus(
+        clock.instant(), now.state(), now.message(), why, now.containerStatus(), now.portStatus());
+  }
+
   TaskStatus complete(ContainerView container) {
     return reached(TaskState.COMPLETE, "finished", null, container.status());
   }

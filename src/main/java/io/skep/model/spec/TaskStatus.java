@@ -19,6 +19,9 @@ public record TaskStatus(
    */
   public static final String INTERRUPTED = "interrupted";
 
+  /** How the error of a task begins while its node cannot connect it to its networks. */
+  public static final String AWAITS_NETWORKS = "the container's networks are not ready: ";
+
   /** The message of a task that was rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";
 
