@@ -68,25 +68,25 @@ final class DoctorCommand implements Callable<Integer> {
 
   private static void examineNetwork(ApiClient api, ObjectNode report) {
     try {
-      JsonNode faults = api.get("/skep/v1/networks/check").path("faults");
-      for (JsonNode fault : faults) {
-        add(
-            report,
-            "network",
-            "error",
-            "%s%s: %s: %s"
-                .formatted(
-                    fault.path("from").asText(),
-                    fault.has("to") ? " to " + fault.path("to").asText() : "",
-                    fault.path("problem").asText(),
-                    fault.path("remedy").asText()));
-      }
-      if (faults.isEmpty()) {
+      JsonNode found = api.get("/skep/v1/networks/check");
+      found.path("faults").forEach(each -> add(report, "network", "error", words(each)));
+      found.path("unchecked").forEach(each -> add(report, "network", "warning", words(each)));
+      if (found.path("faults").isEmpty() && found.path("unchecked").isEmpty()) {
         add(report, "network", "ok", "containers on all nodes reach each other");
       }
+      found.path("oldLayout").forEach(each -> add(report, "layout", "warning", words(each)));
     } catch (CommandFailed e) {
       add(report, "network", "warning", "not checked: " + e.getMessage());
     }
+  }
+
+  private static String words(JsonNode finding) {
+    return "%s%s: %s: %s"
+        .formatted(
+            finding.path("from").asText(),
+            finding.has("to") ? " to " + finding.path("to").asText() : "",
+            finding.path("problem").asText(),
+            finding.path("remedy").asText());
   }
 
   private static void add(ObjectNode report, String check, String status, String detail) {

@@ -3,6 +3,7 @@ package io.skep.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,22 +27,26 @@ final class NetCheckCommand implements Callable<Integer> {
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       JsonNode answer = apiClient.get("/skep/v1/networks/check");
       JsonNode faults = answer.path("faults");
+      JsonNode unchecked = answer.path("unchecked");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());
-      } else if (faults.isEmpty()) {
+      } else if (faults.isEmpty() && unchecked.isEmpty()) {
         out.printf("All is well between %d nodes.%n", answer.path("nodes").asInt());
       } else {
-        print(out, faults);
+        if (faults.isEmpty()) {
+          out.println("No fault was found, but not everything was checked.");
+        }
+        print(out, faults, unchecked);
       }
       out.flush();
       return faults.isEmpty() ? 0 : 1;
     }
   }
 
-  private static void print(PrintWriter out, JsonNode faults) {
+  private static void print(PrintWriter out, JsonNode faults, JsonNode unchecked) {
     Table table = new Table("FROM", "TO", "PROBLEM", "WHAT TO DO");
-    for (JsonNode fault : faults) {
+    for (JsonNode fault : Stream.concat(faults.valueStream(), unchecked.valueStream()).toList()) {
       table.add(
           fault.path("from").asText(),
           fault.path("to").asText("-"),

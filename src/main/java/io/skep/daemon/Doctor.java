@@ -101,6 +101,7 @@ final class Doctor {
         .ifPresent(
             node -> {
               checks.add(ports(node));
+              checks.addAll(WorkerNetworkChecks.of(node));
               node.manager()
                   .map(manager -> manager.system().view().current())
                   .filter(view -> view.cluster() != null)

@@ -48,7 +48,9 @@ public final class NetworkCheck {
   /** A check that has not begun, and the nodes that want it. */
   private static final class Round {
     final CompletableFuture<Result> result = new CompletableFuture<>();
+    final CompletableFuture<NetworkReport> report = new CompletableFuture<>();
     final Set<NodeId> nodes = new HashSet<>();
+    boolean withHosts;
   }
 
   /**
@@ -77,14 +79,14 @@ public final class NetworkCheck {
         Runnable::run);
   }
 
-  /** Checks the ways between all nodes. */
-  public CompletionStage<Result> all() {
-    return with(live.current().nodes().keySet());
+  /** Checks the ways between all nodes, their hosts, and whether tasks lack their networks. */
+  public CompletionStage<NetworkReport> all() {
+    return with(live.current().nodes().keySet(), true).report;
   }
 
   /** Checks the ways between one node and all others; returns only faults that concern it. */
   public CompletionStage<Result> of(NodeId node) {
-    return with(Set.of(node)).thenApply(result -> concerning(node, result));
+    return with(Set.of(node), false).result.thenApply(result -> concerning(node, result));
   }
 
   /** Follows a connection; see {@link NetworkTrace}. */
@@ -102,16 +104,16 @@ public final class NetworkCheck {
             .toList());
   }
 
-  private synchronized CompletionStage<Result> with(Set<NodeId> nodes) {
-    Round round = next;
-    if (round == null) {
-      Round fresh = new Round();
-      next = fresh;
-      round = fresh;
-      threads.execute(() -> run(fresh));
-    }
+  private synchronized Round with(Set<NodeId> nodes, boolean hosts) {
+    Round waiting = next;
+    Round round = waiting == null ? new Round() : waiting;
     round.nodes.addAll(nodes);
-    return round.result;
+    round.withHosts |= hosts;
+    if (waiting == null) {
+      next = round;
+      threads.execute(() -> run(round));
+    }
+    return round;
   }
 
   private void run(Round round) {
@@ -120,26 +122,34 @@ public final class NetworkCheck {
       synchronized (this) {
         next = null;
       }
-      round.result.complete(check(round.nodes));
+      check(round);
     } catch (RuntimeException e) {
       round.result.completeExceptionally(e);
+      round.report.completeExceptionally(e);
     } finally {
       turn.unlock();
     }
   }
 
-  private Result check(Set<NodeId> nodes) {
+  private void check(Round round) {
     SwarmView view = live.current();
     NodeFaults each = new NodeFaults(view);
     List<NetworkFault> faults = new ArrayList<>(each.ofNodes());
     faults.addAll(each.ofClocks(clocksApart.get()));
+    List<PathResults.Closed> closed = new ArrayList<>();
     Map<Boolean, List<Peer>> byVersion =
         each.able().stream()
             .collect(Collectors.partitioningBy(peer -> peer.address().contains(":")));
     for (List<Peer> group : byVersion.values()) {
       // Nodes whose addresses are of different IP versions carry nothing to each other.
-      faults.addAll(PathCheck.of(view, group, nodes, agents));
+      PathCheck.Found found = PathCheck.of(view, group, round.nodes, agents);
+      faults.addAll(found.faults());
+      closed.addAll(found.closed());
     }
-    return new Result(view.nodes().size(), faults);
+    round.result.complete(new Result(view.nodes().size(), faults));
+    if (round.withHosts) {
+      NetworkReport hosts = HostCheck.of(view, faults, closed, agents);
+      round.report.complete(hosts.with(TaskFaults.of(live.current())));
+    }
   }
 }

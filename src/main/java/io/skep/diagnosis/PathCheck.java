@@ -41,9 +41,14 @@ final class PathCheck {
   /** What must pass in a swarm without networks: the default of their largest packet. */
   private static final int DEFAULT_MTU = 1450;
 
+  private static final String UNCHECKED = "cannot be checked: ";
+
   private final AgentQuestions agents;
   private final Map<String, Peer> nodes = new LinkedHashMap<>();
   private final List<NetworkFault> faults = new ArrayList<>();
+
+  /** What a check has found; each closed port is among the faults too. */
+  record Found(List<NetworkFault> faults, List<PathResults.Closed> closed) {}
 
   private PathCheck(AgentQuestions agents, List<Peer> nodes) {
     this.agents = agents;
@@ -55,8 +60,7 @@ final class PathCheck {
    *
    * @param wanted only ways that begin or end at one of them are tried
    */
-  static List<NetworkFault> of(
-      SwarmView view, List<Peer> nodes, Set<NodeId> wanted, AgentQuestions agents) {
+  static Found of(SwarmView view, List<Peer> nodes, Set<NodeId> wanted, AgentQuestions agents) {
     List<OverlayNetwork> networks =
         view.shared().networks().keySet().stream()
             .flatMap(id -> NetworkFeed.network(view, id).stream())
@@ -66,7 +70,7 @@ final class PathCheck {
     return new PathCheck(agents, nodes).run(NetworkFeed.port(view), mtu, encrypted, wanted);
   }
 
-  private List<NetworkFault> run(int port, int mtu, boolean encrypted, Set<NodeId> wanted) {
+  private Found run(int port, int mtu, boolean encrypted, Set<NodeId> wanted) {
     List<Peer> all = List.copyOf(nodes.values());
     Map<String, PathsOpen> open = ask(PathsOpen.class, id -> new OpenPaths(port, mtu, all));
     Map<String, Map<String, Path>> tried = new HashMap<>();
@@ -84,8 +88,14 @@ final class PathCheck {
             });
     Map<String, String> devices = new HashMap<>();
     open.forEach((id, answer) -> devices.put(id, answer.device()));
-    faults.addAll(new PathResults(port, mtu, nodes, devices, tried, heard, encryption).faults());
-    return faults;
+    PathResults results = new PathResults(port, mtu, nodes, devices, tried, heard, encryption);
+    faults.addAll(results.faults());
+    return new Found(faults, results.closedPorts());
+  }
+
+  /** Whether this fault says that the node did not take part. */
+  static boolean isUnchecked(NetworkFault fault, Peer node) {
+    return fault.from().equals(node.name()) && fault.problem().startsWith(UNCHECKED);
   }
 
   private static long number(Map<String, PathsOpen> open, String id) {
@@ -120,8 +130,7 @@ final class PathCheck {
             Peer node = Objects.requireNonNull(nodes.remove(id));
             String reason = answer instanceof Unable unable ? unable.reason() : "wrong answer";
             faults.add(
-                new NetworkFault(
-                    node.name(), "", "cannot be checked: " + reason, "see the log of its daemon"));
+                new NetworkFault(node.name(), "", UNCHECKED + reason, "see the log of its daemon"));
           }
         });
     return answers;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What nodes have found out about the ways between them. All maps are by node id.
@@ -29,6 +30,13 @@ record PathResults(
     Map<String, Map<String, Path>> tried,
     Map<String, Set<String>> heard,
     Map<String, Encryption> encryption) {
+
+  /** Packets of one node that do not arrive at a UDP port of another. */
+  record Closed(Peer from, Peer to, int port) {
+    NetworkFault fault() {
+      return closed(from, to, port);
+    }
+  }
 
   private static final String MTU_OPTION = "--opt " + OverlayNames.MTU;
 
@@ -51,6 +59,24 @@ record PathResults(
               });
     }
     return faults;
+  }
+
+  /** The ways behind those of the {@link #faults} that name a closed port. */
+  List<Closed> closedPorts() {
+    Set<NetworkFault> faults = Set.copyOf(faults());
+    List<Closed> all = new ArrayList<>();
+    for (Peer from : nodes.values()) {
+      for (String id : tried.getOrDefault(from.id(), Map.of()).keySet()) {
+        Peer to = nodes.get(id);
+        if (to != null && !faults.isEmpty()) {
+          Stream.of(port, OverlayNames.tunnelPort(port))
+              .map(each -> new Closed(from, to, each))
+              .filter(each -> faults.contains(each.fault()))
+              .forEach(all::add);
+        }
+      }
+    }
+    return all;
   }
 
   private Optional<NetworkFault> unableToEncrypt(Peer node) {

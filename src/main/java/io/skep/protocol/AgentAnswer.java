@@ -16,8 +16,16 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.PathsClosed.class, name = "paths-closed"),
   @JsonSubTypes.Type(value = AgentAnswer.Routes.class, name = "routes"),
   @JsonSubTypes.Type(value = AgentAnswer.PortRoutes.class, name = "port-routes"),
+  @JsonSubTypes.Type(value = HostReport.class, name = "host"),
 })
-public sealed interface AgentAnswer {
+public sealed interface AgentAnswer
+    permits AgentAnswer.Unable,
+        AgentAnswer.PathsOpen,
+        AgentAnswer.PathsTried,
+        AgentAnswer.PathsClosed,
+        AgentAnswer.Routes,
+        AgentAnswer.PortRoutes,
+        HostReport {
   /** The node could not do what it was asked, for this reason. */
   record Unable(String reason) implements AgentAnswer {}
 

@@ -16,6 +16,7 @@ import java.util.List;
   @JsonSubTypes.Type(value = AgentQuestion.ClosePaths.class, name = "close-paths"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadRoutes.class, name = "read-routes"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadPort.class, name = "read-port"),
+  @JsonSubTypes.Type(value = AgentQuestion.ReadHost.class, name = "read-host"),
 })
 public sealed interface AgentQuestion {
   /**
@@ -69,4 +70,20 @@ public sealed interface AgentQuestion {
 
   /** Where does the kernel send connections to a port that is published in the routing mesh? */
   record ReadPort(String protocol, long port) implements AgentQuestion {}
+
+  /**
+   * What on the host is in the way of the swarm's networks? Nodes before format 3 are not asked.
+   *
+   * @param address where the node takes the traffic of overlay networks; empty if not known
+   * @param unheard other nodes whose probes have not arrived here
+   */
+  record ReadHost(String address, List<Sender> unheard) implements AgentQuestion {
+    /** Copies the list. */
+    public ReadHost {
+      unheard = List.copyOf(unheard);
+    }
+  }
+
+  /** The address of another node, and the UDP port to which it sends. */
+  record Sender(String address, int port) {}
 }

@@ -11,6 +11,7 @@ import java.net.NetworkInterface;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers what managers ask to find faults in the swarm's networks. Thread-safe. */
@@ -22,6 +23,7 @@ final class FaultFinder implements AutoCloseable {
   private final LocalContainers containers;
   private final TunnelKeys keys;
   private final KernelRoutes routes = new KernelRoutes();
+  private volatile HostReading host;
   private @Nullable PathProbes probes;
   private long check;
 
@@ -29,6 +31,18 @@ final class FaultFinder implements AutoCloseable {
     this.self = self;
     this.keys = keys;
     this.containers = containers;
+    this.host = new HostReading(self, containers, () -> "", () -> NetworkState.NONE, List::of);
+  }
+
+  /**
+   * Sets where it learns how the node's networks are doing. All are asked from any thread.
+   *
+   * @param problem why the last round failed; empty if it did not
+   * @param heldPorts the published ports that other programs keep, as in {@code 22/tcp}
+   */
+  void watch(
+      Supplier<String> problem, Supplier<NetworkState> state, Supplier<List<String>> heldPorts) {
+    host = new HostReading(self, containers, problem, state, heldPorts);
   }
 
   /** Answers a question; may take some seconds. */
@@ -47,6 +61,7 @@ final class FaultFinder implements AutoCloseable {
         }
         case AgentQuestion.ReadRoutes wanted -> routes.read(wanted, containers.last());
         case AgentQuestion.ReadPort wanted -> routes.read(wanted);
+        case AgentQuestion.ReadHost wanted -> host.report(wanted);
       };
     } catch (IOException | RuntimeException e) {
       return new AgentAnswer.Unable(String.valueOf(e.getMessage()));

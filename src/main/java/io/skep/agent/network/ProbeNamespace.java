@@ -1,14 +1,15 @@
 package io.skep.agent.network;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
  * A network namespace that this process alone uses, as each container has one. What arrives in it
@@ -19,10 +20,21 @@ final class ProbeNamespace implements AutoCloseable {
   /** From {@code linux/sched.h}. */
   private static final int CLONE_NEWNET = 0x40000000;
 
-  private final CompletableFuture<Path> path = new CompletableFuture<>();
-  private final CountDownLatch end = new CountDownLatch(1);
+  // The kernel keeps the namespace of each thread; sockets belong to that of the opening one.
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("network-probes").factory());
+  private final Path file;
 
-  private ProbeNamespace() {}
+  /** Makes an empty namespace; throws if this process may not do that. */
+  ProbeNamespace() throws IOException {
+    try {
+      file = inside(ProbeNamespace::enter);
+    } catch (IOException e) {
+      thread.shutdown();
+      throw e;
+    }
+  }
 
   /** Opens what is used inside. */
   interface Opening<T> {
@@ -32,60 +44,62 @@ final class ProbeNamespace implements AutoCloseable {
   /** Opened sockets with their namespace. */
   record Opened<T>(ProbeNamespace namespace, T sockets) {}
 
-  /**
-   * Makes a namespace and opens sockets in it.
-   *
-   * @throws IllegalStateException if this process may not do that
-   */
+  /** Makes a namespace and opens sockets in it. */
   static <T> Opened<T> open(Opening<T> opening) throws IOException {
     ProbeNamespace namespace = new ProbeNamespace();
-    CompletableFuture<T> sockets = new CompletableFuture<>();
-    // The kernel keeps the namespace of each thread; sockets belong to that of the opening one.
-    Thread.ofPlatform()
-        .daemon()
-        .name("network-probes")
-        .start(
-            () -> {
-              try {
-                enter();
-                namespace.path.complete(Files.readSymbolicLink(Path.of("/proc/thread-self")));
-                sockets.complete(opening.open());
-                namespace.end.await();
-              } catch (Throwable e) {
-                sockets.completeExceptionally(e);
-              }
-            });
     try {
-      return new Opened<>(namespace, sockets.join());
-    } catch (CompletionException e) {
+      return new Opened<>(namespace, namespace.inside(opening));
+    } catch (IOException e) {
       namespace.close();
-      throw new IOException("no network namespace for probes: " + e.getCause(), e.getCause());
+      throw e;
     }
   }
 
-  /** Moves the current thread into a new network namespace. */
-  @SuppressWarnings("restricted")
-  private static void enter() throws Throwable {
-    Linker linker = Linker.nativeLinker();
-    int failed =
-        (int)
-            linker
-                .downcallHandle(
-                    linker.defaultLookup().findOrThrow("unshare"),
-                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT))
-                .invokeExact(CLONE_NEWNET);
-    if (failed != 0) {
-      throw new IllegalStateException("the kernel refused it");
+  /** Opens sockets in it, which any thread may use afterwards. */
+  <T> T inside(Opening<T> opening) throws IOException {
+    try {
+      return thread.submit(opening::open).get();
+    } catch (ExecutionException e) {
+      throw new IOException("no network namespace for probes: " + e.getCause(), e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("given up while probes are prepared");
     }
+  }
+
+  /** Moves the current thread into a new network namespace, and returns the file of that. */
+  private static Path enter() throws IOException {
+    int failed;
+    try {
+      failed = unshare();
+    } catch (Throwable e) {
+      throw new IOException(e);
+    }
+    if (failed != 0) {
+      throw new IOException("the kernel refused it");
+    }
+    Path own = Files.readSymbolicLink(Path.of("/proc/thread-self"));
+    return Path.of("/proc").resolve(own).resolve("ns/net");
+  }
+
+  @SuppressWarnings("restricted")
+  private static int unshare() throws Throwable {
+    Linker linker = Linker.nativeLinker();
+    return (int)
+        linker
+            .downcallHandle(
+                linker.defaultLookup().findOrThrow("unshare"),
+                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT))
+            .invokeExact(CLONE_NEWNET);
   }
 
   /** The file that stands for it, as long as it is open. */
   Path file() {
-    return Path.of("/proc").resolve(path.join()).resolve("ns/net");
+    return file;
   }
 
   @Override
   public void close() {
-    end.countDown();
+    thread.shutdown();
   }
 }

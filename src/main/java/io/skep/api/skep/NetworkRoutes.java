@@ -9,8 +9,8 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.diagnosis.NetworkCheck;
 import io.skep.diagnosis.NetworkFault;
+import io.skep.diagnosis.NetworkReport;
 import io.skep.diagnosis.TraceStep;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -46,18 +46,23 @@ final class NetworkRoutes {
         .thenApply(result -> ApiResponse.json(200, json(result)));
   }
 
-  private static ObjectNode json(NetworkCheck.Result result) {
+  private static ObjectNode json(NetworkReport report) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("nodes", result.nodes());
-    ArrayNode faults = json.putArray("faults");
-    for (NetworkFault fault : result.faults()) {
-      ObjectNode each = faults.addObject().put("from", fault.from());
+    json.put("nodes", report.nodes());
+    add(report.faults(), json.putArray("faults"));
+    add(report.unchecked(), json.putArray("unchecked"));
+    add(report.oldLayout(), json.putArray("oldLayout"));
+    return json;
+  }
+
+  private static void add(List<NetworkFault> findings, ArrayNode json) {
+    for (NetworkFault fault : findings) {
+      ObjectNode each = json.addObject().put("from", fault.from());
       if (!fault.to().isEmpty()) {
         each.put("to", fault.to());
       }
       each.put("problem", fault.problem()).put("remedy", fault.remedy());
     }
-    return json;
   }
 
   private CompletionStage<ApiResponse> trace(ApiRequest request) {

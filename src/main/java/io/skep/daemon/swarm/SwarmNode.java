@@ -25,7 +25,9 @@ import io.skep.daemon.manager.SwarmManager;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
+import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.Frame;
 import io.skep.raft.GroupConfig;
 import java.io.IOException;
@@ -333,6 +335,11 @@ public final class SwarmNode implements AutoCloseable {
   /** What this host lacks to connect its containers to others; empty if nothing. */
   public Optional<String> networkTrouble() {
     return networks.trouble();
+  }
+
+  /** What on this host is in the way of the swarm's networks; may take some seconds. */
+  public AgentAnswer examineHost() throws InterruptedException {
+    return networks.answer(new AgentQuestion.ReadHost("", List.of()));
   }
 
   /** The nodes that the gossip of this one reaches. */

@@ -35,6 +35,9 @@ public sealed interface TaskRejection extends Rejection {
 
   /** A network of the task has no address left for it. */
   record NoAddressLeft(String network, String subnets) implements TaskRejection {
+    /** How the message begins, which a pending task shows as its error. */
+    public static final String BEGINNING = "no address left in ";
+
     @Override
     public Code code() {
       return Code.FAILED_PRECONDITION;
@@ -42,7 +45,7 @@ public sealed interface TaskRejection extends Rejection {
 
     @Override
     public String message() {
-      return "no address left in " + network + ", " + subnets;
+      return BEGINNING + network + ", " + subnets;
     }
   }
 }

@@ -1,0 +1,166 @@
+package io.skep.agent.network;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Rules on the host that are not Skep's, and that judge a packet on their own: what one of them
+ * drops, no other can let pass.
+ *
+ * @param place a table of nftables, such as {@code inet filter}, or a program, such as {@code
+ *     ip6tables-legacy}
+ * @param rules in the form in which that program loads them
+ */
+record Firewall(Kind kind, String place, String rules) {
+  /** Prints what {@link #parse} reads. */
+  static final String SCRIPT =
+      """
+      nft list tables | while read -r _ family name; do
+        case "$family:$name" in
+          *:skep | *:skep_*) ;;
+          ip:* | ip6:* | inet:*) echo "@ $family $name"; nft -s list table "$family" "$name" ;;
+        esac
+      done
+      for ip in ip ip6; do
+        echo "@ ${ip}tables-nft"; ${ip}tables-nft-save
+        if grep -qs . /proc/net/${ip}_tables_names; then
+          echo "@ ${ip}tables-legacy"; ${ip}tables-legacy-save
+        fi
+      done
+      """;
+
+  private static final Pattern BASE_CHAIN =
+      Pattern.compile("chain (\\S+) \\{\\s+(?:comment .*\\s+)?type (\\w+) hook (\\w+) ");
+
+  /** A device by its number, which cannot be loaded where the device is missing. */
+  private static final Pattern NUMBERED = Pattern.compile("\\b([io]if) ((?:!= )?(?:\"|\\{ \"))");
+
+  /** A ban by a list of ipset, as fail2ban writes it. The list is not in the rules. */
+  private static final Pattern BAN =
+      Pattern.compile("-A .*-m set --match-set .* -j (DROP|REJECT)\\b.*");
+
+  /** Who keeps the rules, which decides the syntax of changes. */
+  enum Kind {
+    NFTABLES,
+    IPTABLES,
+    UFW,
+    FIREWALLD
+  }
+
+  static List<Firewall> parse(String printed) {
+    Map<String, String> parts = new LinkedHashMap<>();
+    for (String part : printed.split("(?m)^@ ")) {
+      String[] titled = part.split("\n", 2);
+      if (titled.length == 2 && !titled[1].isBlank()) {
+        parts.put(titled[0], titled[1]);
+      }
+    }
+    List<Firewall> all = new ArrayList<>();
+    parts.forEach(
+        (place, text) -> {
+          if (!place.contains(" ")) {
+            all.add(ofProgram(place, text, parts));
+          } else if (!isOfIptables(place, parts)) {
+            all.add(ofTable(place, text));
+          }
+        });
+    return all.stream().filter(each -> !each.rules().isBlank()).toList();
+  }
+
+  /** Whether iptables-nft has printed all that is in this table of nftables. */
+  private static boolean isOfIptables(String table, Map<String, String> parts) {
+    String[] words = table.split(" ", 2);
+    return parts
+            .getOrDefault(words[0] + "tables-nft", "")
+            .lines()
+            .anyMatch(("*" + words[1])::equals)
+        && BASE_CHAIN
+            .matcher(parts.getOrDefault(table, ""))
+            .results()
+            .allMatch(chain -> chain.group(1).equals(chain.group(3).toUpperCase(Locale.ROOT)));
+  }
+
+  private static Firewall ofTable(String table, String text) {
+    // A table with an owner would end with the program that loads it.
+    String rules =
+        NUMBERED.matcher(text).replaceAll("$1name $2").replaceAll("(?m)^\\s*flags owner.*\n", "");
+    return new Firewall(
+        table.endsWith(" firewalld") ? Kind.FIREWALLD : Kind.NFTABLES, table, rules);
+  }
+
+  private static Firewall ofProgram(String program, String text, Map<String, String> parts) {
+    StringBuilder rules = new StringBuilder();
+    boolean own = true;
+    for (String line : text.lines().toList()) {
+      if (line.startsWith("*") && program.endsWith("-nft")) {
+        own = isOfIptables(program.replace("tables-nft", " ") + line.substring(1), parts);
+      }
+      if (own && !line.startsWith("#") && !BAN.matcher(line).matches()) {
+        rules.append(line.replaceFirst("^(:.*) \\[\\d+:\\d+]$", "$1 [0:0]")).append('\n');
+      }
+    }
+    Kind kind =
+        text.matches("(?s).*\n:ufw6?-user-input .*")
+            ? Kind.UFW
+            : text.contains("\n:INPUT_ZONES ") ? Kind.FIREWALLD : Kind.IPTABLES;
+    return new Firewall(kind, program, rules.toString());
+  }
+
+  /** Whether it is a table of nftables, and not the rules of a program of iptables. */
+  boolean isTable() {
+    return place.contains(" ");
+  }
+
+  /** Its name for people. */
+  String name() {
+    return switch (kind) {
+      case NFTABLES -> "the nftables table " + place;
+      case IPTABLES -> place;
+      case UFW -> "ufw";
+      case FIREWALLD -> "firewalld";
+    };
+  }
+
+  /** Whether any of its rules or policies stops packets. */
+  boolean stopsAny() {
+    return Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b").matcher(rules).find();
+  }
+
+  /** Whether it leaves packets to a program, which a copy of its rules would lack. */
+  boolean asksAProgram() {
+    return Pattern.compile("(?m)-j (NF)?QUEUE\\b|\\squeue( (to|num|flags|bypass)\\b|$)")
+        .matcher(rules)
+        .find();
+  }
+
+  /** The names of a table's chains that filter at a hook, such as {@code forward}. */
+  List<String> chainsAt(String hook) {
+    return BASE_CHAIN
+        .matcher(rules)
+        .results()
+        .filter(chain -> chain.group(2).equals("filter") && chain.group(3).equals(hook))
+        .map(chain -> chain.group(1))
+        .toList();
+  }
+
+  /** The program that loads {@link #rules} and {@link #withoutRules} from its input. */
+  String loader() {
+    return isTable() ? "nft -f -" : place + "-restore";
+  }
+
+  /** What takes its rules away again. */
+  String withoutRules() {
+    return isTable()
+        ? "table %s\ndelete table %s\n".formatted(place, place)
+        : rules
+            .lines()
+            .filter(line -> line.matches("[*:].*|COMMIT"))
+            .map(line -> line.replace(" DROP ", " ACCEPT "))
+            .collect(Collectors.joining("\n", "", "\n"));
+  }
+}

@@ -1,0 +1,104 @@
+package io.skep.agent.network;
+
+import io.skep.agent.network.FirewallProbe.Way;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Sends probes through copies of a host's firewalls: first through all, then the lost ones through
+ * each alone, and last through all with the rules that should help.
+ */
+final class FirewallCheck {
+  /** New devices may need a moment, after which TCP repeats its first packet. */
+  private static final Duration WITHOUT_FIREWALL = Duration.ofSeconds(2);
+
+  /** The kernel passes a probe on while it is sent, so a lost one needs no long wait. */
+  private static final Duration WITH_FIREWALL = Duration.ofMillis(300);
+
+  private FirewallCheck() {}
+
+  static FirewallResults of(List<Firewall> firewalls, List<FirewallProbe> planned)
+      throws IOException, InterruptedException {
+    try (ProbeHost host = ProbeHost.of(planned)) {
+      List<FirewallProbe> masqueraded =
+          planned.stream().filter(probe -> probe.way() == Way.MASQUERADED).toList();
+      List<FirewallProbe> probes = new ArrayList<>(planned);
+      probes.removeAll(masqueraded);
+      probes.retainAll(working(host, probes));
+      List<Firewall> loaded = new ArrayList<>();
+      List<String> unchecked = new ArrayList<>();
+      for (Firewall firewall : firewalls) {
+        String errors =
+            firewall.asksAProgram() ? "it leaves packets to a program" : host.load(firewall);
+        if (errors.isEmpty()) {
+          loaded.add(firewall);
+        } else {
+          host.unload(firewall);
+          unchecked.add(
+              firewall.name() + " was not checked: " + errors.lines().findFirst().orElse(""));
+        }
+      }
+      List<FirewallProbe> blocked =
+          FirewallProbePlan.blocked(probes, host.passing(probes, WITH_FIREWALL));
+      Map<Firewall, List<FirewallProbe>> stoppers = stoppers(host, loaded, blocked);
+      Set<FirewallProbe> helped = new HashSet<>();
+      if (!blocked.isEmpty()) {
+        for (Map.Entry<Firewall, List<FirewallProbe>> each : stoppers.entrySet()) {
+          host.change(FirewallCommands.direct(each.getKey(), each.getValue()));
+        }
+        helped.addAll(host.passing(blocked, WITH_FIREWALL));
+      }
+      // Only a packet that leaves shows its address, and a missing firewall may be what changes it.
+      List<FirewallProbe> bare = new ArrayList<>();
+      if (unchecked.isEmpty()
+          && blocked.stream()
+              .filter(probe -> probe.way() == Way.OUTBOUND)
+              .allMatch(helped::contains)) {
+        bare.addAll(masqueraded);
+        bare.removeAll(host.passing(masqueraded, WITH_FIREWALL));
+      }
+      return new FirewallResults(loaded, blocked, stoppers, helped, bare, unchecked);
+    }
+  }
+
+  /** The probes that pass without any firewall; the others would prove nothing. */
+  static Set<FirewallProbe> working(ProbeHost host, List<FirewallProbe> probes) throws IOException {
+    Set<FirewallProbe> passed = new HashSet<>(host.passing(probes, WITH_FIREWALL));
+    List<FirewallProbe> late = probes.stream().filter(probe -> !passed.contains(probe)).toList();
+    if (!late.isEmpty()) {
+      passed.addAll(host.passing(late, WITHOUT_FIREWALL));
+      passed.addAll(host.passing(late, WITH_FIREWALL));
+    }
+    return passed;
+  }
+
+  /** The probes that each firewall stops on its own. All are loaded before and afterwards. */
+  private static Map<Firewall, List<FirewallProbe>> stoppers(
+      ProbeHost host, List<Firewall> loaded, List<FirewallProbe> blocked)
+      throws IOException, InterruptedException {
+    Map<Firewall, List<FirewallProbe>> stoppers = new LinkedHashMap<>();
+    if (blocked.isEmpty()) {
+      return stoppers;
+    }
+    List<Firewall> suspects = loaded.stream().filter(Firewall::stopsAny).toList();
+    for (Firewall firewall : suspects) {
+      host.unload(firewall);
+    }
+    for (Firewall firewall : suspects) {
+      host.load(firewall);
+      Set<FirewallProbe> passed = host.passing(blocked, WITH_FIREWALL);
+      stoppers.put(firewall, blocked.stream().filter(probe -> !passed.contains(probe)).toList());
+      host.unload(firewall);
+    }
+    for (Firewall firewall : suspects) {
+      host.load(firewall);
+    }
+    return stoppers;
+  }
+}

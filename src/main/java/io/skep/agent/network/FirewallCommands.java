@@ -1,0 +1,142 @@
+package io.skep.agent.network;
+
+import static io.skep.agent.network.FirewallOpening.quoted;
+
+import io.skep.agent.network.Firewall.Kind;
+import io.skep.model.spec.Ipv4Block;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the commands that let probes pass a firewall, in that firewall's own syntax. */
+final class FirewallCommands {
+  private final HostDevices host;
+
+  FirewallCommands(HostDevices host) {
+    this.host = host;
+  }
+
+  /** The commands for people. */
+  List<String> opening(Firewall firewall, Collection<FirewallProbe> probes) {
+    return switch (firewall.kind()) {
+      case NFTABLES, IPTABLES -> direct(firewall, probes);
+      case UFW -> rules(firewall, probes).map(FirewallOpening::forUfw).toList();
+      case FIREWALLD ->
+          probes.stream().flatMap(probe -> ofFirewalld(firewall, probe)).distinct().toList();
+    };
+  }
+
+  /** Commands with that effect which need only the kernel's tools, for a copy of the firewall. */
+  static List<String> direct(Firewall firewall, Collection<FirewallProbe> probes) {
+    if (!firewall.isTable()) {
+      return rules(firewall, probes)
+          .map(
+              rule ->
+                  "%s -I %s %s"
+                      .formatted(
+                          firewall.place(), chain(firewall, rule.hook()), rule.forIptables()))
+          .toList();
+    }
+    String script =
+        rules(firewall, probes)
+            .flatMap(
+                rule ->
+                    firewall.chainsAt(rule.hook()).stream()
+                        .map(
+                            chain ->
+                                "insert rule %s %s %s"
+                                    .formatted(firewall.place(), chain, rule.forNftables())))
+            .collect(Collectors.joining("; "));
+    return script.isEmpty() ? List.of() : List.of("nft " + quoted(script));
+  }
+
+  private static Stream<FirewallOpening> rules(
+      Firewall firewall, Collection<FirewallProbe> probes) {
+    return probes.stream()
+        .flatMap(probe -> FirewallOpening.of(probe, firewall.kind() != Kind.UFW).stream())
+        .distinct();
+  }
+
+  private static String chain(Firewall firewall, String hook) {
+    if (firewall.kind() == Kind.UFW) {
+      return (firewall.place().startsWith("ip6") ? "ufw6-user-" : "ufw-user-") + hook;
+    }
+    // The engine moves its own chains to the top of FORWARD again and again.
+    return hook.equals("forward") && firewall.rules().contains("-A FORWARD -j DOCKER-USER\n")
+        ? "DOCKER-USER"
+        : hook.toUpperCase(Locale.ROOT);
+  }
+
+  private Stream<String> ofFirewalld(Firewall firewall, FirewallProbe probe) {
+    return switch (probe.way()) {
+      case OVERLAY -> host.overlays().stream().flatMap(bridge -> trusted(bridge.name()));
+      case OUTBOUND, MASQUERADED -> trusted(probe.from().device());
+      case FROM_TUNNEL -> trusted(Tunnel.DEVICE);
+      case UNDERLAY ->
+          lasting(
+              zone(firewall, probe.from().device())
+                  + "--add-rich-rule='rule family=%s source address=%s port port=%d protocol=udp accept'"
+                      .formatted(
+                          probe.from().isIpv6() ? "ipv6" : "ipv4",
+                          probe.from().address(),
+                          probe.to().port()));
+      // No zone stops these; a policy or a setting of the operator's does.
+      case MESH, MESH_ARRIVING, INTO_TUNNEL -> Stream.empty();
+    };
+  }
+
+  private static Stream<String> trusted(String device) {
+    return lasting("--zone=trusted --change-interface=" + device);
+  }
+
+  /** Changes the running and the stored rules; a reload would also remove the engine's. */
+  private static Stream<String> lasting(String arguments) {
+    return Stream.of("firewall-cmd " + arguments, "firewall-cmd --permanent " + arguments);
+  }
+
+  /** The option for the zone of a device; empty for the default zone. */
+  private static String zone(Firewall firewall, String device) {
+    String name = Pattern.quote(device);
+    return Pattern.compile(
+            "(?:iifname \""
+                + name
+                + "\" (?:goto|jump) filter_|INPUT_ZONES -i "
+                + name
+                + " -g )IN_(?!policy_)([\\w-]+)")
+        .matcher(firewall.rules())
+        .results()
+        .map(found -> "--zone=" + found.group(1) + " ")
+        .findFirst()
+        .orElse("");
+  }
+
+  /** The commands that give the packets of a bridge's containers the address of the host. */
+  List<String> masquerading(List<Firewall> firewalls, FirewallProbe probe) {
+    String bridge = probe.from().device();
+    String outer = probe.to().device();
+    for (Firewall firewall : firewalls) {
+      if (firewall.kind() == Kind.FIREWALLD) {
+        return lasting(zone(firewall, outer) + "--add-masquerade").toList();
+      }
+    }
+    if (firewalls.stream().anyMatch(firewall -> firewall.kind() == Kind.NFTABLES)) {
+      return List.of(
+          "nft "
+              + quoted(
+                  ("add table ip containers; add chain ip containers postrouting { type nat hook postrouting priority srcnat; };"
+                          + " add rule ip containers postrouting iifname \"%s\" oifname \"%s\" masquerade")
+                      .formatted(bridge, outer)));
+    }
+    Ipv4Block subnet =
+        host.named(bridge)
+            .flatMap(device -> device.cidr(false))
+            .flatMap(Ipv4Block::parse)
+            .orElseThrow();
+    return List.of(
+        "iptables -t nat -A POSTROUTING -s %s -o %s -j MASQUERADE"
+            .formatted(subnet, quoted(outer)));
+  }
+}

@@ -1,0 +1,133 @@
+package io.skep.agent.network;
+
+import io.skep.agent.network.FirewallProbe.Way;
+import io.skep.protocol.AgentQuestion.Sender;
+import io.skep.protocol.HostReport.Blocked;
+import io.skep.protocol.HostReport.ClosedPort;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a {@link FirewallCheck} has found.
+ *
+ * @param firewalls those that were probed
+ * @param blocked the probes that they stop together
+ * @param stoppers those of them that each stops alone
+ * @param helped those of them that pass with the rules of {@link FirewallCommands}
+ * @param bare the probes that leave the host with the address of their container
+ * @param unchecked why other firewalls were not probed, in words
+ */
+record FirewallResults(
+    List<Firewall> firewalls,
+    List<FirewallProbe> blocked,
+    Map<Firewall, List<FirewallProbe>> stoppers,
+    Set<FirewallProbe> helped,
+    List<FirewallProbe> bare,
+    List<String> unchecked) {
+
+  /** The table that the engine's nftables backend writes anew whenever the engine starts. */
+  private static final String OF_ENGINE = " docker-bridges";
+
+  /** The results of no probes. */
+  static FirewallResults none(List<String> unchecked) {
+    return new FirewallResults(List.of(), List.of(), Map.of(), Set.of(), List.of(), unchecked);
+  }
+
+  /** One finding for each kind of traffic, with a command for all firewalls that stop it. */
+  List<Blocked> findings(FirewallCommands commands) {
+    List<Blocked> findings = new ArrayList<>();
+    blocked.stream()
+        .filter(probe -> probe.way() != Way.UNDERLAY)
+        .collect(
+            Collectors.groupingBy(
+                probe -> traffic(probe.way()), LinkedHashMap::new, Collectors.toList()))
+        .forEach(
+            (traffic, probes) ->
+                findings.add(
+                    new Blocked(
+                        culprits(probes) + " stops " + traffic + details(probes),
+                        command(commands, probes))));
+    if (!bare.isEmpty()) {
+      findings.add(
+          new Blocked(
+              "no rule masquerades what containers send to the outside",
+              bare.stream()
+                  .flatMap(probe -> commands.masquerading(firewalls, probe).stream())
+                  .distinct()
+                  .collect(Collectors.joining(" && "))));
+    }
+    return findings;
+  }
+
+  /** The ports that are closed for other nodes, as far as a command is known to open them. */
+  List<ClosedPort> closedPorts(FirewallCommands commands) {
+    return blocked.stream()
+        .filter(probe -> probe.way() == Way.UNDERLAY)
+        .map(
+            probe ->
+                new ClosedPort(
+                    new Sender(probe.from().address(), probe.to().port()),
+                    command(commands, List.of(probe))))
+        .filter(port -> !port.command().isEmpty())
+        .toList();
+  }
+
+  private static String traffic(Way way) {
+    return switch (way) {
+      case OVERLAY -> "the first packets and names of containers in overlay networks";
+      case OUTBOUND, MASQUERADED -> "what containers send to the outside";
+      case MESH, MESH_ARRIVING -> "connections to published ports";
+      case FROM_TUNNEL, INTO_TUNNEL -> "the traffic of encrypted networks on " + Tunnel.DEVICE;
+      case UNDERLAY -> "the packets of other nodes";
+    };
+  }
+
+  private String details(List<FirewallProbe> probes) {
+    if (!probes.getFirst().isOfMesh()) {
+      return "";
+    }
+    String ports =
+        probes.stream()
+            .map(probe -> probe.to().port() + "/" + probe.protocol())
+            .distinct()
+            .collect(Collectors.joining(", "));
+    boolean onlyIpv6 = probes.stream().allMatch(probe -> probe.to().isIpv6());
+    boolean ofEngine = stopping(probes).stream().anyMatch(each -> each.place().endsWith(OF_ENGINE));
+    return " ("
+        + ports
+        + (onlyIpv6 ? ", over IPv6" : "")
+        + ")"
+        + (ofEngine ? "; the engine's nftables backend forgets added rules when it restarts" : "");
+  }
+
+  private List<Firewall> stopping(List<FirewallProbe> probes) {
+    return firewalls.stream().filter(firewall -> !stopped(firewall, probes).isEmpty()).toList();
+  }
+
+  private List<FirewallProbe> stopped(Firewall firewall, List<FirewallProbe> probes) {
+    return stoppers.getOrDefault(firewall, List.of()).stream().filter(probes::contains).toList();
+  }
+
+  private String culprits(List<FirewallProbe> probes) {
+    String names =
+        stopping(probes).stream()
+            .map(Firewall::name)
+            .distinct()
+            .collect(Collectors.joining(", as well as "));
+    return names.isEmpty() ? "a firewall" : names.contains(",") ? names + "," : names;
+  }
+
+  /** Empty unless the command has helped in the copy. */
+  private String command(FirewallCommands commands, List<FirewallProbe> probes) {
+    return helped.containsAll(probes)
+        ? stopping(probes).stream()
+            .flatMap(firewall -> commands.opening(firewall, stopped(firewall, probes)).stream())
+            .distinct()
+            .collect(Collectors.joining(" && "))
+        : "";
+  }
+}

@@ -1,0 +1,131 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.OverlayNames;
+import io.skep.model.NodeId;
+import io.skep.protocol.AgentQuestion.ReadHost;
+import io.skep.protocol.HostReport;
+import io.skep.protocol.HostReport.OldNetwork;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.OverlayNetwork;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/** Finds what on this host is in the way of the swarm's networks. Thread-safe. */
+final class HostReading {
+  /** Longer than the node needs to repeat a round, or to add its rules for a new bridge. */
+  private static final Duration SECOND_LOOK = Duration.ofMillis(1500);
+
+  private final Shell shell = new Shell();
+  private final ReentrantLock turn = new ReentrantLock(true);
+  private final NodeId self;
+  private final LocalContainers containers;
+  private final Supplier<String> problem;
+  private final Supplier<NetworkState> state;
+  private final Supplier<List<String>> heldPorts;
+
+  /** What is probed. Equal ones have equal results. */
+  private record Subject(
+      HostDevices devices, List<Firewall> firewalls, List<FirewallProbe> probes) {}
+
+  /** See {@link FaultFinder#watch}. */
+  HostReading(
+      NodeId self,
+      LocalContainers containers,
+      Supplier<String> problem,
+      Supplier<NetworkState> state,
+      Supplier<List<String>> heldPorts) {
+    this.self = self;
+    this.containers = containers;
+    this.problem = problem;
+    this.state = state;
+    this.heldPorts = heldPorts;
+  }
+
+  /** Looks at the host. What it finds must still be there a moment later. */
+  HostReport report(ReadHost question) throws IOException, InterruptedException {
+    turn.lockInterruptibly();
+    try {
+      Subject subject = subject(question);
+      FirewallResults results = probe(subject);
+      String why = problem.get();
+      if (!why.isEmpty()
+          || !results.blocked().isEmpty()
+          || !results.bare().isEmpty()
+          || !results.unchecked().isEmpty()) {
+        Thread.sleep(SECOND_LOOK);
+        why = problem.get();
+        Subject later = subject(question);
+        if (!later.firewalls().equals(subject.firewalls())
+            || !later.probes().equals(subject.probes())) {
+          subject = later;
+          results = probe(later);
+        }
+      }
+      FirewallCommands commands = new FirewallCommands(subject.devices());
+      return new HostReport(
+          why,
+          heldPorts.get(),
+          results.findings(commands),
+          results.closedPorts(commands),
+          results.unchecked(),
+          oldNetworks(subject.devices(), state.get().networks().values(), containers.last()));
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private Subject subject(ReadHost question) throws IOException, InterruptedException {
+    NetworkState now = state.get();
+    // In a swarm without networks, managers tell a node nothing, not even of itself.
+    Peer own =
+        now.node(self.value()).orElse(new Peer(self.value(), "", question.address(), 0, false, ""));
+    HostDevices devices = HostDevices.parse(shell.run(HostDevices.SCRIPT).text());
+    List<Firewall> firewalls = Firewall.parse(shell.run(Firewall.SCRIPT).text());
+    return new Subject(
+        devices, firewalls, FirewallProbePlan.of(devices, now, own, question.unheard(), firewalls));
+  }
+
+  private static FirewallResults probe(Subject subject) throws InterruptedException {
+    try {
+      return subject.probes().isEmpty()
+          ? FirewallResults.none(List.of())
+          : FirewallCheck.of(subject.firewalls(), subject.probes());
+    } catch (IOException e) {
+      return FirewallResults.none(List.of("its firewalls were not checked: " + e.getMessage()));
+    }
+  }
+
+  /** The networks whose bridge has an IPv4 address on the host, by name. */
+  static List<OldNetwork> oldNetworks(
+      HostDevices devices, Collection<OverlayNetwork> networks, List<NetworkedContainer> running) {
+    return networks.stream()
+        .filter(
+            network ->
+                devices
+                    .named(OverlayNames.bridge(network.vxlan()))
+                    .flatMap(bridge -> bridge.address(false))
+                    .isPresent())
+        .sorted(Comparator.comparing(OverlayNetwork::name))
+        .map(
+            network ->
+                new OldNetwork(
+                    network.name(), names(running, network, false), names(running, network, true)))
+        .toList();
+  }
+
+  private static List<String> names(
+      List<NetworkedContainer> running, OverlayNetwork network, boolean plain) {
+    return running.stream()
+        .filter(
+            each -> each.addresses().containsKey(network.id()) && each.task().isEmpty() == plain)
+        .map(each -> plain ? each.name() : each.name().replace("." + each.task(), ""))
+        .sorted()
+        .toList();
+  }
+}

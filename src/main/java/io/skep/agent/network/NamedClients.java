@@ -1,0 +1,65 @@
+package io.skep.agent.network;
+
+import io.skep.model.spec.IpBlock;
+import io.skep.model.spec.Ipv4Block;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the senders that firewalls name, and to which they may restrict a published port. */
+final class NamedClients {
+  private static final int MOST = 6;
+  private static final Pattern SOURCES =
+      Pattern.compile("(?: -s|saddr(?: !=)?|elements =) (\\{[^}]*}|\\S+)");
+  private static final Pattern ADDRESS =
+      Pattern.compile("[0-9]+(?:\\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+");
+  private static final Pattern NARROW = Pattern.compile("[^/]*|[^:]*/3[12]|.*/12[78]");
+
+  private NamedClients() {}
+
+  /**
+   * Returns an address from each of the first blocks.
+   *
+   * @param gateways the host's IPv4 addresses in bridges; a block with one is meant for containers
+   */
+  static List<String> of(List<Firewall> firewalls, boolean ipv6, List<String> gateways) {
+    return firewalls.stream()
+        .filter(Firewall::stopsAny)
+        .flatMap(firewall -> SOURCES.matcher(firewall.rules()).results())
+        .flatMap(found -> Stream.of(found.group(1).split("[{},\\s-]+")))
+        .filter(block -> block.contains(":") == ipv6)
+        .filter(block -> gateways.stream().noneMatch(gateway -> contains(block, gateway)))
+        .flatMap(block -> client(block).stream())
+        .distinct()
+        .limit(MOST)
+        .toList();
+  }
+
+  private static boolean contains(String block, String address) {
+    return Ipv4Block.parse(block)
+        .filter(parsed -> parsed.contains(Ipv4Block.address(address).orElse(0L)))
+        .isPresent();
+  }
+
+  private static Optional<String> client(String block) {
+    int place = NARROW.matcher(block).matches() ? 0 : 2;
+    return literal(HostDevices.bare(block))
+        .map(InetAddress::ofLiteral)
+        .filter(first -> !first.isAnyLocalAddress() && !first.isLoopbackAddress())
+        .filter(first -> !first.isLinkLocalAddress() && !first.isMulticastAddress())
+        .map(first -> IpBlock.text(IpBlock.plus(first.getAddress(), place)));
+  }
+
+  /** Returns an address as the kernel writes it; empty for any other word. */
+  static Optional<String> literal(String word) {
+    try {
+      return ADDRESS.matcher(word).matches()
+          ? Optional.of(IpBlock.text(InetAddress.ofLiteral(word).getAddress()))
+          : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}

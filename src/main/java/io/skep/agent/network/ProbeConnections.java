@@ -1,0 +1,138 @@
+package io.skep.agent.network;
+
+import io.skep.agent.network.FirewallProbe.End;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.ProtocolFamily;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/** One try of some probes in a {@link ProbeHost}: their clients and their servers. */
+final class ProbeConnections implements Closeable {
+  private static final int BACKLOG = 1024;
+
+  private final Function<End, ProbeNamespace> namespaces;
+  private final Selector selector = Selector.open();
+  private final List<Closeable> opened = new ArrayList<>();
+  private final Set<String> servers = new HashSet<>();
+
+  /** A datagram holds the place of its probe in this list. */
+  private final List<FirewallProbe> probes = new ArrayList<>();
+
+  private final Set<FirewallProbe> passed = new HashSet<>();
+  private int refused;
+
+  ProbeConnections(Function<End, ProbeNamespace> namespaces) throws IOException {
+    this.namespaces = namespaces;
+  }
+
+  /** Sends the first packet of a probe, from this port. */
+  void begin(FirewallProbe probe, int port) throws IOException {
+    probes.add(probe);
+    serve(probe);
+    End from = probe.from();
+    SocketAddress to = probe.to().socket(probe.to().port());
+    try {
+      if (probe.protocol().equals("tcp")) {
+        SocketChannel client = open(from, () -> SocketChannel.open(family(from)));
+        client.setOption(StandardSocketOptions.SO_LINGER, 0).bind(from.socket(port));
+        if (client.connect(to)) {
+          passed.add(probe);
+        } else {
+          client.register(selector, SelectionKey.OP_CONNECT, probe);
+        }
+      } else {
+        DatagramChannel client = open(from, () -> DatagramChannel.open(family(from)));
+        client.bind(from.socket(port)).register(selector, SelectionKey.OP_READ, probe);
+        client.send(ByteBuffer.allocate(Integer.BYTES).putInt(0, probes.size() - 1), to);
+      }
+    } catch (SocketException byFirewall) {
+      refused++;
+    }
+  }
+
+  /** For TCP nothing has to accept: the kernel answers the first packets by itself. */
+  private void serve(FirewallProbe probe) throws IOException {
+    End at = probe.target();
+    if (!servers.add(probe.protocol() + at)) {
+      return;
+    }
+    if (probe.protocol().equals("tcp")) {
+      open(at, () -> ServerSocketChannel.open(family(at))).bind(at.socket(at.port()), BACKLOG);
+    } else {
+      open(at, () -> DatagramChannel.open(family(at)))
+          .bind(at.socket(at.port()))
+          .register(selector, SelectionKey.OP_READ);
+    }
+  }
+
+  private <T extends SelectableChannel> T open(End at, ProbeNamespace.Opening<T> opening)
+      throws IOException {
+    T channel = namespaces.apply(at).inside(opening);
+    opened.add(channel);
+    channel.configureBlocking(false);
+    return channel;
+  }
+
+  private static ProtocolFamily family(End end) {
+    return end.isIpv6() ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
+  }
+
+  /** Returns the probes that have passed, once nothing has happened for this long. */
+  Set<FirewallProbe> await(Duration quiet) throws IOException {
+    while (passed.size() + refused < probes.size() && selector.select(quiet.toMillis()) > 0) {
+      for (SelectionKey key : selector.selectedKeys()) {
+        try {
+          ready(key);
+        } catch (SocketException byFirewall) {
+          refused++;
+        }
+      }
+      selector.selectedKeys().clear();
+    }
+    return passed;
+  }
+
+  private void ready(SelectionKey key) throws IOException {
+    if (key.attachment() instanceof FirewallProbe probe) {
+      key.cancel();
+      if (!(key.channel() instanceof SocketChannel client) || client.finishConnect()) {
+        passed.add(probe);
+      }
+    } else if (key.channel() instanceof DatagramChannel server) {
+      ByteBuffer data = ByteBuffer.allocate(Integer.BYTES);
+      SocketAddress client = server.receive(data);
+      if (client != null) {
+        FirewallProbe probe = probes.get(data.getInt(0));
+        if (probe.isOneWay()) {
+          passed.add(probe);
+        } else {
+          server.send(data.flip(), client);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    selector.close();
+    for (Closeable each : opened) {
+      each.close();
+    }
+  }
+}
