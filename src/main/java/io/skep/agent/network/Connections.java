@@ -2,13 +2,15 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.KernelReading.TablePlace;
+import io.skep.agent.network.TrackedConnections.Connection;
+import io.skep.model.spec.PortConfig;
 import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
-import io.skep.protocol.OverlayNetwork;
+import java.net.InetAddress;
+import java.util.BitSet;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,137 +20,172 @@ import java.util.Set;
  * it began, so those to endpoints that are gone must be forgotten, or their clients would wait in
  * vain.
  *
- * @param present endpoints that exist
- * @param ready those that take new connections
- * @param silent those whose node has stopped answering
+ * @param targets the addresses in each network; {@link NetworkEngine#MESH} stands for the mesh
+ * @param udpPorts the published UDP ports that a task serves
  */
-record Connections(Set<Target> present, Set<Target> ready, Set<Target> silent) {
+record Connections(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
   /** No connections. */
-  static final Connections NONE = new Connections(Set.of(), Set.of(), Set.of());
+  static final Connections NONE = new Connections(Map.of(), new BitSet());
 
-  /** An address in a network; {@link NetworkEngine#MESH} stands for the routing mesh. */
-  record Target(String network, String address) {}
+  /** What an address stands for. */
+  enum Status {
+    /** An endpoint that takes new connections. */
+    READY,
+    /** One that would, but its node has stopped answering. */
+    SILENT,
+    UNREADY,
+    /** A virtual IP with a ready task. */
+    SERVED
+  }
 
-  static Connections of(NetworkState state, Collection<NetworkedContainer> containers) {
-    Set<String> networks = new HashSet<>();
-    Set<Target> present = new HashSet<>();
-    Set<Target> ready = new HashSet<>();
-    Set<Target> silent = new HashSet<>();
-    for (NetworkedContainer container : containers) {
-      networks.addAll(container.addresses().keySet());
-      TaskEndpoint task = state.tasks().get(container.task());
-      boolean takes = task != null && task.ready();
-      for (Map<String, String> each : List.of(container.addresses(), container.addresses6())) {
-        String address = each.get(NetworkEngine.MESH);
-        if (address != null) {
-          add(new Target(NetworkEngine.MESH, address), takes, present, ready);
+  /** Which connections to an address are forgotten. */
+  enum Ending {
+    ALL,
+    /** Datagrams have no connection that could end by itself, so they move on at once. */
+    DATAGRAMS,
+    /** A silent node may return, so the connections that it has accepted stay. */
+    DATAGRAMS_AND_ATTEMPTS,
+    /** Those that were sent before a service could take them, and would never reach it. */
+    EARLY_DATAGRAMS;
+
+    boolean covers(Connection connection) {
+      boolean udp = connection.protocol() == TrackedConnections.UDP;
+      return switch (this) {
+        case ALL -> true;
+        case DATAGRAMS -> udp;
+        case DATAGRAMS_AND_ATTEMPTS -> udp || !connection.answered();
+        case EARLY_DATAGRAMS -> udp && !connection.translated();
+      };
+    }
+  }
+
+  /** Returns them as they are after these. */
+  Connections next(Endpoints endpoints, Collection<NetworkedContainer> containers) {
+    NetworkState state = endpoints.state();
+    Map<String, Map<String, Status>> next = new HashMap<>();
+    containers.forEach(
+        each -> each.addresses().keySet().forEach(id -> next.putIfAbsent(id, new HashMap<>())));
+    for (TaskEndpoint task : state.tasks().values()) {
+      Peer node = state.nodes().get(task.node());
+      if (node != null && !node.down()) {
+        Status status = task.ready() ? status(node) : Status.UNREADY;
+        task.addresses().forEach((id, address) -> put(next, endpoints, id, address, status));
+      }
+    }
+    BitSet udp = new BitSet();
+    for (ServiceEndpoint service : state.services().values()) {
+      if (!endpoints.of(service.id()).isEmpty()) {
+        service.virtualIps().forEach((id, vip) -> put(next, endpoints, id, vip, Status.SERVED));
+        for (PortConfig port : service.ports()) {
+          if ("udp".equalsIgnoreCase(port.protocol())) {
+            udp.set((int) port.publishedPort());
+          }
         }
       }
     }
-    for (TaskEndpoint task : state.tasks().values()) {
-      Peer node = state.nodes().get(task.node());
-      for (Map.Entry<String, String> each : task.addresses().entrySet()) {
-        if (networks.contains(each.getKey()) && node != null && !node.down()) {
-          Set<Target> taking = node.silent() ? silent : ready;
-          add(new Target(each.getKey(), each.getValue()), task.ready(), present, taking);
-          OverlayNetwork network = state.networks().get(each.getKey());
-          String ipv6 = network == null ? "" : OverlayNames.ipv6(network.pools(), each.getValue());
-          if (!ipv6.isEmpty()) {
-            add(new Target(each.getKey(), ipv6), task.ready(), present, taking);
-          }
+    next.put(NetworkEngine.MESH, mesh(state, containers));
+    return new Connections(next, udp);
+  }
+
+  private static Status status(Peer node) {
+    return node.silent() ? Status.SILENT : Status.READY;
+  }
+
+  private static void put(
+      Map<String, Map<String, Status>> all,
+      Endpoints endpoints,
+      String network,
+      String address,
+      Status status) {
+    Map<String, Status> targets = all.get(network);
+    if (targets != null) {
+      targets.put(address, status);
+      String ipv6 = endpoints.ipv6(network, address);
+      if (!ipv6.isEmpty()) {
+        targets.put(ipv6, status);
+      }
+    }
+  }
+
+  private Map<String, Status> mesh(NetworkState state, Collection<NetworkedContainer> containers) {
+    Map<String, Status> before = targets.getOrDefault(NetworkEngine.MESH, Map.of());
+    Map<String, Status> mesh = new HashMap<>();
+    for (NetworkedContainer container : containers) {
+      TaskEndpoint task = state.tasks().get(container.task());
+      boolean publishes = state.publishes(container.task());
+      for (Map<String, String> each : List.of(container.addresses(), container.addresses6())) {
+        String address = each.get(NetworkEngine.MESH);
+        // The task of a removed service keeps its connections while it stops.
+        if (address != null && (publishes || before.containsKey(address))) {
+          mesh.put(address, task != null && task.ready() ? Status.READY : Status.UNREADY);
         }
       }
     }
     for (Peer node : state.nodes().values()) {
       if (!node.down()) {
-        int number = node.number();
-        Set<Target> taking = node.silent() ? silent : ready;
-        add(new Target(NetworkEngine.MESH, MeshAddresses.ipv4(number)), true, present, taking);
-        add(new Target(NetworkEngine.MESH, MeshAddresses.ipv6(number)), true, present, taking);
+        mesh.put(MeshAddresses.ipv4(node.number()), status(node));
+        mesh.put(MeshAddresses.ipv6(node.number()), status(node));
       }
     }
-    return new Connections(present, ready, silent);
+    return mesh;
   }
 
-  private static void add(Target target, boolean takes, Set<Target> present, Set<Target> ready) {
-    present.add(target);
-    if (takes) {
-      ready.add(target);
+  /** Returns which connections in these networks end, as things have changed since before. */
+  Map<InetAddress, Ending> endingSince(Connections before, Collection<String> networks) {
+    Map<InetAddress, Ending> ending = new HashMap<>();
+    for (String network : networks) {
+      Map<String, Status> old = before.targets.get(network);
+      Map<String, Status> now = targets.get(network);
+      if (old == null || now == null) {
+        continue;
+      }
+      old.forEach(
+          (address, was) -> {
+            Status is = now.get(address);
+            if (is == null && was != Status.SERVED) {
+              ending.put(InetAddress.ofLiteral(address), Ending.ALL);
+            } else if (was == Status.READY && is != was) {
+              Ending which = is == Status.SILENT ? Ending.DATAGRAMS_AND_ATTEMPTS : Ending.DATAGRAMS;
+              ending.put(InetAddress.ofLiteral(address), which);
+            }
+          });
+      now.forEach(
+          (address, is) -> {
+            if (is == Status.SERVED && old.get(address) != is) {
+              ending.put(InetAddress.ofLiteral(address), Ending.EARLY_DATAGRAMS);
+            }
+          });
     }
+    return ending;
   }
 
   /**
-   * Returns commands that end connections to what was there before and is gone now. Datagrams have
-   * no connection that could end by itself, so they move on as soon as an endpoint is not ready.
-   * Connections to a silent node stay, as it may return; those that it has not accepted yet move
-   * on.
+   * Makes the kernel forget the connections that end.
+   *
+   * @param namespaces the overlay networks of each namespace, by a process in it
    */
-  String endingSince(Connections before, Collection<NetworkedContainer> containers) {
-    StringBuilder script = new StringBuilder();
-    for (Target target : before.present) {
-      if (!present.contains(target)) {
-        end(target, "", containers, script);
-      }
-    }
-    for (Target target : before.ready) {
-      if (!ready.contains(target) && present.contains(target)) {
-        end(target, "-p udp ", containers, script);
-        if (silent.contains(target)) {
-          end(target, "-p tcp --state SYN_SENT ", containers, script);
-        }
-      }
-    }
-    return script.toString();
+  void forgetSince(Connections before, Map<Long, Set<String>> namespaces) {
+    BitSet opened = (BitSet) udpPorts.clone();
+    opened.andNot(before.udpPorts);
+    forget(0, endingSince(before, Set.of(NetworkEngine.MESH)), opened);
+    Map<Set<String>, Map<InetAddress, Ending>> known = new HashMap<>();
+    namespaces.forEach(
+        (pid, networks) ->
+            forget(
+                pid,
+                known.computeIfAbsent(networks, key -> endingSince(before, key)),
+                new BitSet()));
   }
 
-  private static void end(
-      Target target, String which, Collection<NetworkedContainer> all, StringBuilder script) {
-    String version = target.address().contains(":") ? "-f ipv6 " : "";
-    String command = "conntrack -D " + version + which + "--reply-src " + target.address() + QUIET;
-    if (target.network().equals(NetworkEngine.MESH)) {
-      script.append(command);
-    } else {
-      for (NetworkedContainer container : all) {
-        if (container.addresses().containsKey(target.network())) {
-          script.append(new TablePlace(container.pid(), "").in(command));
-        }
-      }
+  private static void forget(long pid, Map<InetAddress, Ending> ending, BitSet opened) {
+    if (!ending.isEmpty() || !opened.isEmpty()) {
+      TrackedConnections.forget(
+          pid,
+          each -> {
+            Ending which = ending.get(each.server());
+            return (which != null && which.covers(each))
+                || (opened.get(each.port()) && Ending.EARLY_DATAGRAMS.covers(each));
+          });
     }
-  }
-
-  private static final String QUIET = " >/dev/null 2>&1\n";
-
-  /**
-   * Returns commands that let go of datagrams which were sent before a service could take them:
-   * their sender would otherwise never reach it.
-   */
-  static String newlyReachable(TablePlace place, Ruleset before, Ruleset now) {
-    StringBuilder script = new StringBuilder();
-    if (place.pid() > 0 && before.equals(Ruleset.NONE)) {
-      return ""; // The container has just started, or its table is written again.
-    }
-    for (String port : added("published", before, now)) {
-      if (port.startsWith("udp . ")) {
-        String number = port.substring("udp . ".length());
-        script.append("conntrack -D -p udp --orig-port-dst ").append(number).append(QUIET);
-      }
-    }
-    Set<String> vips = added("vips", before, now);
-    if (!vips.isEmpty()) {
-      String all = String.join(" ", vips);
-      script.append(
-          place.in(
-              "sh -c 'for vip in "
-                  + all
-                  + "; do conntrack -D -p udp --orig-dst $vip; done'"
-                  + QUIET));
-    }
-    return script.toString();
-  }
-
-  private static Set<String> added(String map, Ruleset before, Ruleset now) {
-    Set<String> added = new HashSet<>(now.elements().getOrDefault(map, Ruleset.EMPTY).keySet());
-    added.removeAll(before.elements().getOrDefault(map, Ruleset.EMPTY).keySet());
-    return added;
   }
 }

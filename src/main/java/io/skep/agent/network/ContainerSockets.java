@@ -2,6 +2,10 @@ package io.skep.agent.network;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -9,6 +13,14 @@ import java.util.concurrent.Executors;
 
 /** Opens sockets in the network namespace of a container. Any thread can use them afterwards. */
 final class ContainerSockets {
+  private static final ValueLayout INT = ValueLayout.JAVA_INT;
+  private static final MethodHandle OPEN = Netlink.function("open", INT, ValueLayout.ADDRESS, INT);
+  private static final MethodHandle ENTER = Netlink.function("setns", INT, INT, INT);
+
+  // Constants of the kernel's interface.
+  private static final int CLOSE_ON_EXEC = 0x80000;
+  private static final int NETWORK_NAMESPACE = 0x4000_0000;
+
   /** A platform thread, as the kernel knows no other. */
   private static final ExecutorService VISITOR =
       Executors.newSingleThreadExecutor(
@@ -43,7 +55,18 @@ final class ContainerSockets {
   }
 
   private static void enter(long pid) throws IOException {
-    if (!RuleChanges.enter(pid)) {
+    boolean entered;
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment file = arena.allocateFrom("/proc/" + pid + "/ns/net");
+      int opened = (int) OPEN.invokeExact(file, CLOSE_ON_EXEC);
+      entered = opened >= 0 && (int) ENTER.invokeExact(opened, NETWORK_NAMESPACE) == 0;
+      if (opened >= 0) {
+        Netlink.closeFile(opened);
+      }
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+    if (!entered) {
       throw new IOException("cannot enter the network namespace of process " + pid);
     }
   }

@@ -95,7 +95,6 @@ final class KernelSettings {
     }
     // The kernel removes the rules of a device with it, and does not count that as a change.
     boolean isMeshNew = alignment.creates(MeshAddresses.DEVICE);
-    StringBuilder after = new StringBuilder();
     RulesetChanges edits = new RulesetChanges();
     Map<TablePlace, AppliedTable> tables = new HashMap<>();
     wanted
@@ -112,9 +111,8 @@ final class KernelSettings {
               boolean kept = commands.isEmpty();
               String sum = is.sum(place).isEmpty() ? old.sum() : is.sum(place);
               tables.put(place, new AppliedTable(table, count, kept ? sum : ""));
-              after.append(Connections.newlyReachable(place, old.ruleset(), table));
             });
-    write(alignment.script() + after + removal(wanted, before) + disconnected(wanted));
+    write(alignment.script() + removal(wanted, before) + disconnected(wanted));
     Map<Long, Long> written = alignment.script().isEmpty() ? changes : changes(wanted);
     tables.replaceAll(
         (place, table) ->
@@ -150,7 +148,7 @@ final class KernelSettings {
     return !before.isEmpty() && before.equals(now);
   }
 
-  private static Map<Long, Long> changes(WantedNetworks wanted) throws InterruptedException {
+  private static Map<Long, Long> changes(WantedNetworks wanted) {
     List<Long> pids = wanted.tables().keySet().stream().map(TablePlace::pid).toList();
     return pids.isEmpty() ? Map.of() : RuleChanges.counts(pids);
   }

@@ -73,6 +73,13 @@ record NetworkState(
     return tasks.values().stream().anyMatch(task -> address.equals(task.addresses().get(network)));
   }
 
+  /** Whether the service of a task has ports in the routing mesh. */
+  boolean publishes(String task) {
+    TaskEndpoint known = tasks.get(task);
+    ServiceEndpoint service = known == null ? null : services.get(known.service());
+    return service != null && !service.ports().isEmpty();
+  }
+
   Optional<Peer> node(String id) {
     return Optional.ofNullable(nodes.get(id));
   }

@@ -17,8 +17,11 @@ import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -58,7 +61,6 @@ public final class NodeNetworks implements ContainerNetworks {
   private final NetworkEngine engine;
   private final HostClaim claim;
   private final TunnelKeys keys;
-  private final Shell shell = new Shell();
   private final KernelSettings kernel = new KernelSettings();
   private final PublishedPorts ports = new PublishedPorts();
   private final FaultFinder faults;
@@ -375,11 +377,10 @@ public final class NodeNetworks implements ContainerNetworks {
       }
       before = wanted;
       monitor(!wanted.equals(WantedNetworks.NONE));
-      Connections reachable = Connections.of(now, here);
-      String ending = reachable.endingSince(connections, here);
-      if (!ending.isEmpty()) {
-        shell.run(ending);
-      }
+      Connections reachable = connections.next(endpoints, here);
+      Map<Long, Set<String>> namespaces = new HashMap<>();
+      here.forEach(each -> namespaces.put(each.pid(), Overlays.of(each)));
+      reachable.forgetSince(connections, namespaces);
       connections = reachable;
       names.answer(wanted.names(), endpoints, networks, here);
     }

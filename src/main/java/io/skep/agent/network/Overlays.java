@@ -1,5 +1,7 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -11,6 +13,7 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,5 +90,12 @@ final class Overlays {
   /** Whether the network has a subnet, without which it carries nothing. */
   static boolean isUsable(OverlayNetwork network) {
     return network.pools().stream().anyMatch(IpamPool::ofIpv4);
+  }
+
+  /** The ids of a container's overlay networks. */
+  static Set<String> of(NetworkedContainer container) {
+    Set<String> joined = new HashSet<>(container.addresses().keySet());
+    joined.remove(NetworkEngine.MESH);
+    return joined;
   }
 }

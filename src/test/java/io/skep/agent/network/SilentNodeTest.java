@@ -2,6 +2,7 @@ package io.skep.agent.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.agent.engine.NetworkEngine;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -72,11 +73,12 @@ final class SilentNodeTest {
 
   @Test
   void establishedConnectionsOutlastTheSilence() {
-    Connections silent = Connections.of(swarm.state(), List.of());
-    Connections heard = Connections.of(swarm.heard(3).state(), List.of());
-    assertThat(silent.endingSince(heard, List.of()).lines())
-        .hasSize(4)
-        .allMatch(line -> line.contains("-p udp") || line.contains("--state SYN_SENT"));
-    assertThat(heard.endingSince(silent, List.of())).isEmpty();
+    Connections silent = Connections.NONE.next(new Endpoints(swarm.state()), List.of());
+    Connections heard = silent.next(new Endpoints(swarm.heard(3).state()), List.of());
+
+    assertThat(silent.endingSince(heard, Set.of(NetworkEngine.MESH)).values())
+        .hasSize(2)
+        .containsOnly(Connections.Ending.DATAGRAMS_AND_ATTEMPTS);
+    assertThat(heard.endingSince(silent, Set.of(NetworkEngine.MESH))).isEmpty();
   }
 }

@@ -1,0 +1,105 @@
+package io.skep.agent.network;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes connections from the kernel's table, so that their next packets are routed anew. */
+final class TrackedConnections {
+  /** The number of this protocol. */
+  static final int UDP = 17;
+
+  private static final Logger LOG = LoggerFactory.getLogger(TrackedConnections.class);
+
+  // Constants of the kernel's interface.
+  private static final int GET = 1 << 8 | 1;
+  private static final int DELETE = 1 << 8 | 2;
+  private static final int GET_COUNT = 1 << 8 | 5;
+  private static final int HEADER = 4;
+  private static final int COUNT = 1;
+  private static final int ORIGINAL = 1;
+  private static final int REPLY = 2;
+  private static final int STATUS = 3;
+  private static final int ZONE = 18;
+  private static final int ADDRESSES = 1;
+  private static final int SOURCE = 1;
+  private static final int SOURCE6 = 3;
+  private static final int TRANSPORT = 2;
+  private static final int PROTOCOL = 1;
+  private static final int DESTINATION_PORT = 3;
+  private static final int SEEN_REPLY = 0x2;
+  private static final int TRANSLATED = 0x30;
+
+  private TrackedConnections() {}
+
+  /**
+   * A connection.
+   *
+   * @param server from where replies are expected
+   * @param port to which its client has sent it
+   * @param translated whether a rule has changed an address or port of it
+   */
+  record Connection(
+      int protocol, InetAddress server, int port, boolean answered, boolean translated) {}
+
+  /**
+   * Removes the chosen ones.
+   *
+   * @param pid a process in the network namespace; 0 for that of this thread
+   */
+  static void forget(long pid, Predicate<Connection> chosen) {
+    try (Netlink kernel = Netlink.open(pid, Netlink.NETFILTER)) {
+      // To list even none, the kernel walks the table of all namespaces.
+      AtomicLong count = new AtomicLong(1);
+      kernel.ask(
+          new NetlinkRequest().message(GET_COUNT, 0, new byte[HEADER]),
+          body -> count.set(NetlinkAttributes.behind(HEADER, body).get(COUNT).networkNumber()));
+      List<NetlinkRequest> deletions = new ArrayList<>();
+      if (count.get() > 0) {
+        kernel.ask(
+            new NetlinkRequest().message(GET, NetlinkRequest.ALL, new byte[HEADER]),
+            body -> {
+              NetlinkAttributes entry = NetlinkAttributes.behind(HEADER, body);
+              if (chosen.test(connection(entry))) {
+                deletions.add(deletion(body.get(0), entry));
+              }
+            });
+      }
+      deletions.forEach(each -> delete(kernel, each));
+    } catch (IOException e) {
+      LOG.debug("cannot forget connections beside process {}", pid, e);
+    }
+  }
+
+  private static Connection connection(NetlinkAttributes entry) {
+    NetlinkAttributes transport = entry.get(ORIGINAL).get(TRANSPORT);
+    NetlinkAttributes addresses = entry.get(REPLY).get(ADDRESSES);
+    NetlinkAttributes ipv4 = addresses.get(SOURCE);
+    long status = entry.get(STATUS).networkNumber();
+    return new Connection(
+        (int) transport.get(PROTOCOL).networkNumber(),
+        (ipv4.isEmpty() ? addresses.get(SOURCE6) : ipv4).address(),
+        (int) transport.get(DESTINATION_PORT).networkNumber(),
+        (status & SEEN_REPLY) != 0,
+        (status & TRANSLATED) != 0);
+  }
+
+  private static NetlinkRequest deletion(byte family, NetlinkAttributes entry) {
+    NetlinkRequest request = new NetlinkRequest().message(DELETE, 0, new byte[] {family, 0, 0, 0});
+    request.nested(ORIGINAL, entry.get(ORIGINAL).bytes());
+    return entry.get(ZONE).isEmpty() ? request : request.attribute(ZONE, entry.get(ZONE).bytes());
+  }
+
+  private static void delete(Netlink kernel, NetlinkRequest deletion) {
+    try {
+      kernel.ask(deletion, none -> {});
+    } catch (IOException e) {
+      LOG.trace("a connection has ended by itself", e);
+    }
+  }
+}
