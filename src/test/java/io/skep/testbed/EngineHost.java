@@ -179,7 +179,13 @@ public final class EngineHost implements AutoCloseable {
 
   /** Starts the engine and waits until it responds. */
   public void startEngine() {
+    startEngine(List.of());
+  }
+
+  /** Does the same with further options of {@code dockerd}. */
+  public void startEngine(List<String> options) {
     List<String> command = new ArrayList<>(List.of("dockerd"));
+    command.addAll(options);
     command.addAll(List.of("--data-root", folder + "/docker", "--exec-root", "/run/docker-exec"));
     command.addAll(List.of("--pidfile", "/run/dockerd.pid", "-H", engineUri().toString()));
     command.addAll(List.of("--config-file", folder + "/empty.json"));
