@@ -167,6 +167,15 @@ public final class TestDispatcher implements AutoCloseable {
         .toList();
   }
 
+  /** Returns the errors that were reported for the task, in order and each once. */
+  public List<String> errors(AssignedTask task) {
+    return seen.stream()
+        .filter(report -> report.id().equals(task.id()) && report.status().err() != null)
+        .map(report -> report.status().state() + ": " + report.status().err())
+        .distinct()
+        .toList();
+  }
+
   /** Waits until there are no more heartbeats. */
   public void silence() {
     Duration still = QUICK.heartbeat().multipliedBy(4);
