@@ -46,6 +46,7 @@ final class ExplainNetworkCommand implements Callable<Integer> {
           subnet.path("gateway").asText(),
           subnet.path("free").asLong());
     }
+    answer.path("warnings").forEach(warning -> out.println("Warning: " + warning.asText()));
     Table table = new Table("ADDRESS", "USED BY");
     for (JsonNode user : answer.path("users")) {
       table.add(user.path("address").asText(), user.path("user").asText());

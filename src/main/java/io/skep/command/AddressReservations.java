@@ -1,5 +1,6 @@
 package io.skep.command;
 
+import io.skep.command.admission.FormatRules;
 import io.skep.entity.CommandResult;
 import io.skep.entity.network.Network;
 import io.skep.entity.network.NetworkCommand;
@@ -21,6 +22,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.HostRoute;
 import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -35,6 +37,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,8 +142,22 @@ final class AddressReservations {
     return command instanceof CreateNetwork create
         ? new CreateNetwork(
             create.spec(),
-            view.shared().addresses().allocate(create.spec(), view.cluster()).orElse(null))
+            view.shared()
+                .addresses()
+                .allocate(create.spec(), view.cluster(), routes(view))
+                .orElse(null))
         : command;
+  }
+
+  /** None while the swarm can go back to Skep 0.1.0, which derives subnets without them. */
+  private static List<HostRoute> routes(SwarmView view) {
+    return FormatRules.keepsFirstFormat(view)
+        ? List.of()
+        : view.nodes().values().stream()
+            .flatMap(node -> Stream.ofNullable(node.value().description()))
+            .flatMap(description -> description.routes().stream())
+            .distinct()
+            .toList();
   }
 
   /** Adds the address of a plain container. */

@@ -10,6 +10,7 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.ReportsStored;
@@ -192,7 +193,10 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Behavior<DispatcherMessage> describe(Describe describe) {
-    nodes.described(describe.node(), "describe", describe.description());
+    NodeDescription before =
+        seen.node(describe.node()).map(node -> node.value().description()).orElse(null);
+    String why = describe.description().onlyReroutes(before) ? "routes" : "describe";
+    nodes.described(describe.node(), why, describe.description());
     return heard(describe.node());
   }
 
@@ -282,6 +286,9 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     agentSessions.follow(before, seen, changed.events(), clock.instant());
     agentSessions.releaseDrained(seen, clock.instant());
     changed.events().forEach(nodes::follow);
+    for (String warning : OverlapWarnings.after(before, seen, changed.events())) {
+      getContext().getLog().warn("{}", warning);
+    }
     return this;
   }
 

@@ -12,6 +12,7 @@ import io.skep.model.spec.Ipv4Block;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.HostRoute;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,16 +60,21 @@ public record AddressAllocations(
   /**
    * Decides on the subnets and the VXLAN identifiers of a new overlay network. Empty for a network
    * that needs none, and if there is no free subnet.
+   *
+   * @param routes those of all nodes, which the subnet avoids as far as the pools allow
    */
   public Optional<NetworkAllocation> allocate(
-      NetworkSpec spec, @Nullable Versioned<Cluster> cluster) {
+      NetworkSpec spec, @Nullable Versioned<Cluster> cluster, List<HostRoute> routes) {
     if (spec.predefined() || !spec.spans()) {
       return Optional.empty();
     }
     List<IpamPool> pools =
         new ArrayList<>(asked(spec).stream().map(IpamPool::withGateway).toList());
     if (pools.stream().noneMatch(IpamPool::ofIpv4)) {
-      Optional<Ipv4Block> free = cut(cluster);
+      Optional<Ipv4Block> free =
+          RoutedSubnets.choices(routes, pools(cluster)).stream()
+              .flatMap(avoided -> cut(cluster, avoided).stream())
+              .findFirst();
       if (free.isEmpty()) {
         return Optional.empty();
       }
@@ -126,7 +132,7 @@ public record AddressAllocations(
       return this;
     }
     List<IpamPool> asked = asked(spec);
-    Optional<Ipv4Block> cut = asked.isEmpty() ? cut(cluster) : Optional.empty();
+    Optional<Ipv4Block> cut = asked.isEmpty() ? cut(cluster, RoutedSubnets.NONE) : Optional.empty();
     List<Subnet> subnets = new ArrayList<>();
     if (cut.isPresent()) {
       Subnet.of(new IpamPool(cut.get().toString(), null, null, null)).ifPresent(subnets::add);
@@ -150,18 +156,22 @@ public record AddressAllocations(
   }
 
   /** Returns the next free block after the one allocated last, or else the first free one. */
-  private Optional<Ipv4Block> cut(@Nullable Versioned<Cluster> cluster) {
-    List<String> given = cluster == null ? null : cluster.value().addressPools();
-    List<String> pools = given == null || given.isEmpty() ? List.of(DEFAULT_POOL) : given;
+  private Optional<Ipv4Block> cut(@Nullable Versioned<Cluster> cluster, RoutedSubnets avoided) {
     long size = cluster == null ? 0 : cluster.value().subnetSize();
     int bits = size < 1 || size > 30 ? DEFAULT_SIZE : (int) size;
-    List<Ipv4Block> blocks =
-        pools.stream().map(Ipv4Block::parse).flatMap(Optional::stream).toList();
-    Optional<Ipv4Block> behind = free(blocks, bits, lastCut);
-    return behind.isPresent() ? behind : free(blocks, bits, -1);
+    List<Ipv4Block> blocks = pools(cluster);
+    Optional<Ipv4Block> behind = free(blocks, bits, lastCut, avoided);
+    return behind.isPresent() ? behind : free(blocks, bits, -1, avoided);
   }
 
-  private Optional<Ipv4Block> free(List<Ipv4Block> pools, int bits, long behind) {
+  private static List<Ipv4Block> pools(@Nullable Versioned<Cluster> cluster) {
+    List<String> given = cluster == null ? null : cluster.value().addressPools();
+    List<String> pools = given == null || given.isEmpty() ? List.of(DEFAULT_POOL) : given;
+    return pools.stream().map(Ipv4Block::parse).flatMap(Optional::stream).toList();
+  }
+
+  private Optional<Ipv4Block> free(
+      List<Ipv4Block> pools, int bits, long behind, RoutedSubnets avoided) {
     int begin = 0;
     for (int i = 0; i < pools.size(); i++) {
       if (behind >= pools.get(i).base() && behind <= pools.get(i).last()) {
@@ -173,7 +183,10 @@ public record AddressAllocations(
       boolean within = behind >= pool.base() && behind < pool.last();
       for (long at = within ? behind + 1 : pool.base(); at <= pool.last(); at += step) {
         Ipv4Block block = new Ipv4Block(at, Math.max(bits, pool.bits()));
-        if (!isTaken(block)) {
+        long routed = avoided.endOfOverlap(block);
+        if (routed >= 0) {
+          at += (routed - at) / step * step; // Passes over the rest of a wide route.
+        } else if (!isTaken(block)) {
           return Optional.of(block);
         }
       }
@@ -206,7 +219,7 @@ public record AddressAllocations(
 
   /** Whether the swarm's pools have a free subnet. */
   public boolean hasSubnetLeft(@Nullable Versioned<Cluster> cluster) {
-    return cut(cluster).isPresent();
+    return cut(cluster, RoutedSubnets.NONE).isPresent();
   }
 
   AddressAllocations without(NetworkId id) {

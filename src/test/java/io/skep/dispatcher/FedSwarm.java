@@ -1,6 +1,5 @@
 package io.skep.dispatcher;
 
-
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeCommand.JoinNode;
 import io.skep.entity.node.NodeState;
@@ -68,6 +67,11 @@ final class FedSwarm {
 
   SwarmView view() {
     return view;
+  }
+
+  /** The events that {@link #send} has not passed on yet. */
+  List<LoggedEvent> unsent() {
+    return List.copyOf(unsent);
   }
 
   void in(Consumer<World> command) {

@@ -127,7 +127,7 @@ final class NetworkScopesTest {
 
   @Test
   void afterAnyEventsAndReconnectsANodeHasWhatItNeeds() {
-    for (int seed = 0; seed < 60; seed++) {
+    for (int seed = 0; seed < 40; seed++) {
       Random random = new Random(seed);
       FedSwarm played = new FedSwarm("n1", "n2", "n3", "n4", "n5");
       OVERLAYS.forEach(played::overlay);

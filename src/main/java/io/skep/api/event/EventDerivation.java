@@ -52,7 +52,9 @@ final class EventDerivation {
       }
       case NODE -> {
         view = view.apply(logged);
-        yield Optional.of(node(before, logged, (NodeEvent) event));
+        yield onlyReroutes(before, logged)
+            ? Optional.empty()
+            : Optional.of(node(before, logged, (NodeEvent) event));
       }
       case SECRET -> {
         view = view.apply(logged);
@@ -69,6 +71,13 @@ final class EventDerivation {
       case SWARM, TASK, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
     };
+  }
+
+  /** Docker's API shows no routes, so nothing has changed for its clients. */
+  private static boolean onlyReroutes(SwarmView before, LoggedEvent logged) {
+    return logged.recorded().event() instanceof NodeEvent.NodeDescribed(var description)
+        && description.onlyReroutes(
+            before.node(new NodeId(logged.id())).map(it -> it.value().description()).orElse(null));
   }
 
   private static String action(SecretEvent event) {

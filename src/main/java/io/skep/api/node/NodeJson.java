@@ -8,6 +8,7 @@ import io.skep.model.NodeId;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.io.IOException;
+import java.util.List;
 
 /** Encodes nodes as the API shows them. */
 final class NodeJson {
@@ -28,7 +29,8 @@ final class NodeJson {
       json.writeStartObject();
       json.writeEndObject();
     } else {
-      json.writeObject(node.description().withRelease(null)); // Docker's API has no such field
+      // Docker's API has no such fields.
+      json.writeObject(node.description().withRelease(null).withRoutes(List.of()));
     }
     json.writeObjectField("Status", node.status());
     if (node.managerStatus() != null) {

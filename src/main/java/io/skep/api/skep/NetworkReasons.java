@@ -16,6 +16,7 @@ import io.skep.model.spec.node.NodeDescription;
 import io.skep.state.Endpoints;
 import io.skep.state.NetworkAddresses;
 import io.skep.state.Subnet;
+import io.skep.state.SubnetOverlap;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.state.history.DisplayNames;
@@ -101,6 +102,8 @@ record NetworkReasons(SwarmView view) {
                                 .put("subnet", subnet.pool().subnet())
                                 .put("gateway", subnet.pool().gateway())
                                 .put("free", subnet.free())));
+    ArrayNode warnings = json.putArray("warnings");
+    SubnetOverlap.of(view, id).forEach(overlap -> warnings.add(overlap.warning()));
     ArrayNode users = json.putArray("users");
     users(id, found.value().containers().values())
         .forEach((number, user) -> users.addObject().setAll(user));

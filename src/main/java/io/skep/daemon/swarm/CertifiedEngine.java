@@ -71,7 +71,8 @@ final class CertifiedEngine implements Engine {
         credentials.tlsInfo(),
         dataPath,
         networks.tunnelKey().orElse(null),
-        Release.CURRENT);
+        Release.CURRENT,
+        said.routes());
   }
 
   /** Tells users and the other nodes why this node is not connected to them. */

@@ -100,7 +100,8 @@ public final class SwarmBootstrap {
             new NodeSpec(null, Map.of(), NodeRole.MANAGER.toString(), request.availability()),
             new NodeDescription(
                     said.hostname(), said.platform(), said.resources(), said.engine(), ca.tlsInfo())
-                .withRelease(Release.CURRENT),
+                .withRelease(Release.CURRENT)
+                .withRoutes(said.routes()),
             new NodeStatus(NodeState.READY, null, state.advertiseAddress()),
             new ManagerStatus(true, Reachability.REACHABLE, state.advertised()));
   }

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the event that explains another one. Mostly this is the cause that is stored with it. But
@@ -93,7 +94,8 @@ final class CauseOfEvent {
       case ManagerStatusChanged changed -> false;
       case NetworksRepaired repaired -> false;
       case NodeDescribed described ->
-          !event.recorded().meta().cause().value().endsWith(" register");
+          Stream.of(" register", " routes")
+              .noneMatch(event.recorded().meta().cause().value()::endsWith);
       default -> true;
     };
   }

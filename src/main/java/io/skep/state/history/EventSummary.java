@@ -186,6 +186,9 @@ public record EventSummary(String by, String subject, String deed, String detail
               subject,
               "updated",
               SpecDiff.words(EventJson.tree(old.spec()), EventJson.tree(changed.spec())));
+      case NodeEvent.NodeDescribed described
+          when described.description().onlyReroutes(old.description()) ->
+          new EventSummary(by, subject, "", "routes other subnets");
       case NodeEvent.NodeDescribed described ->
           new EventSummary(by, subject, "", "has other resources, labels or versions");
       case NodeEvent.NetworksRepaired repaired ->

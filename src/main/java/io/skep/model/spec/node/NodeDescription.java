@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Release;
 import io.skep.model.spec.DockerJson;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param tunnelKey the node's public key for WireGuard, in base64; null if it cannot take part in
  *     encrypted networks
  * @param release that of the node's daemon; null if it does not tell
+ * @param routes the subnets that its host and its engine use; none if it does not tell
  */
 @DockerJson
 public record NodeDescription(
@@ -26,12 +28,18 @@ public record NodeDescription(
     @JsonProperty("TLSInfo") @Nullable TlsInfo tlsInfo,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String dataPathAddress,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tunnelKey,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Release release) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Release release,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HostRoute> routes) {
   /**
    * A label of the engine on nodes that are not connected to the others: the reason. Their tasks
    * get no connections from other nodes.
    */
   public static final String APART = "io.skep.networks-missing";
+
+  /** Copies the list, and takes an absent one as empty. */
+  public NodeDescription {
+    routes = routes == null ? List.of() : List.copyOf(routes);
+  }
 
   /** What the node lacks to be connected to the others; empty if it lacks nothing. */
   public Optional<String> apart() {
@@ -46,12 +54,31 @@ public record NodeDescription(
       @Nullable Resources resources,
       @Nullable EngineDescription engine,
       @Nullable TlsInfo tlsInfo) {
-    this(hostname, platform, resources, engine, tlsInfo, null, null, null);
+    this(hostname, platform, resources, engine, tlsInfo, null, null, null, List.of());
   }
 
   /** The same description with another release. */
   public NodeDescription withRelease(@Nullable Release other) {
     return new NodeDescription(
-        hostname, platform, resources, engine, tlsInfo, dataPathAddress, tunnelKey, other);
+        hostname, platform, resources, engine, tlsInfo, dataPathAddress, tunnelKey, other, routes);
+  }
+
+  /** The same description with other routes. */
+  public NodeDescription withRoutes(List<HostRoute> others) {
+    return new NodeDescription(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        dataPathAddress,
+        tunnelKey,
+        release,
+        others);
+  }
+
+  /** Whether an earlier description differs from this one in its routes, and in nothing else. */
+  public boolean onlyReroutes(@Nullable NodeDescription earlier) {
+    return earlier != null && !routes.equals(earlier.routes) && equals(earlier.withRoutes(routes));
   }
 }

@@ -1,0 +1,92 @@
+package io.skep.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.spec.node.HostRoute;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the routes of this host, for the description of its node. Thread-safe. */
+public final class HostRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(HostRoutes.class);
+
+  /** A router may have the million routes of the internet. */
+  private static final int MOST_LINES = 20_000;
+
+  /** The main table of IPv4, which is cheap to read. */
+  private static final Path MAIN_TABLE = Path.of("/proc/net/route");
+
+  private static final int MOST_BYTES = 1 << 16;
+  private static final Duration LOOK = Duration.ofSeconds(1);
+
+  private final SteadyRoutes steady = new SteadyRoutes();
+  private final long began = System.nanoTime();
+
+  /**
+   * Returns the routes to report.
+   *
+   * @param networks asks the engine for {@code GET /networks}
+   */
+  public synchronized List<HostRoute> read(Supplier<JsonNode> networks) {
+    // The engine is asked last, so that it lists a bridge whose route has just appeared.
+    List<HostRoute> present = new ArrayList<>(RouteTable.ofHost(allTables()));
+    present.addAll(RouteTable.ofEngine(networks.get()));
+    return steady.report(present, Duration.ofNanos(System.nanoTime() - began));
+  }
+
+  /** A VPN often has a table of its own. */
+  private static List<String> allTables() {
+    try {
+      Process ip =
+          new ProcessBuilder("ip", "-o", "route", "show", "table", "all")
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      try (BufferedReader lines = ip.inputReader(StandardCharsets.UTF_8)) {
+        return lines.lines().limit(MOST_LINES).toList();
+      } finally {
+        ip.destroy();
+      }
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("cannot list the routes of this host", e);
+      return List.of();
+    }
+  }
+
+  /** Starts a thread that tells when the main table has changed, until it is interrupted. */
+  public static Thread watch(Runnable changed) {
+    return Thread.ofVirtual().name("host-routes").start(() -> poll(changed));
+  }
+
+  private static void poll(Runnable changed) {
+    try {
+      byte[] before = mainTable();
+      while (true) {
+        Thread.sleep(LOOK);
+        byte[] now = mainTable();
+        if (!Arrays.equals(before, now)) {
+          changed.run();
+        }
+        before = now;
+      }
+    } catch (InterruptedException | IOException e) {
+      LOG.trace("stopped watching the routes of this host", e);
+    }
+  }
+
+  private static byte[] mainTable() throws IOException {
+    try (InputStream table = Files.newInputStream(MAIN_TABLE)) {
+      return table.readNBytes(MOST_BYTES);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.skep.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.OverlayNames;
+import io.skep.model.spec.Prefix;
+import io.skep.model.spec.node.HostRoute;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Picks the subnets that matter to overlay networks from what the kernel and the engine list. */
+final class RouteTable {
+  /** Wider routes stand in for a default route, as the two halves that a VPN adds do. */
+  private static final int WIDEST = 7;
+
+  private static final Pattern OWN_DEVICE = Pattern.compile("(ov|vx)[0-9]+|vxm|skep.*");
+
+  /** Loopback, link-local and multicast addresses, and those of the routing mesh. */
+  private static final List<Prefix> RESERVED =
+      Stream.of(
+              "127.0.0.0/8",
+              "169.254.0.0/16",
+              "224.0.0.0/3",
+              "::1/128",
+              "fe80::/10",
+              "ff00::/8",
+              "fd53:6b65:7000::/44")
+          .map(each -> Prefix.parse(each).orElseThrow())
+          .toList();
+
+  private RouteTable() {}
+
+  /** Returns the subnets in the engine's list of networks, without those of overlay networks. */
+  static List<HostRoute> ofEngine(JsonNode networks) {
+    return networks
+        .valueStream()
+        .filter(each -> !each.path("Driver").asText().equals("overlay"))
+        .filter(each -> !OverlayNames.isOverlay(bridge(each)))
+        .flatMap(each -> each.at("/IPAM/Config").valueStream())
+        .map(pool -> HostRoute.inEngine(pool.path("Subnet").asText()))
+        .filter(RouteTable::matters)
+        .toList();
+  }
+
+  private static String bridge(JsonNode network) {
+    return network.path("Options").path(OverlayNames.BRIDGE).asText();
+  }
+
+  /**
+   * Returns the subnets that the host routes, and its own IPv4 addresses that are in none of them.
+   *
+   * @param lines of {@code ip -o route show table all}
+   */
+  static List<HostRoute> ofHost(List<String> lines) {
+    List<HostRoute> routes = new ArrayList<>();
+    List<HostRoute> own = new ArrayList<>();
+    for (String line : lines) {
+      List<String> words = List.of(line.strip().split("\\s+"));
+      if (!words.getFirst().equals("local")) {
+        route(words).ifPresent(routes::add);
+      } else if (words.size() > 1) {
+        route(words.subList(1, words.size())).ifPresent(own::add);
+      }
+    }
+    List<Prefix> links = routes.stream().filter(HostRoute::onLink).map(RouteTable::prefix).toList();
+    own.removeIf(each -> !prefix(each).ipv4());
+    own.removeIf(each -> links.stream().anyMatch(link -> link.contains(prefix(each))));
+    routes.addAll(own);
+    return routes;
+  }
+
+  /** Empty for a line that begins with a word, such as "default" or "blackhole". */
+  private static Optional<HostRoute> route(List<String> words) {
+    String to = words.getFirst();
+    String subnet = to.contains("/") ? to : to + (to.contains(":") ? "/128" : "/32");
+    String device = after("dev", words);
+    return Optional.of(new HostRoute(subnet, device, after("proto", words).equals("kernel")))
+        .filter(route -> !device.isEmpty() && !OWN_DEVICE.matcher(device).matches())
+        .filter(RouteTable::matters);
+  }
+
+  private static String after(String word, List<String> words) {
+    int next = words.indexOf(word) + 1;
+    return next > 0 && next < words.size() ? words.get(next) : "";
+  }
+
+  private static boolean matters(HostRoute route) {
+    return Prefix.parse(route.subnet())
+        .filter(prefix -> prefix.bits() >= WIDEST)
+        .filter(prefix -> RESERVED.stream().noneMatch(reserved -> reserved.contains(prefix)))
+        .isPresent();
+  }
+
+  /** The subnet of a route that this class has returned. */
+  static Prefix prefix(HostRoute route) {
+    return Prefix.parse(route.subnet()).orElseThrow();
+  }
+}

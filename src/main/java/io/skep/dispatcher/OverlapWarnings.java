@@ -1,0 +1,41 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.network.NetworkEvent.NetworkCreated;
+import io.skep.entity.node.NodeEvent.NodeDescribed;
+import io.skep.entity.node.NodeEvent.NodeJoined;
+import io.skep.model.NetworkId;
+import io.skep.model.NodeId;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SubnetOverlap;
+import io.skep.state.SwarmView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Finds the overlaps of networks and routes that events have brought about, for the log. */
+final class OverlapWarnings {
+  private OverlapWarnings() {}
+
+  /** Returns one warning for each new network, and each node with new routes, that has any. */
+  static List<String> after(SwarmView before, SwarmView after, List<LoggedEvent> events) {
+    return events.stream()
+        .map(event -> SubnetOverlap.summary(caused(before, after, event)))
+        .filter(warning -> !warning.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  private static List<SubnetOverlap> caused(SwarmView before, SwarmView after, LoggedEvent event) {
+    return switch (event.recorded().event()) {
+      case NetworkCreated _ -> SubnetOverlap.of(after, new NetworkId(event.id()));
+      case NodeJoined _, NodeDescribed _ -> {
+        List<NodeId> node = List.of(new NodeId(event.id()));
+        Set<SubnetOverlap> known = new HashSet<>(SubnetOverlap.onNodes(before, node));
+        yield SubnetOverlap.onNodes(after, node).stream()
+            .filter(it -> !known.contains(it))
+            .toList();
+      }
+      default -> List.of();
+    };
+  }
+}

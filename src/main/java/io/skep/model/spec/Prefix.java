@@ -1,0 +1,49 @@
+package io.skep.model.spec;
+
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leading bits that the addresses of a subnet have in common, in either IP version.
+ *
+ * @param value these bits, as a number
+ * @param bits how many they are
+ */
+public record Prefix(boolean ipv4, BigInteger value, int bits) {
+  private static final Pattern CIDR = Pattern.compile("([0-9a-fA-F:.]{2,45})/([0-9]{1,3})");
+
+  /** Parses a subnet in CIDR notation; empty for anything else. */
+  public static Optional<Prefix> parse(@Nullable String text) {
+    Matcher parts = CIDR.matcher(text == null ? "" : text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    try {
+      byte[] address = InetAddress.ofLiteral(parts.group(1)).getAddress();
+      int bits = Integer.parseInt(parts.group(2));
+      int rest = address.length * Byte.SIZE - bits;
+      BigInteger value = new BigInteger(1, address).shiftRight(rest);
+      return rest < 0
+          ? Optional.empty()
+          : Optional.of(new Prefix(address.length == 4, value, bits));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether it has all addresses of another subnet. */
+  public boolean contains(Prefix other) {
+    return ipv4 == other.ipv4
+        && bits <= other.bits
+        && value.equals(other.value.shiftRight(other.bits - bits));
+  }
+
+  /** Whether the two have an address in common. */
+  public boolean overlaps(Prefix other) {
+    return contains(other) || other.contains(this);
+  }
+}

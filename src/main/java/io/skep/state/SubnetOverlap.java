@@ -1,0 +1,134 @@
+package io.skep.state;
+
+import io.skep.entity.network.Network;
+import io.skep.model.EntityKind;
+import io.skep.model.NetworkId;
+import io.skep.model.NodeId;
+import io.skep.model.spec.NetworkSpec.IpamPool;
+import io.skep.model.spec.Prefix;
+import io.skep.model.spec.node.HostRoute;
+import io.skep.model.spec.node.NodeDescription;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A subnet of an overlay network that has addresses in common with a route of some nodes.
+ *
+ * @param network the name of the network
+ * @param ingress whether it is the ingress network, whose addresses carry no traffic
+ * @param nodes the host names of the nodes with this route, sorted
+ */
+public record SubnetOverlap(
+    String network, boolean ingress, String subnet, HostRoute route, List<String> nodes) {
+  /** How many nodes a warning names, and how many overlaps a summary does. */
+  private static final int NAMED = 3;
+
+  private static final Comparator<SubnetOverlap> ENGINES_FIRST =
+      Comparator.comparing((SubnetOverlap each) -> !each.route().ofEngine())
+          .thenComparing(SubnetOverlap::network)
+          .thenComparing(SubnetOverlap::subnet)
+          .thenComparing(each -> each.route().toString());
+
+  /** Copies the list. */
+  public SubnetOverlap {
+    nodes = List.copyOf(nodes);
+  }
+
+  /** Returns the overlaps of all networks but the ingress network, which no container is in. */
+  public static List<SubnetOverlap> all(SwarmView view) {
+    return onNodes(view, view.nodes().keySet());
+  }
+
+  /** Returns the same for some nodes. */
+  public static List<SubnetOverlap> onNodes(SwarmView view, Collection<NodeId> nodes) {
+    List<NetworkId> networks = new ArrayList<>(view.shared().addresses().networks().keySet());
+    view.shared().ingress().ifPresent(networks::remove);
+    return between(view, networks, nodes);
+  }
+
+  /** Returns the overlaps of one network. The ingress network has some only if they were chosen. */
+  public static List<SubnetOverlap> of(SwarmView view, NetworkId id) {
+    Versioned<Network> network = view.shared().networks().get(id);
+    List<IpamPool> chosen = network == null ? null : network.value().spec().pools();
+    boolean harmless =
+        view.shared().ingress().equals(Optional.of(id)) && (chosen == null || chosen.isEmpty());
+    return harmless ? List.of() : between(view, List.of(id), view.nodes().keySet());
+  }
+
+  private static List<SubnetOverlap> between(
+      SwarmView view, List<NetworkId> networks, Collection<NodeId> nodes) {
+    Map<HostRoute, Set<String>> routes = new LinkedHashMap<>();
+    for (NodeId id : nodes) {
+      NodeDescription host = view.node(id).map(each -> each.value().description()).orElse(null);
+      if (host != null) {
+        String name = Objects.requireNonNullElse(host.hostname(), id.value());
+        host.routes().forEach(each -> routes.computeIfAbsent(each, _ -> new TreeSet<>()).add(name));
+      }
+    }
+    Map<HostRoute, Prefix> prefixes = new LinkedHashMap<>();
+    routes
+        .keySet()
+        .forEach(each -> Prefix.parse(each.subnet()).ifPresent(it -> prefixes.put(each, it)));
+    NetworkId ingress = view.shared().ingress().orElse(null);
+    List<SubnetOverlap> found = new ArrayList<>();
+    for (NetworkId id : networks) {
+      String name = view.shared().nameOf(EntityKind.NETWORK, id.value()).orElse(id.value());
+      for (String subnet : subnets(view, id)) {
+        Optional<Prefix> own = Prefix.parse(subnet);
+        prefixes.forEach(
+            (route, prefix) -> {
+              if (own.filter(prefix::overlaps).isPresent()) {
+                found.add(
+                    new SubnetOverlap(
+                        name, id.equals(ingress), subnet, route, List.copyOf(routes.get(route))));
+              }
+            });
+      }
+    }
+    found.sort(ENGINES_FIRST);
+    return found;
+  }
+
+  private static List<String> subnets(SwarmView view, NetworkId id) {
+    return view.shared().addresses().of(id).stream()
+        .flatMap(addresses -> addresses.pools().stream())
+        .map(pool -> String.valueOf(pool.subnet()))
+        .toList();
+  }
+
+  /** Says what overlaps, and what follows from it. */
+  public String warning() {
+    String where = String.join(", ", nodes.subList(0, Math.min(NAMED, nodes.size())));
+    where += nodes.size() > NAMED ? " and " + (nodes.size() - NAMED) + " more" : "";
+    String other =
+        route.ofEngine()
+            ? "the engine's network " + route.subnet()
+            : "the route to " + route.subnet() + " through " + route.device();
+    String harm =
+        route.ofEngine()
+            ? ", so no container can join it there"
+            : ", so its containers cannot reach the machines at the shared addresses";
+    String text =
+        "subnet %s of network %s overlaps %s on %s%s"
+            .formatted(subnet, network, other, where, ingress ? "" : harm);
+    return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?"); // Nodes choose their names themselves.
+  }
+
+  /** Returns the first warnings as one text; empty if there are none. */
+  public static String summary(List<SubnetOverlap> overlaps) {
+    List<String> parts =
+        new ArrayList<>(overlaps.stream().limit(NAMED).map(SubnetOverlap::warning).toList());
+    if (overlaps.size() > NAMED) {
+      parts.add("and " + (overlaps.size() - NAMED) + " more");
+    }
+    return String.join("; ", parts);
+  }
+}
