@@ -47,6 +47,28 @@ public record NodeDescription(
     return labels == null ? Optional.empty() : Optional.ofNullable(labels.get(APART));
   }
 
+  /** The description of a node that tells no routes. */
+  public NodeDescription(
+      @Nullable String hostname,
+      @Nullable Platform platform,
+      @Nullable Resources resources,
+      @Nullable EngineDescription engine,
+      @Nullable TlsInfo tlsInfo,
+      @Nullable String dataPathAddress,
+      @Nullable String tunnelKey,
+      @Nullable Release release) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        dataPathAddress,
+        tunnelKey,
+        release,
+        List.of());
+  }
+
   /** The description of a node with one address. */
   public NodeDescription(
       @Nullable String hostname,
