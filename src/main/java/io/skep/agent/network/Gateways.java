@@ -1,0 +1,76 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.OverlayNames;
+import io.skep.protocol.OverlayNetwork;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The overlay networks whose gateway is in the {@link GatewayNamespace}. These are all but those
+ * with the old layout, in which the host has the gateway's address.
+ *
+ * @param pid the namespace's process; 0 if there are no such networks
+ */
+record Gateways(long pid, List<OverlayNetwork> networks) {
+  /** No networks. */
+  static final Gateways NONE = new Gateways(0, List.of());
+
+  /** The table that keeps the host out of these networks. */
+  static final String TABLE = "inet skep_overlays";
+
+  /** The host's end of the veth pair that leads from a network's bridge to the namespace. */
+  static String port(OverlayNetwork network) {
+    return "skep" + network.vxlan();
+  }
+
+  static boolean isPort(String device) {
+    return device.matches("skep[0-9]+");
+  }
+
+  /** The hardware address of a network's gateway, on every node. */
+  static String mac(OverlayNetwork network) {
+    return OverlayNames.mac(OverlayNames.gateway(network));
+  }
+
+  /** Whether the host has the address of this network's gateway. */
+  static boolean isOnHost(OverlayNetwork network, Links host) {
+    return host.named(OverlayNames.bridge(network.vxlan()))
+        .filter(bridge -> bridge.has(OverlayNames.gateway(network)))
+        .isPresent();
+  }
+
+  Set<String> ids() {
+    return networks.stream().map(OverlayNetwork::id).collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the host's table. The frames of a bridge pass the host's firewall, which must not take
+   * them for its own: a container may well have an address of the host or of its neighbours.
+   */
+  Ruleset hostTable() {
+    Ruleset.Builder table = new Ruleset.Builder();
+    for (OverlayNetwork network : networks) {
+      String bridge = '"' + OverlayNames.bridge(network.vxlan()) + '"';
+      table.element("bridges", bridge);
+      table.element("within", bridge + " . " + bridge);
+    }
+    return table.build(
+        TABLE,
+        """
+        set bridges { type ifname; }
+        set within { type ifname . ifname; }
+        """,
+        """
+        chain first { type filter hook prerouting priority -310;
+        iifname @bridges notrack
+        }
+        chain guard_input { type filter hook input priority -10;
+        iifname @bridges drop
+        }
+        chain guard_forward { type filter hook forward priority -10;
+        iifname @bridges iifname . oifname != @within drop
+        }
+        """);
+  }
+}
