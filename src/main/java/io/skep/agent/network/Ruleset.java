@@ -1,7 +1,7 @@
 package io.skep.agent.network;
 
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,10 +23,10 @@ record Ruleset(
     String declared,
     String hooks,
     SortedMap<String, List<String>> chains,
-    SortedMap<String, SortedMap<String, String>> elements) {
+    SortedMap<String, Map<String, String>> elements) {
 
   /** The elements of a set without any. */
-  static final SortedMap<String, String> EMPTY = Collections.unmodifiableSortedMap(new TreeMap<>());
+  static final Map<String, String> EMPTY = Map.of();
 
   /** A table that does not exist. */
   static final Ruleset NONE = new Builder().build("", "", "");
@@ -34,7 +34,7 @@ record Ruleset(
   /** Collects the changing parts of a table. */
   static final class Builder {
     private final SortedMap<String, List<String>> chains = new TreeMap<>();
-    private final SortedMap<String, SortedMap<String, String>> elements = new TreeMap<>();
+    private final SortedMap<String, Map<String, String>> elements = new TreeMap<>();
 
     void rule(String chain, String rule) {
       chains.computeIfAbsent(chain, key -> new ArrayList<>()).add(rule);
@@ -54,12 +54,19 @@ record Ruleset(
     }
 
     void element(String map, String key, String value) {
-      elements.computeIfAbsent(map, name -> new TreeMap<>()).put(key, value);
+      elements.computeIfAbsent(map, name -> new LinkedHashMap<>()).put(key, value);
     }
 
     Ruleset build(String table, String declared, String hooks) {
       return new Ruleset(table, declared, hooks, chains, elements);
     }
+  }
+
+  /** Returns the table with one more chain, and with other base chains. */
+  Ruleset with(String chain, List<String> rules, String otherHooks) {
+    SortedMap<String, List<String>> all = new TreeMap<>(chains);
+    all.put(chain, rules);
+    return new Ruleset(table, declared, otherHooks, all, elements);
   }
 
   /** Returns commands that replace the whole table in one step. */
@@ -88,8 +95,10 @@ record Ruleset(
     for (String set : both(elements, before.elements)) {
       Map<String, String> old = before.elements.getOrDefault(set, EMPTY);
       Map<String, String> now = elements.getOrDefault(set, EMPTY);
-      edit("delete", set, without(old, now), text);
-      edit("add", set, without(now, old), text);
+      if (!old.equals(now)) {
+        edit("delete", set, without(old, now), text);
+        edit("add", set, without(now, old), text);
+      }
     }
     before.chains.keySet().stream()
         .filter(chain -> !chains.containsKey(chain))
@@ -99,13 +108,14 @@ record Ruleset(
     return text.toString();
   }
 
-  private static <T> List<String> both(Map<String, T> one, Map<String, T> other) {
+  static <T> List<String> both(Map<String, T> one, Map<String, T> other) {
     TreeMap<String, T> all = new TreeMap<>(one);
     all.putAll(other);
     return List.copyOf(all.keySet());
   }
 
-  private static Map<String, String> without(Map<String, String> all, Map<String, String> equal) {
+  /** Returns the elements that others lack, or have with another value. */
+  static Map<String, String> without(Map<String, String> all, Map<String, String> equal) {
     Map<String, String> rest = new TreeMap<>();
     all.forEach(
         (key, value) -> {
