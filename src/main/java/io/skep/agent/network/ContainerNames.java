@@ -6,6 +6,7 @@ import io.skep.protocol.OverlayNetwork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,30 +20,27 @@ final class ContainerNames implements Closeable {
   private boolean relieved;
 
   /**
-   * Listens in new containers, before rules send their questions there. Returns the first process
-   * of each container in which it listens.
+   * Listens in new containers, before rules send their questions there. Returns those rules, by the
+   * first process of each container.
    */
-  Set<Long> prepare(
-      Endpoints endpoints, List<OverlayNetwork> networks, List<NetworkedContainer> containers) {
-    return inner.open(
-        new NameTable(endpoints, networks.stream().map(OverlayNetwork::id).toList()), containers);
+  Map<Long, List<String>> prepare(
+      Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers) {
+    List<String> ids = layout.networks().stream().map(OverlayNetwork::id).toList();
+    return inner.open(new NameTable(endpoints, ids), containers, layout.hostNameServers());
   }
 
   /**
    * Replaces what is answered.
    *
-   * @param addresses where containers ask; nothing is answered if there are none
    * @throws IOException if another program has a port, or the host lacks an address
    */
-  void answer(
-      Set<String> addresses,
-      Endpoints endpoints,
-      List<OverlayNetwork> networks,
-      List<NetworkedContainer> containers)
+  void answer(Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers)
       throws IOException, InterruptedException {
+    List<OverlayNetwork> networks = layout.networks();
+    Set<String> addresses = layout.hostNameServers();
     Knowledge knowledge = Knowledge.of(endpoints, networks, containers);
     inner.know(knowledge.names(), containers);
-    if (addresses.isEmpty()) {
+    if (networks.isEmpty() && inner.isEmpty()) {
       if (server != null) {
         standIn.dismiss();
         close();
@@ -52,6 +50,7 @@ final class ContainerNames implements Closeable {
     NameServer running = server == null ? new NameServer() : server;
     server = running;
     running.know(knowledge);
+    running.listenIn(layout.gateways().pid());
     running.listen(addresses);
     if (!relieved) {
       StandIn.relieve();

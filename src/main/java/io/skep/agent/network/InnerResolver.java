@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 
@@ -19,7 +21,8 @@ import org.xbill.DNS.Rcode;
  * <p>The engine knows the host names of its own node's containers, and would answer with these
  * alone where tasks on other nodes or a service have the same name. With the option {@code ndots}
  * it passes on no name without a dot. So the swarm's names are answered here. The rest goes to the
- * engine, which knows its local networks and asks the {@link NameServer} for all else.
+ * engine, which knows its local networks and asks the {@link NameServer} for all else. If the
+ * container has lost the network in which it did so, a second port here takes those questions.
  */
 final class InnerResolver implements Closeable {
   private static final String ENGINE = "127.0.0.11";
@@ -31,7 +34,7 @@ final class InnerResolver implements Closeable {
   private static final int PORT = 61_953;
 
   /** The rule that brings a container's questions here. */
-  static final String REDIRECT =
+  private static final String REDIRECT =
       "ip daddr %s ip saddr != %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
           .formatted(ENGINE, PASSED_ON, ENGINE, PORT);
 
@@ -40,6 +43,9 @@ final class InnerResolver implements Closeable {
       "ip saddr %s ip daddr != %s icmp type destination-unreachable drop"
           .formatted(ENGINE, PASSED_ON);
 
+  /** The engine keeps three servers, of which the node's own is one. */
+  private static final int KEPT_SERVERS = 2;
+
   /** The engine tries three servers for 4 s each. */
   private static final int ENGINE_MILLIS = 12_000;
 
@@ -47,6 +53,8 @@ final class InnerResolver implements Closeable {
 
   private final Semaphore passing;
   private final NameServerPorts ports;
+  private final Executor threads;
+  private @Nullable NameServerPorts outside;
   private volatile Known known;
 
   /**
@@ -58,6 +66,7 @@ final class InnerResolver implements Closeable {
   InnerResolver(NameTable names, NetworkedContainer container, Executor threads, Semaphore passing)
       throws IOException {
     this.passing = passing;
+    this.threads = threads;
     this.known = new Known(names, container);
     InetSocketAddress at = new InetSocketAddress(ENGINE, PORT);
     this.ports =
@@ -67,6 +76,36 @@ final class InnerResolver implements Closeable {
                 NameServerPorts.bind(
                     at, threads, (query, from, overTcp) -> answer(query, overTcp)));
     ports.serve();
+  }
+
+  /**
+   * Returns the rules that bring the container's questions here.
+   *
+   * @param stray whether the engine asks an address at which nobody answers
+   */
+  List<String> rules(NetworkedContainer container, boolean stray) throws IOException {
+    if (!stray) {
+      return List.of(REDIRECT);
+    }
+    if (outside == null) {
+      InetSocketAddress at = new InetSocketAddress(ENGINE, PORT + 1);
+      outside =
+          ContainerSockets.open(
+              container.pid(),
+              () ->
+                  NameServerPorts.bind(
+                      at, threads, (query, from, overTcp) -> outside(query, overTcp)));
+      outside.serve();
+    }
+    return List.of(
+        REDIRECT,
+        "ip daddr %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
+            .formatted(container.resolver(), ENGINE, PORT + 1));
+  }
+
+  private byte[] outside(byte[] query, boolean overTcp) throws IOException {
+    Known now = known;
+    return OutsideNames.answer(new Message(query), query, now.container(), now.names(), overTcp);
   }
 
   void know(NameTable names, NetworkedContainer container) {
@@ -88,7 +127,14 @@ final class InnerResolver implements Closeable {
     }
     passing.acquire();
     try {
-      return askEngine(now.container().pid(), query, overTcp);
+      long pid = now.container().pid();
+      byte[] answer = ask(pid, PASSED_ON, ENGINE, query, overTcp, ENGINE_MILLIS);
+      List<String> servers = now.container().nameservers();
+      return servers.size() > KEPT_SERVERS
+              && answer.length > 3
+              && (answer[3] & 0xf) == Rcode.SERVFAIL
+          ? ask(pid, "", servers.get(KEPT_SERVERS), query, overTcp, Upstream.LIMIT_MILLIS)
+          : answer;
     } catch (IOException e) {
       return NameAnswers.error(asked, Rcode.SERVFAIL);
     } finally {
@@ -96,20 +142,27 @@ final class InnerResolver implements Closeable {
     }
   }
 
-  private static byte[] askEngine(long pid, byte[] query, boolean overTcp) throws IOException {
-    InetSocketAddress from = new InetSocketAddress(PASSED_ON, 0);
-    InetSocketAddress to = new InetSocketAddress(ENGINE, 53);
+  /** Asks a server from inside the container; {@code own} is empty for any address. */
+  private static byte[] ask(
+      long pid, String own, String server, byte[] query, boolean overTcp, int millis)
+      throws IOException {
+    InetSocketAddress from =
+        own.isEmpty() ? new InetSocketAddress(0) : new InetSocketAddress(own, 0);
+    InetSocketAddress to = new InetSocketAddress(server, NameServerPorts.PORT);
     if (overTcp) {
       try (SocketChannel channel = ContainerSockets.open(pid, SocketChannel::open)) {
-        return Upstream.overTcp(channel.bind(from).socket(), to, query, ENGINE_MILLIS);
+        return Upstream.overTcp(channel.bind(from).socket(), to, query, millis);
       }
     }
     return Upstream.overUdp(
-        ContainerSockets.open(pid, () -> new DatagramSocket(from)), to, query, ENGINE_MILLIS);
+        ContainerSockets.open(pid, () -> new DatagramSocket(from)), to, query, millis);
   }
 
   @Override
   public void close() throws IOException {
     ports.close();
+    if (outside != null) {
+      outside.close();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.model.spec.Ipv4Block;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,22 +26,38 @@ final class InnerResolvers implements Closeable {
   private final Map<Long, InnerResolver> byPid = new HashMap<>();
 
   /**
-   * Opens those that are missing. Returns the first process of each container that has one; the
-   * others go on asking the engine first.
+   * Opens those that are missing. Returns their rules, by the first process of each container that
+   * has one; the others go on asking the engine first.
+   *
+   * @param onHost the addresses of the host at which the name server answers
    */
-  Set<Long> open(NameTable names, List<NetworkedContainer> containers) {
-    Map<Long, NetworkedContainer> clients = clients(names, containers);
-    clients.forEach(
-        (pid, container) -> {
-          try {
-            if (!byPid.containsKey(pid)) {
-              byPid.put(pid, new InnerResolver(names, container, THREADS, passing));
-            }
-          } catch (IOException e) {
-            LOG.debug("no resolver in container {}", container.name(), e);
-          }
-        });
-    return clients.keySet().stream().filter(byPid::containsKey).collect(Collectors.toSet());
+  Map<Long, List<String>> open(
+      NameTable names, List<NetworkedContainer> containers, Set<String> onHost) {
+    Map<Long, List<String>> rules = new HashMap<>();
+    clients(names, containers)
+        .forEach(
+            (pid, container) -> {
+              try {
+                InnerResolver resolver = byPid.get(pid);
+                if (resolver == null) {
+                  resolver = new InnerResolver(names, container, THREADS, passing);
+                  byPid.put(pid, resolver);
+                }
+                boolean stray = hasResolver(container) && !names.serves(container, onHost);
+                rules.put(pid, resolver.rules(container, stray));
+              } catch (IOException e) {
+                LOG.debug("no resolver in container {}", container.name(), e);
+              }
+            });
+    return rules;
+  }
+
+  private static boolean hasResolver(NetworkedContainer container) {
+    return Ipv4Block.address(container.resolver()).isPresent();
+  }
+
+  boolean isEmpty() {
+    return byPid.isEmpty();
   }
 
   /** Replaces what they know, and closes those of other containers. */
@@ -62,7 +78,7 @@ final class InnerResolvers implements Closeable {
       NameTable names, List<NetworkedContainer> containers) {
     Map<Long, NetworkedContainer> clients = new HashMap<>();
     containers.stream()
-        .filter(each -> names.hasAny(each.addresses().keySet()))
+        .filter(each -> names.hasAny(each.addresses().keySet()) || hasResolver(each))
         .forEach(each -> clients.put(each.pid(), each));
     return clients;
   }

@@ -22,8 +22,8 @@ final class KernelMonitor implements AutoCloseable {
   private enum Source {
     DEVICES(
         "ip monitor link address route neigh rule netconf",
-        "\\b(vx\\w+|%s|lookup %d|table %d|forwarding|rp_filter)\\b"
-            .formatted(Tunnel.DEVICE, Alignment.REPLY_ROUTES, Alignment.REPLY_ROUTES)),
+        "\\b(vx\\w+|(ov|skep)\\d+|%s|fwmark|table \\d+|forwarding|rp_filter)\\b"
+            .formatted(Tunnel.DEVICE)),
     RULES("nft monitor", "^# new generation");
 
     private final String command;

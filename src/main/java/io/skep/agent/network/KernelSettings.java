@@ -3,12 +3,15 @@ package io.skep.agent.network;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.KernelReading.Section;
 import io.skep.agent.network.KernelReading.TablePlace;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +30,11 @@ final class KernelSettings {
       List.of("nsenter: cannot open", "Dump was interrupted");
 
   private final Shell shell = new Shell();
+  private final Shortcuts shortcuts = new Shortcuts();
+
+  /** The number of changes of the host's rules after the last ones of this node. */
+  private long hostChanges;
+
   private Map<TablePlace, AppliedTable> applied = new HashMap<>();
 
   /** Where tables were written last, even if that has failed. */
@@ -62,13 +70,13 @@ final class KernelSettings {
       TunnelKeys keys,
       int port,
       boolean read)
-      throws InterruptedException {
+      throws InterruptedException, IOException {
     WantedNetworks known =
         !read && !failed && before != null && wanted.hasFrameOf(before) ? before : null;
     Set<Section> sections = EnumSet.noneOf(Section.class);
     if (known == null) {
       sections = EnumSet.allOf(Section.class);
-    } else if (wanted.mesh() && !wanted.tables().keySet().equals(known.tables().keySet())) {
+    } else if (wanted.mesh() && !wanted.bridged().equals(known.bridged())) {
       sections.add(Section.PORTS); // The engine has connected another container to the bridge.
     }
     Map<Long, Long> changes = changes(wanted);
@@ -95,6 +103,7 @@ final class KernelSettings {
     }
     // The kernel removes the rules of a device with it, and does not count that as a change.
     boolean isMeshNew = alignment.creates(MeshAddresses.DEVICE);
+    Map<TablePlace, ElementChanges> elements = new LinkedHashMap<>();
     RulesetChanges edits = new RulesetChanges();
     Map<TablePlace, AppliedTable> tables = new HashMap<>();
     wanted
@@ -106,36 +115,66 @@ final class KernelSettings {
               boolean same =
                   (count == old.changes() || isSame(old.sum(), is.sum(place)))
                       && !(isMeshNew && place.table().equals(Mesh.REPLIES_TABLE));
-              String commands = same ? edits.between(old.ruleset(), table) : table.whole();
-              table(alignment, place, commands, old, same, wanted);
+              Optional<ElementChanges> few =
+                  same && place.pid() > 0
+                      ? edits.ofElements(old.ruleset(), table)
+                      : Optional.empty();
+              few.filter(each -> !each.isEmpty()).ifPresent(each -> elements.put(place, each));
+              String commands =
+                  few.isPresent() ? "" : same ? edits.between(old.ruleset(), table) : table.whole();
+              table(alignment, place, commands, old, same);
               boolean kept = commands.isEmpty();
               String sum = is.sum(place).isEmpty() ? old.sum() : is.sum(place);
               tables.put(place, new AppliedTable(table, count, kept ? sum : ""));
             });
-    write(alignment.script() + removal(wanted, before) + disconnected(wanted));
-    Map<Long, Long> written = alignment.script().isEmpty() ? changes : changes(wanted);
+    write(
+        corrections(wanted, before)
+            + alignment.script()
+            + removal(wanted, before)
+            + disconnected(wanted));
+    List<String> differences = new ArrayList<>(alignment.differences());
+    for (Map.Entry<TablePlace, ElementChanges> each : elements.entrySet()) {
+      TablePlace place = each.getKey();
+      differences.add(place.toString());
+      if (!each.getValue().write(place.pid())) {
+        Ruleset table = wanted.tables().getOrDefault(place, Ruleset.NONE);
+        write(place.in("nft -f - <<'END'") + "\n" + table.whole() + "END\n");
+      }
+    }
+    if (changes.getOrDefault(0L, 0L) != hostChanges) {
+      shortcuts.suspect();
+    }
+    if (shortcuts.align(wanted.gateways(), read)) {
+      differences.add("the shortcuts of overlay networks were changed");
+    }
+    Map<Long, Long> written = changes(wanted);
+    hostChanges = written.getOrDefault(0L, 0L);
     tables.replaceAll(
         (place, table) ->
             new AppliedTable(
                 table.ruleset(), written.getOrDefault(place.pid(), table.changes()), table.sum()));
     applied = tables;
     failed = false;
-    return alignment.differences();
+    return differences;
+  }
+
+  /** Their errors do not count: the container may have ended, or have its own routes. */
+  private static String corrections(WantedNetworks wanted, @Nullable WantedNetworks before) {
+    StringBuilder script = new StringBuilder();
+    wanted
+        .corrections()
+        .forEach(
+            (place, commands) -> {
+              if (before == null || !commands.equals(before.corrections().get(place))) {
+                script.append(place.in("sh -c '" + commands + "' 2>/dev/null\n"));
+              }
+            });
+    return script.toString();
   }
 
   private static void table(
-      Alignment alignment,
-      TablePlace place,
-      String commands,
-      AppliedTable old,
-      boolean same,
-      WantedNetworks wanted) {
+      Alignment alignment, TablePlace place, String commands, AppliedTable old, boolean same) {
     boolean isNew = old.equals(AppliedTable.NONE);
-    String first = wanted.corrections().getOrDefault(place, "");
-    if (isNew && !first.isEmpty()) {
-      alignment.correct(place, first);
-    }
-
     // Without a checksum, the change may as well be one of the engine in a table of its own.
     boolean isUnclear = !isNew && !same && place.pid() == 0 && old.sum().isEmpty();
     if (!commands.isEmpty()) {
@@ -208,6 +247,11 @@ final class KernelSettings {
   private static String removal(WantedNetworks wanted, @Nullable WantedNetworks old) {
     boolean mesh = !wanted.mesh() && (old == null || old.mesh());
     boolean served = wanted.names().isEmpty() && (old == null || !old.names().isEmpty());
-    return (mesh ? Removal.mesh() : "") + (served ? Removal.names() : "");
+    boolean apart =
+        wanted.gateways().equals(Gateways.NONE)
+            && (old == null || !old.gateways().equals(Gateways.NONE));
+    return (mesh ? Removal.mesh() : "")
+        + (served ? Removal.names() : "")
+        + (apart ? Removal.table(new TablePlace(0, Gateways.TABLE)) : "");
   }
 }

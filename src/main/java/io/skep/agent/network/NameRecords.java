@@ -26,7 +26,7 @@ import java.util.Set;
  * All that is needed to answer names on this node, in a form that can be stored.
  *
  * @param swarm the part of the swarm's state that concerns networks on this node
- * @param addresses where the name server answers
+ * @param addresses those of the host at which the name server answers
  */
 record NameRecords(
     NetworkUpdate swarm, List<NetworkedContainer> containers, Set<String> addresses) {

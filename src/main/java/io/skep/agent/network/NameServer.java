@@ -5,6 +5,7 @@ import io.skep.protocol.OverlayNetwork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.xbill.DNS.Record;
 
 /**
  * Answers the names of services and tasks to containers on this node; each learns those of its own
- * networks only. Passes other names on to the container's own name servers, or to the host's.
+ * networks only. The others are {@link OutsideNames}.
  */
 final class NameServer implements Closeable {
   /** How long a new container's query waits until its connections are prepared. */
@@ -42,13 +43,14 @@ final class NameServer implements Closeable {
     }
   }
 
-  private final Upstream upstream = new Upstream();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, NameServerPorts> ports = new HashMap<>();
   private @Nullable Knowledge knowledge;
+  private @Nullable NameServerPorts gateways;
+  private long namespace;
 
   /**
-   * Answers at these addresses, and no longer at others.
+   * Answers at these addresses of the host, and no longer at others.
    *
    * @throws IOException if another program has the port, or the host lacks the address
    */
@@ -64,6 +66,28 @@ final class NameServer implements Closeable {
       if (!ports.containsKey(address)) {
         ports.put(address, NameServerPorts.open(address, threads, this::answer));
       }
+    }
+  }
+
+  /**
+   * Answers at all gateways.
+   *
+   * @param pid the process of the {@link GatewayNamespace}; 0 for none
+   */
+  void listenIn(long pid) throws IOException {
+    if (pid == namespace) {
+      return;
+    }
+    if (gateways != null) {
+      gateways.close();
+      gateways = null;
+    }
+    namespace = 0;
+    if (pid != 0) {
+      InetSocketAddress all = new InetSocketAddress(NameServerPorts.PORT);
+      gateways = ContainerSockets.open(pid, () -> NameServerPorts.bind(all, threads, this::answer));
+      gateways.serve();
+      namespace = pid;
     }
   }
 
@@ -100,21 +124,13 @@ final class NameServer implements Closeable {
     }
     Optional<byte[]> known =
         NameAnswers.of(asked, now.names(), client.addresses().keySet(), client.links(), overTcp);
-    if (known.isPresent()) {
-      return known.get();
-    }
-    List<String> servers =
-        client.nameservers().isEmpty() ? upstream.ofHost() : client.nameservers();
-    if (servers.isEmpty()) {
-      return NameAnswers.error(asked, Rcode.NXDOMAIN);
-    }
-    byte[] answer = upstream.ask(servers, query, overTcp);
-    return answer.length > 0 ? answer : NameAnswers.error(asked, Rcode.SERVFAIL);
+    return known.orElseGet(() -> OutsideNames.answer(asked, query, client, now.names(), overTcp));
   }
 
   @Override
   public void close() throws IOException {
     listen(Set.of());
+    listenIn(0);
     threads.shutdownNow();
   }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Takes questions over UDP and TCP at one address, and sends the answers. */
 final class NameServerPorts implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(NameServerPorts.class);
-  private static final int PORT = 53;
+  static final int PORT = 53;
   private static final int LARGEST = 4_096;
   private static final int MOST_QUERIES = 1_000;
 

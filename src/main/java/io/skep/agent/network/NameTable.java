@@ -1,5 +1,7 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.NetworkNames.Found;
 import io.skep.protocol.OverlayNetwork;
 import java.net.InetAddress;
@@ -55,6 +57,22 @@ final class NameTable {
   /** Whether it has the names of one of these networks. */
   boolean hasAny(Collection<String> networks) {
     return networks.stream().anyMatch(present::contains);
+  }
+
+  /** Whether a network is an overlay without a way out. */
+  boolean isInternal(String network) {
+    OverlayNetwork known = endpoints.state().networks().get(network);
+    return known != null && known.internal();
+  }
+
+  /** Whether a container reaches the node's name server at the address that it was created with. */
+  boolean serves(NetworkedContainer container, Set<String> onHost) {
+    return container.resolver().equals(OverlayNames.NAME_SERVER)
+        ? onHost.contains(OverlayNames.NAME_SERVER)
+        : container.addresses().keySet().stream()
+            .map(endpoints.state().networks()::get)
+            .anyMatch(
+                each -> each != null && OverlayNames.gateway(each).equals(container.resolver()));
   }
 
   private Stream<NetworkNames> in(Collection<String> networks) {

@@ -8,6 +8,7 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.model.NodeId;
+import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
@@ -17,6 +18,7 @@ import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,6 +107,7 @@ public final class NodeNetworks implements ContainerNetworks {
     this.engine = engine;
     this.containers = new LocalContainers(self, engine);
     this.faults = new FaultFinder(self, containers, keys);
+    faults.watch(this::problem, this::state, List::of);
     this.rounds = Thread.ofPlatform().daemon().name("networks").unstarted(this::run);
     this.events = Thread.ofVirtual().name("network-events").unstarted(this::watch);
   }
@@ -169,6 +173,10 @@ public final class NodeNetworks implements ContainerNetworks {
     return state;
   }
 
+  private synchronized String problem() {
+    return problem;
+  }
+
   private synchronized void ask() {
     asked++;
     notifyAll();
@@ -196,8 +204,7 @@ public final class NodeNetworks implements ContainerNetworks {
       long left = (end - System.nanoTime()) / 1_000_000;
       if (left <= 0 || closed) {
         throw EngineException.unavailable(
-            "the container's networks are not ready: "
-                + (problem.isEmpty() ? "too busy" : problem));
+            TaskStatus.AWAITS_NETWORKS + (problem.isEmpty() ? "too busy" : problem));
       }
       try {
         wait(left);
@@ -355,7 +362,7 @@ public final class NodeNetworks implements ContainerNetworks {
     NetworkState now = node == null ? all : all.reachableFrom(node);
     Endpoints endpoints = new Endpoints(now);
     ports.hold(Mesh.ports(now));
-    List<OverlayNetwork> networks = Overlays.present(now, network -> obstacle(network).isEmpty());
+    NodeLayout layout = NodeLayout.find(now, network -> obstacle(network).isEmpty());
     WantedNetworks wanted =
         node == null || node.address().isEmpty()
             ? WantedNetworks.NONE
@@ -363,13 +370,18 @@ public final class NodeNetworks implements ContainerNetworks {
                 endpoints,
                 node,
                 Overlays.ownAddress(node),
-                networks,
+                layout,
                 here,
-                names.prepare(endpoints, networks, here),
+                names.prepare(endpoints, layout, here),
                 ports::has);
     List<String> repairs = List.of();
     if (!wanted.equals(WantedNetworks.NONE) || !wanted.equals(before)) {
-      List<String> differences = kernel.align(wanted, before, keys, now.port(), look);
+      List<String> differences =
+          new ArrayList<>(GatewayAlignment.align(wanted.gateways(), layout.host()));
+      differences.addAll(kernel.align(wanted, before, keys, now.port(), look));
+      if (wanted.gateways().equals(Gateways.NONE)) {
+        GatewayNamespace.end();
+      }
       if (wanted.equals(before) && !differences.isEmpty()) {
         LOG.warn("repaired network settings that somebody had changed: {}", differences);
         repaired.addAndGet(differences.size());
@@ -380,9 +392,10 @@ public final class NodeNetworks implements ContainerNetworks {
       Connections reachable = connections.next(endpoints, here);
       Map<Long, Set<String>> namespaces = new HashMap<>();
       here.forEach(each -> namespaces.put(each.pid(), Overlays.of(each)));
+      namespaces.put(wanted.gateways().pid(), wanted.gateways().ids());
       reachable.forgetSince(connections, namespaces);
       connections = reachable;
-      names.answer(wanted.names(), endpoints, networks, here);
+      names.answer(endpoints, layout, here);
     }
     if (lost.isPresent()) {
       throw lost.get();
@@ -410,9 +423,16 @@ public final class NodeNetworks implements ContainerNetworks {
     names.leave();
     try {
       kernel.align(WantedNetworks.NONE, null, keys, 0, true);
+      GatewayAlignment.align(Gateways.NONE, Links.read(0));
+      GatewayNamespace.end();
+      new Shell()
+          .run(
+              containers.last().stream()
+                  .map(OutsideNames::afterLeaving)
+                  .collect(Collectors.joining()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | IOException e) {
       LOG.warn("could not remove all network settings: {}", e.getMessage());
     }
   }

@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.NameServer.Knowledge;
 import java.io.IOException;
@@ -8,7 +9,7 @@ import java.nio.file.Path;
 
 /**
  * Answers the names that a daemon knew when it ended, until the next one takes over. Ends by itself
- * when the host has no overlay network any more.
+ * when the host has no overlay network any more, and none of those containers.
  */
 public final class StandInNameServer {
   private static final long LOOK_MILLIS = 10_000;
@@ -23,12 +24,19 @@ public final class StandInNameServer {
         InnerResolvers inner = new InnerResolvers()) {
       Knowledge knowledge = records.knowledge();
       server.know(knowledge);
+      server.listenIn(GatewayNamespace.find().map(ProcessHandle::pid).orElse(0L));
+      inner.open(knowledge.names(), records.containers(), records.addresses());
       server.listen(records.addresses());
-      inner.open(knowledge.names(), records.containers());
-      while (hasOverlays()) {
+      while (hasOverlays() || records.containers().stream().anyMatch(StandInNameServer::runs)) {
         Thread.sleep(LOOK_MILLIS);
       }
     }
+    GatewayAlignment.align(Gateways.NONE, Links.read(0));
+    GatewayNamespace.end();
+  }
+
+  private static boolean runs(NetworkedContainer container) {
+    return ProcessHandle.of(container.pid()).isPresent();
   }
 
   private static boolean hasOverlays() throws IOException {

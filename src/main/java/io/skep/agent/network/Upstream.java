@@ -8,10 +8,12 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +31,20 @@ final class Upstream {
 
   /** Returns the host's own name servers. */
   List<String> ofHost() {
+    return listed(CONFIG);
+  }
+
+  /** Returns those that a container can reach by itself, also behind systemd-resolved. */
+  List<String> beyondHost() {
+    return Stream.of(CONFIG, Path.of("/run/systemd/resolve/resolv.conf"))
+        .flatMap(file -> listed(file).stream())
+        .filter(server -> !server.startsWith("127."))
+        .toList();
+  }
+
+  private static List<String> listed(Path file) {
     try {
-      return Files.readAllLines(CONFIG).stream()
+      return Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
           .map(line -> line.strip().split("\\s+"))
           .filter(words -> words.length > 1 && words[0].equals("nameserver"))
           .map(words -> words[1])

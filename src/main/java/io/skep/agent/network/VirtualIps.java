@@ -1,26 +1,32 @@
 package io.skep.agent.network;
 
-import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * Builds the rules inside a container's network namespace that replace a service's virtual IP by
- * the address of one of its tasks. There they work without help of the host's firewall, and the
- * tasks see the client's own address.
+ * Builds the rules that replace a service's virtual IP by the address of one of its tasks. They are
+ * inside each container's network namespace, where they work without help of the host's firewall.
+ * The tasks see the client's own address.
  *
  * <p>All services share one map from a virtual IP and a number to a task. {@code nft} reads all
  * chains and maps before each change, so with one for each service, changes would get slow.
  */
 final class VirtualIps {
-  /** The table in each container. */
+  /** The table in each container, and in the {@link GatewayNamespace}. */
   static final String TABLE = "inet skep";
+
+  /** The client ports of connections that a gateway has translated; the kernel gives lower ones. */
+  static final String EARLY_PORTS = "61000-61899";
 
   /** Tasks are numbered in the connection's mark, from a value that other programs hardly use. */
   private static final int FIRST_TASK = 0x5300_0000;
+
+  /** Chains come in blocks, so that most changes are {@link ElementChanges}. */
+  private static final int BLOCK = 16;
 
   private static final String DECLARED =
       """
@@ -32,85 +38,151 @@ final class VirtualIps {
       set idle6 { type ipv6_addr; }
       """;
 
-  /** A virtual IP that no rule has replaced belongs to a service without a ready task. */
-  private static final String HOOKS =
+  /**
+   * A connection that has begun through the gateway stays with it. A virtual IP that no rule has
+   * replaced belongs to a service without a ready task.
+   */
+  private static final String COMMON =
       """
-      chain choose { type nat hook output priority -101;
-      jump names
+      chain translate {
+      tcp flags & (syn|ack) != syn return
       ip daddr vmap @vips
       ip6 daddr vmap @vips6
       }
-      chain refuse { type filter hook output priority 0;
+      chain unserved {
       ip daddr @idle meta l4proto tcp reject with tcp reset
       ip daddr @idle reject
       ip6 daddr @idle6 meta l4proto tcp reject with tcp reset
       ip6 daddr @idle6 reject
-      %s
       }
-      """
-          .formatted(InnerResolver.NO_REFUSAL);
+      chain choose_forwarded { type nat hook prerouting priority -101;
+      jump translate
+      }
+      """;
 
-  /**
-   * For containers that were connected to a network later, have no {@link InnerResolver}, and ask
-   * the host's name servers. This node's own one passes on what it does not know.
-   */
-  private static final String ASK_HERE =
-      "meta l4proto { tcp, udp } th dport 53 ip daddr != { 127.0.0.0/8, %s } dnat ip to %s"
-          .formatted(OverlayNames.NAME_SERVER, OverlayNames.NAME_SERVER);
-
-  private VirtualIps() {}
-
-  /**
-   * Containers with the same table.
-   *
-   * @param resolved as in {@link NetworkedContainer}
-   * @param inner whether they have an {@link InnerResolver}
-   */
-  record Members(Set<String> networks, boolean resolved, boolean inner) {}
-
-  /** Returns the table for such containers. */
-  static Ruleset table(Endpoints endpoints, Members members) {
-    Ruleset.Builder table = new Ruleset.Builder();
-    Set<String> networks = members.networks();
-    table.chain("names");
-    if (members.inner()) {
-      table.rule("names", InnerResolver.REDIRECT);
-    } else if (!members.resolved()) {
-      table.rule("names", ASK_HERE);
-    }
-    for (ServiceEndpoint service : endpoints.state().services().values()) {
-      for (String network : new TreeSet<>(service.virtualIps().keySet())) {
-        if (networks.contains(network)) {
-          List<String> tasks = endpoints.of(service.id(), network);
-          String vip = service.virtualIps().getOrDefault(network, "");
-          add(table, "", vip, tasks);
-          String vip6 = endpoints.ipv6(network, vip);
-          if (!vip6.isEmpty()) {
-            add(
-                table,
-                "6",
-                vip6,
-                tasks.stream().map(task -> endpoints.ipv6(network, task)).toList());
+  private static final String OF_CONTAINER =
+      COMMON
+          + """
+          chain choose { type nat hook output priority -101;
+          jump names
+          jump translate
           }
-        }
-      }
+          chain refuse { type filter hook output priority 0;
+          ct state established accept
+          jump unserved
+          %s
+          }
+          chain refuse_forwarded { type filter hook forward priority 0;
+          ct state new jump unserved
+          }
+          """
+              .formatted(InnerResolver.NO_REFUSAL);
+
+  private static final String OF_GATEWAYS =
+      COMMON
+          + """
+          chain passing { type filter hook forward priority 0; policy drop;
+          jump unserved
+          jump within
+          }
+          chain early { type nat hook postrouting priority 100;
+          ct status dnat meta l4proto { tcp, udp, sctp, icmp } snat ip to ip saddr : %1$s
+          ct status dnat meta l4proto { tcp, udp, sctp, ipv6-icmp } snat ip6 to ip6 saddr : %1$s
+          }
+          chain quiet { type filter hook output priority 0;
+          icmp type redirect drop
+          icmpv6 type nd-redirect drop
+          }
+          """
+              .formatted(EARLY_PORTS);
+
+  private final Endpoints endpoints;
+  private final Map<Set<String>, Ruleset> services = new HashMap<>();
+  private final Map<Members, Ruleset> tables = new HashMap<>();
+
+  /** Containers with the same table. */
+  private record Members(Set<String> networks, List<String> names) {}
+
+  VirtualIps(Endpoints endpoints) {
+    this.endpoints = endpoints;
+  }
+
+  /**
+   * Returns the table of a container in these networks.
+   *
+   * @param names the rules for its questions to name servers
+   */
+  Ruleset ofContainer(Set<String> networks, List<String> names) {
+    return tables.computeIfAbsent(
+        new Members(networks, names), key -> services(networks).with("names", names, OF_CONTAINER));
+  }
+
+  /**
+   * Returns the table that serves containers until they have their own. The client keeps its
+   * address; its replies are told by their port, and the {@link Shortcuts} bring them back.
+   */
+  Ruleset ofGateways(Gateways gateways) {
+    List<String> within =
+        gateways.networks().stream()
+            .map(
+                each ->
+                    "iifname \"%1$s\" oifname \"%1$s\" accept"
+                        .formatted(OverlayNames.bridge(each.vxlan())))
+            .toList();
+    return services(gateways.ids()).with("within", within, OF_GATEWAYS);
+  }
+
+  private Ruleset services(Set<String> networks) {
+    return services.computeIfAbsent(networks, this::build);
+  }
+
+  private Ruleset build(Set<String> networks) {
+    Ruleset.Builder table = new Ruleset.Builder();
+    for (ServiceEndpoint service : endpoints.state().services().values()) {
+      service
+          .virtualIps()
+          .forEach(
+              (network, vip) -> {
+                if (networks.contains(network)) {
+                  List<String> tasks = endpoints.of(service.id(), network);
+                  add(table, "", vip, tasks);
+                  String vip6 = endpoints.ipv6(network, vip);
+                  if (!vip6.isEmpty()) {
+                    add(
+                        table,
+                        "6",
+                        vip6,
+                        tasks.stream().map(task -> endpoints.ipv6(network, task)).toList());
+                  }
+                }
+              });
     }
-    return table.build(TABLE, DECLARED, HOOKS);
+    return table.build(TABLE, DECLARED, "");
   }
 
   private static void add(Ruleset.Builder table, String version, String vip, List<String> tasks) {
+    if (!table.has(chain(version, Math.max(1, tasks.size())))) {
+      int first = Math.max(0, tasks.size() - 1) / BLOCK * BLOCK + 1;
+      for (int count = first; count < first + BLOCK; count++) {
+        String chain = chain(version, count);
+        table.rule(chain, "ct mark set numgen random mod " + count + " offset " + FIRST_TASK);
+        table.rule(
+            chain,
+            "dnat ip" + version + " to ip" + version + " daddr . ct mark map @tasks" + version);
+      }
+    }
     if (tasks.isEmpty()) {
       table.element("idle" + version, vip);
       return;
     }
-    String chain = "one" + version + "_of_" + tasks.size();
-    if (!table.has(chain)) {
-      table.rule(chain, "ct mark set numgen random mod " + tasks.size() + " offset " + FIRST_TASK);
-      table.rule(chain, "dnat ip%1$s to ip%1$s daddr . ct mark map @tasks%1$s".formatted(version));
-    }
+    String map = "tasks" + version;
     for (int i = 0; i < tasks.size(); i++) {
-      table.element("tasks" + version, vip + " . " + (FIRST_TASK + i), tasks.get(i));
+      table.element(map, vip + " . " + (FIRST_TASK + i), tasks.get(i));
     }
-    table.element("vips" + version, vip, "goto " + chain);
+    table.element("vips" + version, vip, "goto " + chain(version, tasks.size()));
+  }
+
+  private static String chain(String version, int count) {
+    return "one" + version + "_of_" + count;
   }
 }

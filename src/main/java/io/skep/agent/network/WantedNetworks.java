@@ -2,10 +2,8 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.KernelReading.TablePlace;
 import io.skep.agent.network.Mesh.PublishedPort;
-import io.skep.agent.network.VirtualIps.Members;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayNetwork;
 import java.util.ArrayList;
@@ -15,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -26,7 +23,8 @@ import java.util.function.Predicate;
  * @param tables the tables of nftables
  * @param corrections commands to run once in each container
  * @param mesh whether the node takes part in the routing mesh
- * @param names the addresses at which containers ask this node for names
+ * @param names the addresses of the host at which containers ask for names
+ * @param bridged the first process of each container in a bridge of the routing mesh
  */
 record WantedNetworks(
     Tunnel tunnel,
@@ -34,34 +32,39 @@ record WantedNetworks(
     Map<TablePlace, Ruleset> tables,
     Map<TablePlace, String> corrections,
     boolean mesh,
-    Set<String> names) {
+    Set<String> names,
+    Gateways gateways,
+    Set<Long> bridged) {
 
   /** Nothing, as outside of a swarm. */
   static final WantedNetworks NONE =
-      new WantedNetworks(Tunnel.NONE, List.of(), Map.of(), Map.of(), false, Set.of());
+      new WantedNetworks(
+          Tunnel.NONE, List.of(), Map.of(), Map.of(), false, Set.of(), Gateways.NONE, Set.of());
 
   /**
    * Computes them.
    *
-   * @param networks the overlay networks that the engine has and this node can carry
    * @param local the address from which this host sends to other nodes; empty for any
-   * @param inner the first process of each container that has an {@link InnerResolver}
+   * @param names the rules for the questions of each container, by its first process
    * @param mayTake whether no other program on this node uses a port
    */
   static WantedNetworks of(
       Endpoints endpoints,
       Peer self,
       String local,
-      List<OverlayNetwork> networks,
+      NodeLayout layout,
       List<NetworkedContainer> containers,
-      Set<Long> inner,
+      Map<Long, List<String>> names,
       Predicate<PublishedPort> mayTake) {
     NetworkState state = endpoints.state();
+    List<OverlayNetwork> networks = layout.networks();
+    Gateways gateways = layout.gateways();
     List<VxlanDevice> devices = new ArrayList<>();
     String inTunnel = MeshAddresses.tunnel(self.number());
     for (OverlayNetwork network : networks) {
       String from = network.isEncrypted() ? inTunnel : local;
-      devices.add(Overlays.device(state, self, from, network));
+      devices.add(
+          Overlays.device(state, self, from, network, gateways.networks().contains(network)));
     }
     Map<TablePlace, Ruleset> tables = new LinkedHashMap<>();
     boolean published = !Mesh.ports(state).isEmpty();
@@ -77,17 +80,26 @@ record WantedNetworks(
       tables.put(new TablePlace(0, Mesh.REPLIES_TABLE), all.replies());
       tables.put(new TablePlace(0, Mesh.TABLE), all.table(networks, state.port()));
     }
+    VirtualIps virtualIps = new VirtualIps(endpoints);
+    if (!gateways.networks().isEmpty()) {
+      tables.put(new TablePlace(0, Gateways.TABLE), gateways.hostTable());
+      tables.put(new TablePlace(gateways.pid(), VirtualIps.TABLE), virtualIps.ofGateways(gateways));
+    }
     Map<TablePlace, String> corrections = new HashMap<>();
-    Map<Members, Ruleset> made = new HashMap<>();
+    Set<Long> bridged = new HashSet<>();
     for (NetworkedContainer container : containers) {
-      Set<String> joined = new HashSet<>(container.addresses().keySet());
-      joined.remove(NetworkEngine.MESH);
-      if (!joined.isEmpty()) {
-        TablePlace place = new TablePlace(container.pid(), VirtualIps.TABLE);
-        Members members =
-            new Members(joined, container.resolved(), inner.contains(container.pid()));
-        tables.put(place, made.computeIfAbsent(members, key -> VirtualIps.table(endpoints, key)));
-        corrections.put(place, ContainerInterfaces.corrections(container));
+      if (container.addresses().containsKey(NetworkEngine.MESH)) {
+        bridged.add(container.pid());
+      }
+      Set<String> joined = Overlays.of(container);
+      List<String> rules = names.getOrDefault(container.pid(), List.of());
+      TablePlace place = new TablePlace(container.pid(), VirtualIps.TABLE);
+      if (!joined.isEmpty() || !rules.isEmpty()) {
+        tables.put(place, virtualIps.ofContainer(joined, rules));
+      }
+      String commands = ContainerInterfaces.corrections(container, state, layout.host());
+      if (!commands.isEmpty()) {
+        corrections.put(place, commands);
       }
     }
     boolean encrypted =
@@ -96,7 +108,8 @@ record WantedNetworks(
         encrypted && !self.tunnelKey().isEmpty()
             ? Tunnel.of(state.nodes().values(), self, state.port(), local.isEmpty())
             : Tunnel.NONE;
-    return new WantedNetworks(tunnel, devices, tables, corrections, mesh, names(networks));
+    return new WantedNetworks(
+        tunnel, devices, tables, corrections, mesh, layout.hostNameServers(), gateways, bridged);
   }
 
   /** Whether others differ only in the content of tables, and in which containers there are. */
@@ -110,14 +123,5 @@ record WantedNetworks(
       same = devices.get(i).hasFrameOf(other.devices.get(i));
     }
     return same;
-  }
-
-  private static Set<String> names(List<OverlayNetwork> networks) {
-    Set<String> addresses = new TreeSet<>();
-    for (OverlayNetwork network : networks) {
-      addresses.add(OverlayNames.NAME_SERVER);
-      addresses.add(OverlayNames.nameServer(List.of(network), false));
-    }
-    return addresses;
   }
 }

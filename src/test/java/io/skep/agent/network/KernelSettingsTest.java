@@ -114,7 +114,13 @@ final class KernelSettingsTest {
             Map.of(),
             "");
     return WantedNetworks.of(
-        new Endpoints(state), SELF, "", List.of(network), List.of(client), Set.of(), port -> true);
+        new Endpoints(state),
+        SELF,
+        "",
+        new NodeLayout(List.of(network), Gateways.NONE, Links.NONE),
+        List.of(client),
+        Map.of(),
+        port -> true);
   }
 
   private static TaskEndpoint task(String id, String address, boolean ready) {

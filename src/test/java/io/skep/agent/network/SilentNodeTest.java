@@ -29,8 +29,8 @@ final class SilentNodeTest {
   }
 
   private Collection<String> behindVirtualIps() {
-    var members = new VirtualIps.Members(Set.of("back"), true, true);
-    return VirtualIps.table(new Endpoints(swarm.state()), members).elements().get("tasks").values();
+    VirtualIps rules = new VirtualIps(new Endpoints(swarm.state()));
+    return rules.ofContainer(Set.of("back"), List.of()).elements().get("tasks").values();
   }
 
   private String behindPort() {
@@ -58,9 +58,9 @@ final class SilentNodeTest {
 
   @Test
   void virtualIpsKeepOnlyItsTasksThatAreTheLast() {
-    assertThat(behindVirtualIps()).containsExactly("10.0.1.3", "10.0.1.6");
+    assertThat(behindVirtualIps()).containsExactlyInAnyOrder("10.0.1.3", "10.0.1.6");
     swarm.heard(3);
-    assertThat(behindVirtualIps()).containsExactly("10.0.1.3", "10.0.1.4", "10.0.1.6");
+    assertThat(behindVirtualIps()).containsExactlyInAnyOrder("10.0.1.3", "10.0.1.4", "10.0.1.6");
   }
 
   @Test

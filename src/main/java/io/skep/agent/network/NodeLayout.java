@@ -1,0 +1,49 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.OverlayNames;
+import io.skep.protocol.OverlayNetwork;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The overlay networks that the engine has made and this node can carry.
+ *
+ * @param gateways those of them that have the present layout
+ * @param host the host's devices
+ */
+record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links host) {
+  /** No networks. */
+  static final NodeLayout NONE = new NodeLayout(List.of(), Gateways.NONE, Links.NONE);
+
+  /** Looks at the host, and makes the {@link GatewayNamespace} if it is needed. */
+  static NodeLayout find(NetworkState state, Predicate<OverlayNetwork> usable)
+      throws IOException, InterruptedException {
+    Links host = Links.read(0);
+    List<OverlayNetwork> networks =
+        state.networks().values().stream()
+            .filter(network -> host.named(OverlayNames.bridge(network.vxlan())).isPresent())
+            .filter(usable)
+            .toList();
+    List<OverlayNetwork> apart =
+        networks.stream().filter(network -> !Gateways.isOnHost(network, host)).toList();
+    Gateways gateways =
+        apart.isEmpty() ? Gateways.NONE : new Gateways(GatewayNamespace.ensure(), apart);
+    return new NodeLayout(networks, gateways, host);
+  }
+
+  /** The addresses of the host at which the containers of old networks ask for names. */
+  Set<String> hostNameServers() {
+    Set<String> addresses = new TreeSet<>();
+    for (OverlayNetwork network : networks) {
+      if (!gateways.networks().contains(network)) {
+        addresses.add(OverlayNames.NAME_SERVER);
+        addresses.add(
+            network.internal() ? OverlayNames.gateway(network) : OverlayNames.NAME_SERVER);
+      }
+    }
+    return addresses;
+  }
+}

@@ -1,0 +1,69 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.network.KernelReading.TablePlace;
+import io.skep.model.spec.Ipv4Block;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Rcode;
+
+/** Answers the questions that neither the swarm nor the engine can. */
+final class OutsideNames {
+  private OutsideNames() {}
+
+  /** Whether a container has no way out of internal networks. */
+  static boolean isClosed(NetworkedContainer container, NameTable names) {
+    Set<String> others = new HashSet<>(container.all());
+    others.removeAll(container.addresses().values());
+    others.removeAll(container.addresses6().values());
+    return others.isEmpty() && container.addresses().keySet().stream().allMatch(names::isInternal);
+  }
+
+  /**
+   * Asks the host's name servers. A container with servers of its own is told of a failure, so that
+   * the engine asks those next, from inside the container. In networks with the old layout, the
+   * engine does not know them.
+   */
+  static byte[] answer(
+      Message asked, byte[] query, NetworkedContainer client, NameTable names, boolean overTcp) {
+    boolean own = !client.nameservers().isEmpty();
+    if (isClosed(client, names) || (own && !client.resolver().equals(OverlayNames.NAME_SERVER))) {
+      return NameAnswers.error(asked, Rcode.SERVFAIL);
+    }
+    Upstream upstream = new Upstream();
+    List<String> servers = own ? client.nameservers() : upstream.ofHost();
+    if (servers.isEmpty()) {
+      return NameAnswers.error(asked, Rcode.NXDOMAIN);
+    }
+    byte[] answer = upstream.ask(servers, query, overTcp);
+    return answer.length > 0 ? answer : NameAnswers.error(asked, Rcode.SERVFAIL);
+  }
+
+  /**
+   * Returns commands for a container that runs on when its node leaves the swarm. The engine will
+   * go on asking the address of the node's name server, which cannot be changed.
+   */
+  static String afterLeaving(NetworkedContainer container) {
+    List<String> servers =
+        container.nameservers().isEmpty() ? new Upstream().beyondHost() : container.nameservers();
+    Optional<String> server =
+        servers.stream().filter(each -> Ipv4Block.address(each).isPresent()).findFirst();
+    if (Ipv4Block.address(container.resolver()).isEmpty() || server.isEmpty()) {
+      return "";
+    }
+    return new TablePlace(container.pid(), "").in("nft -f - 2>/dev/null <<'END'\n")
+        + """
+        table ip names {
+        chain out { type nat hook output priority -101;
+        ip daddr %s meta l4proto { tcp, udp } th dport 53 dnat to %s
+        }
+        }
+        END
+        """
+            .formatted(container.resolver(), server.get());
+  }
+}
