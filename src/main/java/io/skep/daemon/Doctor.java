@@ -101,17 +101,17 @@ final class Doctor {
         .ifPresent(
             node -> {
               checks.add(ports(node));
-              checks.addAll(WorkerNetworkChecks.of(node));
+              checks.addAll(NetworkChecks.ofWorker(node));
               node.manager()
                   .map(manager -> manager.system().view().current())
                   .filter(view -> view.cluster() != null)
                   .ifPresent(
-                      view ->
-                          checks.addAll(
-                              List.of(
-                                  quorum(view),
-                                  gossip(view, node.gossipPeers()),
-                                  versions(UpgradeStatus.of(view)))));
+                      view -> {
+                        checks.add(quorum(view));
+                        checks.add(gossip(view, node.gossipPeers()));
+                        checks.add(versions(UpgradeStatus.of(view)));
+                        checks.addAll(NetworkChecks.ofSubnets(view));
+                      });
             });
     checks.addAll(CassandraChecks.of(host));
     return ApiResponse.json(

@@ -180,7 +180,7 @@ final class FirewallProbePlan {
   private Optional<Peer> other() {
     return state.nodes().values().stream()
         .filter(peer -> !peer.id().equals(self.id()) && !peer.address().isEmpty())
-        .min(Comparator.comparing(Peer::number));
+        .min(Comparator.comparingInt(Peer::number));
   }
 
   /** A stranger, and some whom the firewalls name. None if the host lacks this IP version. */
@@ -254,7 +254,7 @@ final class FirewallProbePlan {
                         .limit(MOST_PORTS)
                         .toList())
             .filter(ports -> !ports.isEmpty())
-            .sorted(Comparator.comparing(ports -> ports.getFirst().publishedPort()))
+            .sorted(Comparator.comparingLong(ports -> ports.getFirst().publishedPort()))
             .toList();
     return Stream.concat(
             services.stream().map(List::getFirst),

@@ -6,14 +6,29 @@ import io.skep.daemon.swarm.SwarmNode;
 import io.skep.diagnosis.HostFindings;
 import io.skep.diagnosis.NetworkFault;
 import io.skep.diagnosis.NetworkReport;
+import io.skep.state.SubnetOverlap;
+import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shows a worker's own host in {@code skep doctor}. On managers, that asks all nodes. */
-final class WorkerNetworkChecks {
-  private WorkerNetworkChecks() {}
+/** What {@code skep doctor} says of networks beside the findings of {@code skep net check}. */
+final class NetworkChecks {
+  private NetworkChecks() {}
 
-  static List<Check> of(SwarmNode node) {
+  /** The overlay networks whose subnets nodes also use for something else. */
+  static List<Check> ofSubnets(SwarmView view) {
+    return SubnetOverlap.all(view).stream()
+        .map(
+            each ->
+                Check.warning(
+                    "subnets",
+                    each.warning()
+                        + ": create the overlay network anew, with another --subnet or with none."))
+        .toList();
+  }
+
+  /** A worker's own host. On managers, the check of the network asks all nodes. */
+  static List<Check> ofWorker(SwarmNode node) {
     if (node.manager().isPresent() || node.networkTrouble().isPresent()) {
       return List.of();
     }
