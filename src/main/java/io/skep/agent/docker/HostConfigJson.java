@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
+import io.skep.agent.engine.HostAddresses;
 import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishLabels;
+import io.skep.model.spec.PublishScope;
 import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.container.ContainerSpec;
@@ -13,6 +16,7 @@ import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.node.Resources;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +41,7 @@ final class HostConfigJson {
     host.system(request.spec());
     host.names(request.spec());
     host.limits(request.resources());
-    host.ports(request.hostPorts());
+    host.ports(request.hostPorts(), request.publishing());
     host.logs(request.logDriver());
     host.list("SecurityOpt", SecurityOptions.of(request.spec().privileges()));
     CdiDevices.request(request.generic(), host.json);
@@ -138,14 +142,18 @@ final class HostConfigJson {
     }
   }
 
-  private void ports(List<PortConfig> ports) {
+  private void ports(List<PortConfig> ports, PublishLabels publishing) {
     ObjectNode bindings = json.putObject("PortBindings");
+    Map<PublishScope, List<String>> addresses = new HashMap<>();
     for (PortConfig port : ports) {
       long published = port.publishedPort();
-      bindings
-          .withArray("/" + target(port).replace("/", "~1"))
-          .addObject()
-          .put("HostPort", published == 0 ? "" : Long.toString(published));
+      for (String ip : addresses.computeIfAbsent(publishing.scope(port), HostAddresses::bindings)) {
+        ObjectNode binding = bindings.withArrayProperty(target(port)).addObject();
+        binding.put("HostPort", published == 0 ? "" : Long.toString(published));
+        if (!ip.isEmpty()) {
+          binding.put("HostIp", ip);
+        }
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NodeNetwork;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishLabels;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.container.ContainerSpec;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     default bridge
  * @param mesh whether the container publishes ports in the routing mesh
  * @param files the mounts of its secrets and configs
+ * @param publishing the addresses of the node on which its ports are published
  */
 public record ContainerRequest(
     String name,
@@ -44,7 +46,8 @@ public record ContainerRequest(
     List<NodeNetwork> made,
     List<OverlayAttachment> overlays,
     boolean mesh,
-    List<Mount> files) {
+    List<Mount> files,
+    PublishLabels publishing) {
   /** Copies the collections. */
   public ContainerRequest {
     labels = Immutable.sortedOrEmpty(labels);
@@ -72,14 +75,26 @@ public record ContainerRequest(
         task.met().networks(),
         task.met().overlays(),
         !ingressPorts(task).isEmpty(),
-        files);
+        files,
+        PublishLabels.of(task.serviceLabels()));
   }
 
   /** The same container outside of networks that span the swarm. */
   public ContainerRequest alone() {
     return new ContainerRequest(
-        name, labels, spec, resources, generic, logDriver, hostPorts, networks, made, List.of(),
-        false, files);
+        name,
+        labels,
+        spec,
+        resources,
+        generic,
+        logDriver,
+        hostPorts,
+        networks,
+        made,
+        List.of(),
+        false,
+        files,
+        publishing);
   }
 
   /** The ports to publish through the ingress network on every node. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.ContainerRequest;
+import io.skep.model.spec.PublishLabels;
 import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.ServiceSpec;
@@ -44,7 +45,8 @@ final class HostConfigJsonTest {
                 List.of(),
                 List.of(),
                 false,
-                List.of()));
+                List.of(),
+                PublishLabels.NONE));
     host.retain("Memory", "MemorySwap", "MemorySwappiness");
     assertThat(host.toString()).isEqualTo("{" + expected + "}");
   }
