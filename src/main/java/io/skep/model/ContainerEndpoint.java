@@ -40,6 +40,11 @@ public record ContainerEndpoint(
     return new ContainerEndpoint(container, node, name, aliases, decided, observed);
   }
 
+  /** Whether it runs, or has not been reported and may be about to start. */
+  public boolean mayRun() {
+    return observed == null || observed.running();
+  }
+
   /** Returns the address without the prefix length; empty if there is none. */
   public String ip() {
     return new AllocatedAddress(new NetworkId("any"), address).ip();

@@ -23,13 +23,9 @@ import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.proxy.NetworkCreation;
 import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.api.system.LocalNodeState;
-import io.skep.entity.CommandResult;
 import io.skep.entity.network.Network;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
-import io.skep.entity.network.NetworkCommand.RemoveNetwork;
-import io.skep.entity.network.NetworkRejection.InUseByContainer;
 import io.skep.model.EntityKind;
-import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.spec.NetworkSpec;
@@ -39,18 +35,10 @@ import io.skep.state.SwarmView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The routes for networks of the swarm and of the local engine. */
 public final class NetworkRoutes {
-  /** How often the removal of a network is tried while a container is in it. */
-  private static final int PATIENCE = 20;
-
-  private static final Executor SOON =
-      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
-
   /** The length of ids as clients print them. */
   private static final int SHORT_ID = 12;
 
@@ -359,7 +347,8 @@ public final class NetworkRoutes {
         asked,
         () -> {
           NetworkId id = find(swarm.view().current(), asked).id();
-          return remove(swarm, id, ErrorResponses.meta(request), PATIENCE)
+          return new NetworkRemoval(swarm, id)
+              .run(ErrorResponses.meta(request))
               .thenApply(
                   commandResult -> {
                     ErrorResponses.requireRemoved(
@@ -367,25 +356,6 @@ public final class NetworkRoutes {
                     return ApiResponse.empty(204);
                   });
         });
-  }
-
-  /**
-   * Removes a network. The node of a container that was removed just before gives its address back
-   * a moment later, so this waits for it.
-   */
-  private static CompletionStage<CommandResult> remove(
-      ActiveSwarm swarm, NetworkId id, Meta meta, int attempts) {
-    return swarm
-        .commands()
-        .network(id, new RemoveNetwork(), meta)
-        .thenCompose(
-            result ->
-                attempts > 0
-                        && result instanceof CommandResult.Refused refused
-                        && refused.why() instanceof InUseByContainer
-                    ? CompletableFuture.runAsync(() -> {}, SOON)
-                        .thenCompose(waited -> remove(swarm, id, meta, attempts - 1))
-                    : CompletableFuture.completedFuture(result));
   }
 
   /**

@@ -140,6 +140,7 @@ public final class NetworkRules {
     }
     Optional<Rejection> container =
         network.value().containers().values().stream()
+            .filter(ContainerEndpoint::mayRun)
             .map(ContainerEndpoint::name)
             .min(String::compareTo)
             .map(name -> new NetworkRejection.InUseByContainer(id.value(), name));

@@ -1,0 +1,45 @@
+package io.skep.api.network;
+
+import io.skep.api.ActiveSwarm;
+import io.skep.entity.CommandResult;
+import io.skep.entity.network.Network;
+import io.skep.entity.network.NetworkCommand.RemoveNetwork;
+import io.skep.model.ContainerEndpoint;
+import io.skep.model.Meta;
+import io.skep.model.NetworkId;
+import io.skep.state.Versioned;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Removes a network of the swarm. Nodes tell a moment later that a plain container has stopped or
+ * is gone, and some seconds later that a new one has not started, so this waits for such news.
+ */
+record NetworkRemoval(ActiveSwarm swarm, NetworkId id) {
+  private static final int LOOKS_AT_RUNNING = 20;
+  private static final int LOOKS_AT_NEW = 120;
+
+  private static final Executor SOON =
+      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
+  CompletionStage<CommandResult> run(Meta meta) {
+    return news(0).thenCompose(heard -> swarm.commands().network(id, new RemoveNetwork(), meta));
+  }
+
+  private CompletionStage<Void> news(int looks) {
+    Versioned<Network> network = swarm.view().current().shared().networks().get(id);
+    List<ContainerEndpoint> users =
+        network == null
+            ? List.of()
+            : network.value().containers().values().stream()
+                .filter(ContainerEndpoint::mayRun)
+                .toList();
+    boolean onlyNew = users.stream().allMatch(user -> user.observed() == null);
+    return users.isEmpty() || looks >= (onlyNew ? LOOKS_AT_NEW : LOOKS_AT_RUNNING)
+        ? CompletableFuture.allOf()
+        : CompletableFuture.runAsync(() -> {}, SOON).thenCompose(waited -> news(looks + 1));
+  }
+}
