@@ -24,13 +24,6 @@ final class NetworksInUse {
    */
   private @Nullable Set<String> before;
 
-  private boolean used;
-
-  /** Whether no task since the start of the daemon has used such a network. */
-  boolean isUnused() {
-    return !used;
-  }
-
   /** Records the networks of a task, replacing those of its last assignment. */
   void put(AssignedTask task) {
     Set<String> ids = new HashSet<>();
@@ -43,7 +36,6 @@ final class NetworksInUse {
       byTask.remove(task.id());
     } else {
       byTask.put(task.id(), ids);
-      used = true;
     }
   }
 

@@ -74,7 +74,7 @@ final class TaskControllers {
 
   /** Removes all networks that were created for tasks; completes after one attempt. */
   CompletableFuture<Boolean> leaveNetworks() {
-    return steps.leaveNetworks(!networks.isUnused());
+    return steps.leaveNetworks();
   }
 
   /** Tells the task's controller that the managers have stored this report. */

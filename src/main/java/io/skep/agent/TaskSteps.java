@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -105,16 +104,17 @@ final class TaskSteps {
 
   /**
    * Removes all networks that were created for tasks, and what connects them to other nodes.
-   *
-   * @param used whether the engine may have such networks
+   * Without its engine, the node still clears the kernel.
    */
-  CompletableFuture<Boolean> leaveNetworks(boolean used) {
+  CompletableFuture<Boolean> leaveNetworks() {
     return calls.run(
         settings.call(),
         () -> {
-          boolean gone = !used || engine.keepNetworks(Set.of());
-          networks.leave();
-          return gone;
+          try {
+            return engine.leaveNetworks();
+          } finally {
+            networks.leave();
+          }
         });
   }
 

@@ -172,6 +172,15 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public boolean leaveNetworks() {
+    return made.alone(
+        () -> {
+          gateways.disconnectAll();
+          return made.removeAll();
+        });
+  }
+
+  @Override
   public boolean isLocal() {
     return local;
   }
@@ -183,7 +192,12 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public EngineOverlay ensure(OverlayNetwork network) {
-    return made.alone(() -> made.ensure(network));
+    return made.alone(
+        () -> {
+          EngineOverlay overlay = made.ensure(network);
+          made.reserve(network.id());
+          return overlay;
+        });
   }
 
   @Override

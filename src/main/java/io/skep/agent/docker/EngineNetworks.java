@@ -74,7 +74,7 @@ final class EngineNetworks {
   }
 
   /** The containers in a network, running or not. */
-  List<JsonNode> members(JsonNode network) {
+  private List<JsonNode> members(JsonNode network) {
     QueryString query = QueryString.of("all", 1).and("filters", filter("network", name(network)));
     return api.get("/containers/json", query).valueStream().toList();
   }
@@ -115,6 +115,24 @@ final class EngineNetworks {
         throw e;
       }
     }
+  }
+
+  /** Disconnects the containers that belong to no task, running or not; returns their ids. */
+  List<String> disconnectPlain(JsonNode network) {
+    List<String> plain =
+        members(network).stream()
+            .filter(container -> !container.path("Labels").has(TaskLabels.TASK_ID))
+            .map(container -> container.path("Id").asText())
+            .toList();
+    plain.forEach(container -> disconnect(name(network), container));
+    return plain;
+  }
+
+  /** Whether a container runs in the network. */
+  boolean isActive(JsonNode network) {
+    return named(network.path("Id").asText())
+        .filter(inspected -> !inspected.path("Containers").isEmpty())
+        .isPresent();
   }
 
   static String filter(String key, String value) {

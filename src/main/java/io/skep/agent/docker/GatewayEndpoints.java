@@ -2,19 +2,15 @@ package io.skep.agent.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Connects containers of overlay networks to the gateway network, and disconnects them. Called
@@ -26,6 +22,12 @@ final class GatewayEndpoints {
    * docker_gwbridge}, and removes it from there. It leaves through the mesh's bridge instead.
    */
   private static final String ENGINES_OWN = "gateway_";
+
+  /**
+   * The interface of a plain container. With a name such as {@code eth1}, it could fail to restart
+   * once it has joined another network, to which the engine may give that name first.
+   */
+  private static final String PLAIN_DEVICE = GatewayNetwork.DEVICES + "0";
 
   private final EngineApi api;
   private final EngineNetworks networks;
@@ -50,14 +52,14 @@ final class GatewayEndpoints {
   /**
    * The settings of a container's endpoint in the gateway network.
    *
-   * @param number that of its interface, which comes after those of the other networks
+   * @param device the name of its interface, where the engine lets clients choose it
    */
-  ObjectNode endpoint(int number, int priority) {
+  ObjectNode endpoint(String device, int priority) {
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
     ObjectNode options = endpoint.putObject("DriverOpts").put(TaskLabels.GATEWAY_ENDPOINT, "true");
     if (networks.isRecent()) {
       endpoint.put("GwPriority", priority);
-      options.put(OverlayNames.INTERFACE, "eth" + number);
+      options.put("com.docker.network.endpoint.ifname", device);
     }
     return endpoint;
   }
@@ -83,6 +85,7 @@ final class GatewayEndpoints {
         int priority = each.getValue().path("GwPriority").asInt();
         Optional<JsonNode> network = among(all, each.getKey());
         network.ifPresent(it -> ways.add(new WayOut(OverlayJson.wayOut(it), priority)));
+        network.map(EngineNetworks::swarmId).ifPresent(made::joined);
         ours |= network.filter(OverlayJson::isOverlay).isPresent();
       }
     }
@@ -90,15 +93,25 @@ final class GatewayEndpoints {
     // A task may need the gateway network for its published ports.
     boolean task = container.at("/Config/Labels").has(TaskLabels.TASK_ID);
     if (priority.isPresent() && gateway.isEmpty()) {
-      int number = freeNumber(container.at("/State/Pid").asLong(), ways.size());
       networks.connect(
           ensureFor(container.path("Name").asText().replaceFirst("^/", "")),
           id,
-          endpoint(number, priority.getAsInt()));
+          endpoint(PLAIN_DEVICE, priority.getAsInt()));
     } else if (priority.isEmpty() && !gateway.isEmpty() && !task) {
       networks.disconnect(gateway, id);
     }
     return container.at("/State/Running").asBoolean() && (ours || !gateway.isEmpty());
+  }
+
+  /** Takes plain containers out of the networks of the swarm, and out of the gateway network. */
+  void disconnectAll() {
+    Set<String> containers = new TreeSet<>();
+    for (JsonNode network : networks.labelled(TaskLabels.NETWORK_ID)) {
+      if (OverlayJson.isOverlay(network)) {
+        containers.addAll(networks.disconnectPlain(network));
+      }
+    }
+    containers.forEach(this::align);
   }
 
   /** Until a container starts, it knows a network as its user wrote it, which may be by id. */
@@ -107,25 +120,5 @@ final class GatewayEndpoints {
         .filter(network -> EngineNetworks.name(network).equals(key))
         .findFirst()
         .or(() -> all.stream().filter(it -> it.path("Id").asText().startsWith(key)).findFirst());
-  }
-
-  /** A running container that has left a network may have a gap among its interfaces. */
-  private static int freeNumber(long pid, int least) {
-    Set<String> taken = new HashSet<>();
-    if (pid > 0) {
-      try {
-        Files.readAllLines(Path.of("/proc/" + pid + "/net/dev"))
-            .forEach(line -> taken.add(line.replaceFirst(":.*", "").strip()));
-      } catch (IOException e) {
-        if (Files.exists(Path.of("/proc/" + pid + "/net/dev"))) {
-          throw EngineException.unavailable("the interfaces of process " + pid + ": " + e, e);
-        }
-      }
-    }
-    int number = least;
-    while (taken.contains("eth" + number)) {
-      number++;
-    }
-    return number;
   }
 }

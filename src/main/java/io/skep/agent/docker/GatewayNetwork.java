@@ -19,6 +19,9 @@ import java.util.Optional;
  * carries the original's settings in a label.
  */
 final class GatewayNetwork {
+  /** How the names of containers' interfaces in this network begin, if not with {@code eth}. */
+  static final String DEVICES = "ethgw";
+
   /** Keeps {@code eth0} for the overlay, where the engine cannot name a single interface. */
   private static final String PREFIX = "com.docker.network.container_iface_prefix";
 
@@ -90,7 +93,7 @@ final class GatewayNetwork {
     body.withObjectProperty("Labels").put(TaskLabels.NETWORK_ID, NetworkEngine.GATEWAY);
     ObjectNode options = body.withObjectProperty("Options").put(BRIDGE, GATEWAY_BRIDGE);
     if (!networks.isRecent() && !options.has(PREFIX)) {
-      options.put(PREFIX, "ethgw");
+      options.put(PREFIX, DEVICES);
     }
     return body;
   }

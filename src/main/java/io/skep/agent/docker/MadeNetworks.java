@@ -11,6 +11,8 @@ import io.skep.agent.engine.TaskLabels;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.NodeNetwork;
 import io.skep.protocol.OverlayNetwork;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * to it. All other methods must be called within {@link #alone}.
  */
 final class MadeNetworks {
+  private static final Duration RESERVATION = Duration.ofSeconds(30);
+
+  /** When networks were reserved, in nanoseconds, by their ids in the swarm. */
+  private final Map<String, Long> reserved = new HashMap<>();
+
   private final EngineNetworks networks;
   private final GatewayNetwork gateway;
   private final Lock lock = new ReentrantLock();
@@ -73,7 +80,7 @@ final class MadeNetworks {
             .anyMatch(
                 other -> EngineNetworks.name(other).equals(wanted.name()) && !givesWay(other));
     if (taken || name.equals(OverlayNames.GATEWAY_BRIDGE) || name.equals(OverlayJson.MESH_NAME)) {
-      name += "-" + wanted.id();
+      name = OverlayNames.besideLocal(name, wanted.id());
     }
     ObjectNode body = OverlayJson.of(wanted, name, networks.isRecent());
     try {
@@ -88,8 +95,8 @@ final class MadeNetworks {
   }
 
   /**
-   * Removes the networks whose subnets overlap an overlay's; returns whether there were any. Throws
-   * (refused) if one of them has to stay.
+   * Removes the networks with an overlay's subnets or bridge; returns whether there were any.
+   * Throws (refused) if one of them has to stay.
    */
   private boolean madeRoom(OverlayNetwork wanted) {
     boolean any = false;
@@ -98,17 +105,43 @@ final class MadeNetworks {
       if (overlap.isPresent() && !givesWay(other)) {
         throw EngineException.refused(overlap.get());
       }
-      any |= overlap.isPresent();
+      String bridge = other.path("Options").path(OverlayNames.BRIDGE).asText();
+      any |=
+          overlap.isPresent()
+              || (bridge.equals(OverlayNames.bridge(wanted.vxlan())) && givesWay(other));
     }
     return any;
   }
 
-  /** Removes a network that is in the way, if this node has made it and nothing needs it. */
+  /**
+   * Removes a network that is in an overlay's way, if this node has made it and can do without it.
+   * Another overlay is in the way only after the swarm has removed it, so its stopped containers
+   * lose it: their addresses would belong to others in the new one.
+   */
   private boolean givesWay(JsonNode other) {
-    String id = EngineNetworks.swarmId(other);
-    return !id.isEmpty()
+    if (OverlayJson.isOverlay(other) && !networks.isActive(other)) {
+      networks.disconnectPlain(other);
+      return networks.remove(other);
+    }
+    return !EngineNetworks.swarmId(other).isEmpty()
         && !other.path("Labels").has(TaskLabels.NETWORK_ORIGINAL)
         && networks.removeUnused(other);
+  }
+
+  /** Keeps a network for a plain container that is about to be created in it, or connected. */
+  void reserve(String id) {
+    reserved.put(id, System.nanoTime());
+  }
+
+  /** A container has joined a network, and keeps it from now on. */
+  void joined(String id) {
+    reserved.remove(id);
+  }
+
+  /** Removes all networks, as far as no container needs them; returns whether they are gone. */
+  boolean removeAll() {
+    reserved.clear();
+    return keep(Set.of());
   }
 
   /** Creates the bridge for the routing mesh if it does not exist. */
@@ -156,6 +189,7 @@ final class MadeNetworks {
    * Returns whether all of them are gone.
    */
   boolean keep(Set<String> wanted) {
+    reserved.values().removeIf(since -> System.nanoTime() - since > RESERVATION.toNanos());
     boolean all = true;
     boolean overlays = false;
     JsonNode ours = null;
@@ -163,7 +197,7 @@ final class MadeNetworks {
       String id = EngineNetworks.swarmId(each);
       if (id.equals(NetworkEngine.GATEWAY)) {
         ours = each;
-      } else if (wanted.contains(id) || !networks.removeUnused(each)) {
+      } else if (wanted.contains(id) || reserved.containsKey(id) || !networks.removeUnused(each)) {
         all &= wanted.contains(id);
         overlays |= OverlayJson.isOverlay(each);
       }

@@ -84,6 +84,15 @@ public interface Engine {
    */
   boolean keepNetworks(Set<String> wanted);
 
+  /**
+   * Disconnects plain containers from the swarm's networks and removes these, as the node leaves.
+   *
+   * @return whether all of them have been removed
+   */
+  default boolean leaveNetworks() {
+    return keepNetworks(Set.of());
+  }
+
   /** Passes a container's output to the sink; returns at its end. */
   void logs(String container, LogRequest request, LogSink sink);
 

@@ -25,7 +25,7 @@ public interface NetworkEngine {
    */
   List<NetworkedContainer> networked();
 
-  /** Makes this node's part of an overlay network, unless it exists. */
+  /** Makes this node's part of an overlay network for a plain container, unless it exists. */
   EngineOverlay ensure(OverlayNetwork network);
 
   /**

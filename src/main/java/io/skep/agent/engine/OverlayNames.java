@@ -22,9 +22,6 @@ public final class OverlayNames {
   /** The driver option for the name of a bridge. */
   public static final String BRIDGE = "com.docker.network.bridge.name";
 
-  /** The driver option of an endpoint for the name of its interface, since Docker 28. */
-  public static final String INTERFACE = "com.docker.network.endpoint.ifname";
-
   /** The bridge of the tasks that publish ports in the routing mesh, and have no gateway bridge. */
   public static final String MESH_BRIDGE = "skepmesh";
 
@@ -87,6 +84,11 @@ public final class OverlayNames {
   /** The bridge of an overlay network on each node. */
   public static String bridge(long vxlan) {
     return "ov" + vxlan;
+  }
+
+  /** The name of an overlay on an engine that has a network of the overlay's own name. */
+  public static String besideLocal(String name, String id) {
+    return name + "-" + id;
   }
 
   /** Whether a bridge of this name belongs to an overlay network. */

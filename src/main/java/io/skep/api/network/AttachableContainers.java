@@ -146,11 +146,8 @@ public final class AttachableContainers {
           endpoints.remove(network) instanceof ObjectNode given ? given : Json.object();
       String name = request.query().text("name");
       String hostname = container.path("Hostname").asText("");
-      if (!hostname.isEmpty()) {
-        endpoint.withArray("/Aliases").add(hostname);
-      }
       return new Attaching(lifecycle, network)
-          .attach(key, name.isEmpty() ? key.substring(0, 12) : name, endpoint)
+          .attach(key, name.isEmpty() ? key.substring(0, 12) : name, hostname, endpoint)
           .thenApply(Optional::of)
           .exceptionallyCompose(AttachableContainers::unlessUnknown)
           .thenAccept(
@@ -206,16 +203,20 @@ public final class AttachableContainers {
     /**
      * Adds the address that the managers choose to the container's endpoint settings.
      *
+     * @param hostname that of a new container, if its user gave one; else empty
      * @param endpoint may ask for an address, and for aliases, which the engine need not know
      */
-    CompletionStage<Place> attach(String key, String name, ObjectNode endpoint) {
+    CompletionStage<Place> attach(String key, String name, String hostname, ObjectNode endpoint) {
       ContainerAttachments attachments =
           lifecycle
               .attachments()
               .orElseThrow(() -> new ApiException(404, "network " + network + " not found"));
       List<String> aliases = new ArrayList<>();
       endpoint.path("Aliases").forEach(alias -> aliases.add(alias.asText()));
-      endpoint.remove("Aliases");
+      ShownContainer.keepAliases(endpoint, aliases);
+      if (!hostname.isEmpty()) {
+        aliases.add(hostname);
+      }
       String wanted = endpoint.at("/IPAMConfig/IPv4Address").asText("");
       return attachments
           .attach(key, name, network, aliases, wanted.isEmpty() ? null : wanted)

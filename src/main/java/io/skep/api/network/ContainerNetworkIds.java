@@ -2,24 +2,23 @@ package io.skep.api.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.agent.engine.OverlayNames;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
+import io.skep.api.proxy.LocalNetworks.Made;
 import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.swarm.SwarmLifecycle;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Shows the swarm's ids of networks where the engine describes containers. Clients such as Docker
  * Compose compare them with those in the list of networks, and would replace a container whose ids
- * differ each time.
+ * differ each time. See {@link ShownContainer} for what else is converted.
  */
 public final class ContainerNetworkIds {
   private final LocalNetworks local;
@@ -49,25 +48,17 @@ public final class ContainerNetworkIds {
   }
 
   private CompletionStage<ApiResponse> translated(ApiRequest request, ApiResponse answer) {
-    return local
-        .swarmIds(request)
-        .thenApply(ids -> ids.isEmpty() ? answer : translated(MadeNetwork.tree(answer), ids));
+    return local.allMade(request).thenApply(made -> translated(answer, made));
   }
 
-  private static ApiResponse translated(JsonNode described, Map<String, String> ids) {
-    for (JsonNode container : described.isArray() ? described : List.of(described)) {
-      boolean inSwarm = false;
-      for (JsonNode joined : container.at("/NetworkSettings/Networks")) {
-        String ours = ids.get(joined.path("NetworkID").asText());
-        if (ours != null && joined instanceof ObjectNode endpoint) {
-          endpoint.put("NetworkID", ours);
-          inSwarm = true;
-        }
-      }
-      if (inSwarm && container.at("/NetworkSettings/Networks") instanceof ObjectNode networks) {
-        networks.remove(OverlayNames.GATEWAY_BRIDGE);
+  private static ApiResponse translated(ApiResponse answer, List<Made> made) {
+    JsonNode described = MadeNetwork.tree(answer);
+    JsonNode shown = described.deepCopy();
+    for (JsonNode each : shown.isArray() ? shown : List.of(shown)) {
+      if (each instanceof ObjectNode container) {
+        ShownContainer.convert(container, made);
       }
     }
-    return ApiResponse.json(200, described);
+    return shown.equals(described) ? answer : ApiResponse.json(200, shown);
   }
 }

@@ -130,7 +130,7 @@ final class NetworkAttachments {
   private CompletionStage<ApiResponse> attach(
       ApiRequest request, String asked, Target target, ObjectNode endpoint) {
     return new Attaching(lifecycle, asked)
-        .attach(target.id(), target.name(), endpoint)
+        .attach(target.id(), target.name(), "", endpoint)
         .thenCompose(
             place ->
                 local
@@ -170,8 +170,7 @@ final class NetworkAttachments {
 
   CompletionStage<ApiResponse> disconnect(ApiRequest request) {
     String asked = request.variable("id");
-    return local
-        .madeFor(request, asked)
+    return left(request, asked)
         .thenCompose(
             made ->
                 made.isPresent()
@@ -182,6 +181,27 @@ final class NetworkAttachments {
                         ? container(request).thenApply(there -> notConnected(asked))
                         : local.answer(request))
         .thenCompose(answer -> followed(request, answer));
+  }
+
+  /** A name that a local network has too stands for the overlay if the container is in that. */
+  private CompletionStage<Optional<Made>> left(ApiRequest request, String asked) {
+    return local
+        .allMade(request)
+        .thenCompose(
+            all ->
+                all.stream()
+                    .filter(each -> each.swarmName().equals(asked) && !each.name().equals(asked))
+                    .findFirst()
+                    .map(twin -> ifMember(request, twin))
+                    .orElseGet(() -> local.madeFor(request, asked)));
+  }
+
+  private CompletionStage<Optional<Made>> ifMember(ApiRequest request, Made made) {
+    return container(request)
+        .handle(
+            (target, unknown) ->
+                Optional.of(made)
+                    .filter(it -> target != null && target.networks().contains(it.name())));
   }
 
   /** Any network that a container joins or leaves may change its need of the gateway network. */

@@ -56,7 +56,8 @@ final class NetworkList implements Handler {
     Map<String, JsonNode> made = new HashMap<>();
     for (JsonNode each : theirs) {
       MadeNetwork.swarmId(each)
-          .ifPresentOrElse(id -> made.put(id, MadeNetwork.shown(each)), () -> own.add(each));
+          .ifPresentOrElse(
+              id -> made.put(id, MadeNetwork.shown(each)), () -> own.add(MadeNetwork.shown(each)));
       made.remove(NetworkEngine.MESH);
     }
     ArrayNode all = JsonNodeFactory.instance.arrayNode();

@@ -3,6 +3,8 @@ package io.skep.api.proxy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.NodeResolver;
+import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -11,11 +13,11 @@ import io.skep.api.http.Json;
 import io.skep.api.http.message.Headers;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Requests about networks, forwarded to the local engine at the client's API version. */
@@ -51,9 +53,8 @@ public final class LocalNetworks {
   /** Prunes the engine's networks, except those created for tasks. */
   public CompletionStage<ApiResponse> prune(ApiRequest request) {
     Map<String, List<String>> filters = new TreeMap<>(request.filters(400));
-    List<String> spared = new ArrayList<>(filters.getOrDefault("label!", List.of()));
-    spared.add(TaskLabels.NETWORK_ID);
-    filters.put("label!", spared);
+    // The engine spares only what has all of these labels, so a second one would spare nothing.
+    filters.putIfAbsent("label!", List.of(TaskLabels.NETWORK_ID));
     String query = "filters=" + encoded(Json.line(filters).utf8String().strip());
     return RelayedRequests.send(engineProxy, request, query, request.body())
         .thenApply(RelayedRequests::answer);
@@ -71,6 +72,16 @@ public final class LocalNetworks {
 
   /** Details of a swarm network on this node; empty if no task on this node uses it. */
   public CompletionStage<Optional<ApiResponse>> made(ApiRequest request, String name, String id) {
+    return inspected(request, name, id)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? CompletableFuture.completedFuture(found)
+                    : inspected(request, OverlayNames.besideLocal(name, id), id));
+  }
+
+  private CompletionStage<Optional<ApiResponse>> inspected(
+      ApiRequest request, String name, String id) {
     return about(request, "/networks/" + encoded(name))
         .thenApply(
             found ->
@@ -83,47 +94,58 @@ public final class LocalNetworks {
    * A network that was created on this node for one of the swarm.
    *
    * @param name on the engine
+   * @param swarmName differs from that if a local network has it
+   * @param oldAddresses see {@link NodeResolver#oldAddresses}
    */
-  public record Made(String name, String swarmId) {}
-
-  /** The ids in the swarm of such networks, by their ids on the engine. */
-  public CompletionStage<Map<String, String>> swarmIds(ApiRequest request) {
-    return made(request)
-        .thenApply(
-            all -> {
-              Map<String, String> ids = new TreeMap<>();
-              for (JsonNode each : all) {
-                String id = MadeNetwork.swarmId(each).orElse("");
-                if (!id.isEmpty() && !id.equals(NetworkEngine.MESH)) {
-                  ids.put(each.path("Id").asText(), id);
-                }
-              }
-              return ids;
-            });
+  public record Made(
+      String name, String swarmId, String swarmName, boolean overlay, List<String> oldAddresses) {
+    private static Made of(JsonNode network) {
+      String name = network.path("Name").asText();
+      return new Made(
+          name,
+          MadeNetwork.swarmId(network).orElse(""),
+          network.path("Labels").path(TaskLabels.NETWORK_NAME).asText(name),
+          OverlayNames.isOverlay(network.path("Options").path(OverlayNames.BRIDGE).asText()),
+          NodeResolver.oldAddresses(network));
+    }
   }
 
-  private CompletionStage<JsonNode> made(ApiRequest request) {
+  /** Lists such networks. */
+  public CompletionStage<List<Made>> allMade(ApiRequest request) {
     String filters = encoded("{\"label\":[\"" + TaskLabels.NETWORK_ID + "\"]}");
-    return about(request, "/networks?filters=" + filters).thenApply(MadeNetwork::tree);
-  }
-
-  /** Finds such a network by its name, or by the id of the swarm's one or the begin of that. */
-  public CompletionStage<Optional<Made>> madeFor(ApiRequest request, String asked) {
-    return made(request)
+    return about(request, "/networks?filters=" + filters)
         .thenApply(
             all ->
-                all.valueStream()
-                    .map(
-                        each ->
-                            new Made(
-                                each.path("Name").asText(), MadeNetwork.swarmId(each).orElse("")))
+                MadeNetwork.tree(all)
+                    .valueStream()
+                    .map(Made::of)
                     .filter(each -> !List.of("", NetworkEngine.MESH).contains(each.swarmId()))
-                    .filter(
-                        each ->
-                            each.name().equals(asked)
-                                || each.swarmId().equals(asked)
-                                || (asked.length() >= SHORT_ID && each.swarmId().startsWith(asked)))
-                    .findFirst());
+                    .toList());
+  }
+
+  /**
+   * Finds such a network by its name on the engine, or by the id of the swarm's one or the begin of
+   * that. Its name in the swarm counts unless a local network has it.
+   */
+  public CompletionStage<Optional<Made>> madeFor(ApiRequest request, String asked) {
+    return allMade(request)
+        .thenCompose(
+            all -> {
+              Optional<Made> found =
+                  all.stream()
+                      .filter(
+                          each ->
+                              each.name().equals(asked)
+                                  || each.swarmId().equals(asked)
+                                  || (asked.length() >= SHORT_ID
+                                      && each.swarmId().startsWith(asked)))
+                      .findFirst();
+              Optional<Made> twin =
+                  all.stream().filter(each -> each.swarmName().equals(asked)).findFirst();
+              return found.isPresent() || twin.isEmpty()
+                  ? CompletableFuture.completedFuture(found)
+                  : find(request, asked).thenApply(own -> twin.filter(it -> own.status() == 404));
+            });
   }
 
   /** Connects a container to a network of the engine. */

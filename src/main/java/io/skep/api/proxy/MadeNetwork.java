@@ -11,6 +11,7 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
 import io.skep.model.spec.NetworkSpec;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -26,8 +27,14 @@ public final class MadeNetwork {
         .filter(id -> !id.isEmpty() && !id.equals(NetworkEngine.GATEWAY));
   }
 
-  /** Converts such a network for clients; any other network is returned unchanged. */
+  /**
+   * Converts such a network for clients. Any other network is returned unchanged, but for the
+   * node's labels on the gateway network.
+   */
   public static JsonNode shown(JsonNode network) {
+    if (isGateway(network) && network.get("Labels") instanceof ObjectNode labels) {
+      labels.remove(List.of(TaskLabels.NETWORK_ID, TaskLabels.NETWORK_ORIGINAL));
+    }
     if (!(network instanceof ObjectNode made) || swarmId(network).isEmpty()) {
       return network;
     }
@@ -42,6 +49,9 @@ public final class MadeNetwork {
       if (labels.has(TaskLabels.NETWORK_INTERNAL)) {
         made.put("Internal", labels.remove(TaskLabels.NETWORK_INTERNAL).asBoolean());
       }
+      if (labels.has(TaskLabels.NETWORK_NAME)) {
+        made.set("Name", labels.remove(TaskLabels.NETWORK_NAME));
+      }
       made.withObject("/ConfigFrom")
           .put("Network", labels.path(TaskLabels.NETWORK_CONFIG).asText());
       labels.remove(TaskLabels.NETWORK_ID);
@@ -52,7 +62,18 @@ public final class MadeNetwork {
 
   /** Converts the engine's response about a network for clients. */
   static ApiResponse shown(ApiResponse engines) {
-    return swarmId(tree(engines)).isEmpty() ? engines : ApiResponse.json(200, shown(tree(engines)));
+    JsonNode network = tree(engines);
+    return swarmId(network).isPresent() || isGateway(network)
+        ? ApiResponse.json(200, shown(network))
+        : engines;
+  }
+
+  private static boolean isGateway(JsonNode network) {
+    return network
+        .path("Labels")
+        .path(TaskLabels.NETWORK_ID)
+        .asText()
+        .equals(NetworkEngine.GATEWAY);
   }
 
   /** Parses the body of a successful response; returns an empty text node for any other. */

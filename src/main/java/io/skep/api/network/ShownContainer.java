@@ -1,0 +1,121 @@
+package io.skep.api.network;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.NodeResolver;
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.api.proxy.LocalNetworks.Made;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Turns the engine's description of a container into what Docker Swarm would show: the swarm's ids
+ * and names of networks, no gateway network, and the aliases and name servers that the user gave.
+ */
+final class ShownContainer {
+  private ShownContainer() {}
+
+  /**
+   * Moves an endpoint's aliases to where the engine stores them without answering for them: it
+   * knows only the containers of its own node.
+   */
+  static void keepAliases(ObjectNode endpoint, List<String> aliases) {
+    endpoint.remove("Aliases");
+    if (!aliases.isEmpty()) {
+      String joined =
+          aliases.stream()
+              .map(alias -> URLEncoder.encode(alias, StandardCharsets.UTF_8))
+              .collect(Collectors.joining(","));
+      endpoint.withObjectProperty("DriverOpts").put(TaskLabels.ENDPOINT_ALIASES, joined);
+    }
+  }
+
+  /**
+   * Converts a container, as inspected or as listed.
+   *
+   * @param made the networks that this node has made for the swarm
+   */
+  static void convert(ObjectNode container, List<Made> made) {
+    if (container.at("/NetworkSettings/Networks") instanceof ObjectNode endpoints) {
+      for (Made network : made) {
+        if (endpoints.get(network.name()) instanceof ObjectNode endpoint) {
+          showEndpoint(endpoint, network);
+          rename(container, endpoints, network);
+          if (network.overlay()) {
+            endpoints.remove(OverlayNames.GATEWAY_BRIDGE);
+          }
+        }
+      }
+    }
+    showNameServers(container, made);
+  }
+
+  private static void showEndpoint(ObjectNode endpoint, Made network) {
+    if (!endpoint.path("NetworkID").asText().isEmpty()) {
+      endpoint.put("NetworkID", network.swarmId());
+    }
+    if (network.overlay()) {
+      endpoint.put("Gateway", "").put("IPv6Gateway", "");
+    }
+    if (endpoint.get("DriverOpts") instanceof ObjectNode options
+        && options.has(TaskLabels.ENDPOINT_ALIASES)) {
+      List<String> aliases =
+          Stream.of(options.remove(TaskLabels.ENDPOINT_ALIASES).asText().split(","))
+              .map(alias -> URLDecoder.decode(alias, StandardCharsets.UTF_8))
+              .toList();
+      if (options.isEmpty()) {
+        endpoint.putNull("DriverOpts");
+      }
+      insert(endpoint, "Aliases", 0, aliases);
+      if (!endpoint.path("DNSNames").isEmpty()) {
+        insert(endpoint, "DNSNames", 1, aliases); // after the container's name
+      }
+    }
+  }
+
+  private static void insert(ObjectNode endpoint, String field, int place, List<String> aliases) {
+    ArrayNode names = endpoint.withArrayProperty(field);
+    for (String alias : aliases.reversed()) {
+      if (names.valueStream().noneMatch(name -> name.asText().equals(alias))) {
+        names.insert(place, alias);
+      }
+    }
+  }
+
+  /** A container that is also in the local network of that name keeps the engine's name. */
+  private static void rename(ObjectNode container, ObjectNode endpoints, Made network) {
+    if (!endpoints.has(network.swarmName())) {
+      endpoints.set(network.swarmName(), endpoints.remove(network.name()));
+      if (container.get("HostConfig") instanceof ObjectNode host
+          && host.path("NetworkMode").asText().equals(network.name())) {
+        host.put("NetworkMode", network.swarmName());
+      }
+    }
+  }
+
+  private static void showNameServers(ObjectNode container, List<Made> made) {
+    JsonNode labels =
+        container.has("Config") ? container.at("/Config/Labels") : container.path("Labels");
+    List<String> dns = container.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList();
+    Set<String> old =
+        made.stream().flatMap(each -> each.oldAddresses().stream()).collect(Collectors.toSet());
+    if (!NodeResolver.of(labels, dns, old).isEmpty()) {
+      ObjectNode host = container.withObjectProperty("HostConfig");
+      List<String> users = NodeResolver.usersServers(labels);
+      users.forEach(host.putArray("Dns")::add);
+      if (users.isEmpty() && labels.has(TaskLabels.TASK_ID)) {
+        host.putNull("Dns");
+      }
+    }
+    if (labels instanceof ObjectNode shown) {
+      shown.remove(TaskLabels.RESOLVER);
+    }
+  }
+}
