@@ -286,9 +286,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     agentSessions.follow(before, seen, changed.events(), clock.instant());
     agentSessions.releaseDrained(seen, clock.instant());
     changed.events().forEach(nodes::follow);
-    for (String warning : OverlapWarnings.after(before, seen, changed.events())) {
-      getContext().getLog().warn("{}", warning);
-    }
+    OverlapWarnings.log(before, seen, changed.events());
     return this;
   }
 

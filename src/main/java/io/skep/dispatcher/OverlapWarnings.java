@@ -11,10 +11,18 @@ import io.skep.state.SwarmView;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the overlaps of networks and routes that events have brought about, for the log. */
 final class OverlapWarnings {
+  private static final Logger LOG = LoggerFactory.getLogger(OverlapWarnings.class);
+
   private OverlapWarnings() {}
+
+  static void log(SwarmView before, SwarmView after, List<LoggedEvent> events) {
+    after(before, after, events).forEach(LOG::warn);
+  }
 
   /** Returns one warning for each new network, and each node with new routes, that has any. */
   static List<String> after(SwarmView before, SwarmView after, List<LoggedEvent> events) {
