@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Injects faults while clients use a swarm's networks; 1: a law was broken.")
 public final class NetworkChaos implements Callable<Integer> {
-  private static final String NETWORK = "back";
+  static final String NETWORK = "back";
   private static final long CALM_MILLIS = 4_000;
   private static final int SHOWN = 12;
 
@@ -41,7 +41,7 @@ public final class NetworkChaos implements Callable<Integer> {
 
   @Option(
       names = "--services",
-      defaultValue = "40",
+      defaultValue = "300",
       description = "How many a round of CHURN creates and removes (default: ${DEFAULT-VALUE}).")
   private int services;
 
@@ -53,10 +53,14 @@ public final class NetworkChaos implements Callable<Integer> {
 
   /** Plays the rounds, and prints a line for each. */
   public static void main(String[] arguments) {
-    System.exit(
-        new CommandLine(new NetworkChaos())
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .execute(arguments));
+    System.exit(run(arguments));
+  }
+
+  /** The same, and returns the exit code. */
+  static int run(String... arguments) {
+    return new CommandLine(new NetworkChaos())
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .execute(arguments);
   }
 
   @Override

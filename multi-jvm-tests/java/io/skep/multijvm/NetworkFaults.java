@@ -1,10 +1,13 @@
 package io.skep.multijvm;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.skep.multijvm.traffic.Attempt.Way;
 import io.skep.multijvm.traffic.Excuse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The faults, and which attempts of clients each may cost. */
 final class NetworkFaults {
@@ -94,23 +97,39 @@ final class NetworkFaults {
     }
   }
 
-  /** Some services share a network, others have their own. All publish a port. */
+  /**
+   * Some services share a network, others have their own, and some are in that of the clients too.
+   * All publish a port. Afterwards no host may hold anything that it did not hold before.
+   */
   static void churn(NetworkRound round) {
-    for (int wave = 0; wave * TOGETHER < round.services(); wave++) {
-      List<String> services = new ArrayList<>();
-      List<String> networks = new ArrayList<>();
-      for (int i = 0; i < TOGETHER; i++) {
-        String name = "s" + wave + "x" + i;
-        if (i % 3 == 0) {
-          networks.add("n" + name);
-          round.order("network", "create", "-d", "overlay", "n" + name);
-        }
-        services.add(name);
-        round.serve(name, "--network", networks.getLast(), "-p", "" + (9000 + i) + ":80");
-      }
-      round.lasts(round.random().nextInt(4_000));
-      services.forEach(name -> round.order("service", "rm", name));
-      networks.forEach(round::removeNetwork);
+    Set<String> before = NetworkTraces.held(round.swarm());
+    for (int first = 0; first < round.services(); first += TOGETHER) {
+      wave(round, first, Math.min(TOGETHER, round.services() - first));
     }
+    NetworkRound.awaitAsserted(
+        () -> assertThat(NetworkTraces.held(round.swarm())).as("on the hosts").isSubsetOf(before));
+  }
+
+  private static void wave(NetworkRound round, int first, int count) {
+    List<String> services = new ArrayList<>();
+    List<String> networks = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String name = "s" + (first + i);
+      if (i % 3 == 0) {
+        networks.add("n" + name);
+        round.order("network", "create", "-d", "overlay", "n" + name);
+      }
+      services.add(name);
+      List<String> options = new ArrayList<>(List.of("-p", (9000 + i) + ":80"));
+      options.addAll(List.of("--network", networks.getLast()));
+      if (i % 3 == 1) {
+        options.addAll(List.of("--network", NetworkChaos.NETWORK));
+      }
+      round.serve(name, options.toArray(String[]::new));
+    }
+    round.lasts(round.random().nextInt(4_000));
+    round.order(
+        Stream.concat(Stream.of("service", "rm"), services.stream()).toArray(String[]::new));
+    networks.forEach(round::removeNetwork);
   }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 
 /**
  * What a fault may touch, and the record of what it may cost.
@@ -117,6 +118,10 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
         .pollInterval(POLL)
         .ignoreException(IOException.class)
         .until(condition::holds);
+  }
+
+  static void awaitAsserted(ThrowingRunnable assertion) {
+    Awaitility.await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).untilAsserted(assertion);
   }
 
   /** Waits until all nodes are well, and each has a ready task and a client. */

@@ -1,18 +1,22 @@
 package io.skep.multijvm;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.testbed.DockerCli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** What the hosts themselves hold of the swarm's networks. */
 final class NetworkTraces {
   /** Whatever is Skep's in a kernel. */
   private static final String LEFT =
       """
-      ip -o link | grep -oE ' (ov|vx|skepmesh)[^:@]*'
+      ip -o link | grep -oE ' (ov|vx|skep)[^:@]*'
       nft list tables | grep skep
       ip rule | grep fwmark
       ip -6 rule | grep fwmark
@@ -24,7 +28,36 @@ final class NetworkTraces {
       ss -Hltn | grep -E ':(8080|90[0-9][0-9]) '
       """;
 
+  /** What a kernel has for particular networks, tasks and the ports from 9000, one a line. */
+  private static final String HELD =
+      """
+      ip -o link | grep -oE ' (ov|vx|skep)[^:@]*'
+      ip neigh show nud permanent | grep -E 'dev (ov|vx)'
+      bridge fdb | grep ' dst '
+      nft -s list ruleset | grep -oE '(ov|vx)[0-9]+|[ _]90[0-9][0-9]([^0-9]|$)' | sed 's/^/nft /'
+      iptables -S | grep -E 'ov[0-9]'
+      ip6tables -S | grep -E 'ov[0-9]'
+      ss -Hltn | grep -oE ':90[0-9][0-9] '
+      """;
+
   private NetworkTraces() {}
+
+  /**
+   * What the kernels and engines have of networks, tasks and ports, each behind its host's name.
+   */
+  static Set<String> held(Swarm swarm) {
+    Set<String> held = new TreeSet<>();
+    for (Member member : swarm.members()) {
+      DockerCli engine = member.host().docker();
+      Stream.of(
+              member.shell(HELD).out(),
+              engine.ok("network", "ls", "--format", "network {{.Name}}"),
+              engine.ok("ps", "--all", "--format", "container {{.Names}}"))
+          .flatMap(String::lines)
+          .forEach(line -> held.add(member.name() + ": " + line.strip()));
+    }
+    return held;
+  }
 
   /** What each host holds that is Skep's, in the kernel's words. */
   static Map<String, String> left(Swarm swarm) {
