@@ -21,6 +21,7 @@ import io.skep.agent.engine.LogSink;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.agent.routes.HostRoutes;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.OverlayNetwork;
@@ -52,6 +53,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final GatewayEndpoints gateways;
   private final NetworkedContainers networked;
   private final Interruptions interruptions;
+  private final HostRoutes routes = new HostRoutes();
 
   /** Kept until the events end, as only a restart of the engine changes it. */
   private volatile @Nullable Confinement confinement;
@@ -83,12 +85,14 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public NodeDescription describe() {
-    return NodeReader.read(api.get("/info", QueryString.NONE), installedPlugins(), resources);
+    NodeDescription node =
+        NodeReader.read(api.get("/info", QueryString.NONE), listed("/plugins"), resources);
+    return local ? node.withRoutes(routes.read(() -> listed("/networks"))) : node;
   }
 
-  private JsonNode installedPlugins() {
+  private JsonNode listed(String path) {
     try {
-      return api.get("/plugins", QueryString.NONE);
+      return api.get(path, QueryString.NONE);
     } catch (EngineException e) {
       if (e.isTemporary()) {
         throw e;
@@ -318,6 +322,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public void watch(EngineWatcher watcher) {
+    Thread routeChanges = HostRoutes.watch(local ? watcher::changed : () -> {});
     try (Response response =
         api.stream(Method.GET, "/events", QueryString.of("filters", EVENTS), Map.of())) {
       watcher.connected(); // must come before readValues, which waits for data
@@ -335,6 +340,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       throw api.broken(e);
     } finally {
       confinement = null;
+      routeChanges.interrupt();
     }
     throw EngineException.unavailable("engine: the events end");
   }

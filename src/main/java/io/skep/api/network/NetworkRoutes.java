@@ -31,6 +31,7 @@ import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.validation.NetworkSpecs;
 import io.skep.state.SharedObjects;
+import io.skep.state.SubnetOverlap;
 import io.skep.state.SwarmView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -297,7 +298,9 @@ public final class NetworkRoutes {
               .thenApply(
                   commandResult -> {
                     ErrorResponses.requireDone(commandResult);
-                    return ApiResponse.json(201, new Created(id.value(), ""));
+                    String warning =
+                        SubnetOverlap.summary(SubnetOverlap.of(swarm.view().current(), id));
+                    return ApiResponse.json(201, new Created(id.value(), warning));
                   });
         });
   }
