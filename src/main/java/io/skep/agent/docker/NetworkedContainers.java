@@ -35,10 +35,10 @@ final class NetworkedContainers {
 
   /** See {@link NetworkEngine#networked}. */
   List<NetworkedContainer> running() {
-    List<JsonNode> made = networks.labelled(TaskLabels.NETWORK_ID);
-    NetworkedReader reader = new NetworkedReader(made, OverlayNames.hasIpv6());
+    List<JsonNode> all = networks.all();
+    NetworkedReader reader = new NetworkedReader(all, OverlayNames.hasIpv6());
     QueryString query =
-        made.isEmpty()
+        all.stream().allMatch(network -> EngineNetworks.swarmId(network).isEmpty())
             ? QueryString.of("filters", EngineNetworks.filter("label", TaskLabels.CONTAINER))
             : QueryString.NONE;
     List<NetworkedContainer> found = new ArrayList<>();

@@ -26,20 +26,26 @@ final class NetworkedReader {
   /** The ids of networks in the swarm, by their names on the engine. */
   private final Map<String, String> ids = new HashMap<>();
 
+  /** The names of the engine's own internal networks. */
+  private final Set<String> closed = new HashSet<>();
+
   private final Set<String> gateways = new HashSet<>();
   private final boolean ipv6;
 
   /**
    * Creates a reader.
    *
-   * @param made the networks that this node has made
+   * @param networks all of the engine
    * @param ipv6 whether the host has IPv6
    */
-  NetworkedReader(List<JsonNode> made, boolean ipv6) {
+  NetworkedReader(List<JsonNode> networks, boolean ipv6) {
     this.ipv6 = ipv6;
-    for (JsonNode network : made) {
-      if (!EngineNetworks.swarmId(network).equals(NetworkEngine.GATEWAY)) {
-        ids.put(EngineNetworks.name(network), EngineNetworks.swarmId(network));
+    for (JsonNode network : networks) {
+      String id = EngineNetworks.swarmId(network);
+      if (!id.isEmpty() && !id.equals(NetworkEngine.GATEWAY)) {
+        ids.put(EngineNetworks.name(network), id);
+      } else if (network.path("Internal").asBoolean()) {
+        closed.add(EngineNetworks.name(network));
       }
       gateways.addAll(NodeResolver.oldAddresses(network));
     }
@@ -109,7 +115,9 @@ final class NetworkedReader {
         String subnet = gateway ? OverlayNames.GATEWAY_SUBNET6 : OverlayNames.MESH_SUBNET6;
         address6 = OverlayNames.meshAddress6(subnet, address);
       }
-      Stream.of(address, address6).filter(each -> !each.isEmpty()).forEach(all::add);
+      if (!closed.contains(joined.getKey())) {
+        Stream.of(address, address6).filter(each -> !each.isEmpty()).forEach(all::add);
+      }
       if (id != null && !address.isEmpty()) {
         addresses.put(id, address);
         macs.put(address, joined.getValue().path("MacAddress").asText(""));

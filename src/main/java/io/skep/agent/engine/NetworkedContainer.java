@@ -13,7 +13,7 @@ import java.util.Set;
  *     stands for the bridge of the routing mesh, or else for the gateway bridge
  * @param addresses6 its IPv6 addresses in the same way; see also {@link OverlayNames#meshAddress6}
  * @param macs the hardware address of each of its IPv4 addresses
- * @param all its addresses in all networks
+ * @param all its addresses in all networks, but for the engine's own internal ones
  * @param resolved whether it was created to ask this node for names
  * @param nameservers those that its user asked for; empty for the host's
  * @param links the names that its {@code --link} options stand for, by their aliases in lower case

@@ -19,7 +19,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** What a node makes of overlay networks on a real engine, without the kernel's part. */
@@ -29,13 +31,24 @@ final class EngineOverlaysTest {
   private static final String NETWORKS =
       "{{range $k, $v := .NetworkSettings.Networks}}{{$k}} {{end}}";
 
-  private final EngineHost host;
-  private final DockerEngine engine;
-  private final OverlayNetwork web = overlay("web", 1, false);
+  /** Its own, as the tests look at all networks of the engine. */
+  private static EngineHost host;
 
-  EngineOverlaysTest(EngineHost host) throws IOException {
-    this.host = host;
-    this.engine = new DockerEngine(host.engineUri());
+  private final DockerEngine engine = new DockerEngine(host.engineUri());
+  private final OverlayNetwork web;
+
+  EngineOverlaysTest() throws IOException {
+    web = overlay("web", 1, false);
+  }
+
+  @BeforeAll
+  static void start() {
+    host = EngineHost.start("overlays");
+  }
+
+  @AfterAll
+  static void stop() {
+    host.close();
   }
 
   @AfterEach
