@@ -5,6 +5,7 @@ import io.skep.agent.network.NameServer.Knowledge;
 import io.skep.protocol.OverlayNetwork;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers this node's containers as long as it has overlay networks. Not thread-safe. */
 final class ContainerNames implements Closeable {
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
   private final StandIn standIn = new StandIn();
   private final InnerResolvers inner = new InnerResolvers();
   private @Nullable NameServer server;
@@ -47,7 +50,7 @@ final class ContainerNames implements Closeable {
       }
       return;
     }
-    NameServer running = server == null ? new NameServer() : server;
+    NameServer running = server == null ? new NameServer(PATIENCE) : server;
     server = running;
     running.know(knowledge);
     running.listenIn(layout.gateways().pid());

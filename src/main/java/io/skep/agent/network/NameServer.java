@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,6 @@ import org.xbill.DNS.Record;
  * networks only. The others are {@link OutsideNames}.
  */
 final class NameServer implements Closeable {
-  /** How long a new container's query waits until its connections are prepared. */
-  private static final long PATIENCE_MILLIS = 3_000;
-
   /**
    * What the server knows.
    *
@@ -41,13 +39,28 @@ final class NameServer implements Closeable {
       List<String> ids = networks.stream().map(OverlayNetwork::id).toList();
       return new Knowledge(new NameTable(endpoints, ids), Map.copyOf(clients));
     }
+
+    /** The managers' word counts for a container that the engine has not been asked about. */
+    Optional<NetworkedContainer> client(String address) {
+      return Optional.ofNullable(clients.get(address)).or(() -> names.holder(address));
+    }
   }
 
+  private final Duration patience;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, NameServerPorts> ports = new HashMap<>();
   private @Nullable Knowledge knowledge;
   private @Nullable NameServerPorts gateways;
   private long namespace;
+
+  /**
+   * Creates a server that does not listen yet.
+   *
+   * @param patience how long a new container's query waits for news of that container
+   */
+  NameServer(Duration patience) {
+    this.patience = patience;
+  }
 
   /**
    * Answers at these addresses of the host, and no longer at others.
@@ -99,7 +112,7 @@ final class NameServer implements Closeable {
 
   /** Returns the container with this address; waits for one that has just started. */
   private synchronized @Nullable Knowledge about(String client) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE_MILLIS * 1_000_000;
+    long end = System.nanoTime() + patience.toNanos();
     while (true) {
       Knowledge now = knowledge;
       long left = (end - System.nanoTime()) / 1_000_000;
@@ -118,7 +131,7 @@ final class NameServer implements Closeable {
     }
     Record question = asked.getQuestion();
     Knowledge now = about(from.getHostAddress());
-    NetworkedContainer client = now == null ? null : now.clients().get(from.getHostAddress());
+    NetworkedContainer client = now == null ? null : now.client(from.getHostAddress()).orElse(null);
     if (question == null || now == null || client == null) {
       return NameAnswers.error(asked, Rcode.REFUSED);
     }

@@ -3,10 +3,12 @@ package io.skep.agent.network;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.NetworkNames.Found;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,6 +59,36 @@ final class NameTable {
   /** Whether it has the names of one of these networks. */
   boolean hasAny(Collection<String> networks) {
     return networks.stream().anyMatch(present::contains);
+  }
+
+  /** Describes the container that has an address, as far as the managers know it. */
+  Optional<NetworkedContainer> holder(String address) {
+    List<TaskEndpoint> tasks = List.copyOf(endpoints.state().tasks().values());
+    return tasks.stream()
+        .filter(task -> present.stream().anyMatch(id -> address.equals(task.addresses().get(id))))
+        .findFirst()
+        .map(
+            found -> {
+              // A plain container has one entry for each of its networks.
+              Map<String, String> addresses = new HashMap<>();
+              tasks.stream()
+                  .filter(
+                      each -> each.node().equals(found.node()) && each.name().equals(found.name()))
+                  .forEach(each -> addresses.putAll(each.addresses()));
+              return new NetworkedContainer(
+                  found.id(),
+                  found.name(),
+                  "",
+                  0,
+                  addresses,
+                  Map.of(),
+                  Map.of(),
+                  Set.of(),
+                  true,
+                  List.of(),
+                  Map.of(),
+                  "");
+            });
   }
 
   /** Whether a network is an overlay without a way out. */

@@ -6,6 +6,7 @@ import io.skep.agent.network.NameServer.Knowledge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * Answers the names that a daemon knew when it ended, until the next one takes over. Ends by itself
@@ -20,7 +21,7 @@ public final class StandInNameServer {
   /** Runs it; takes no arguments. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     NameRecords records = NameRecords.read(StandIn.RECORDS);
-    try (NameServer server = new NameServer();
+    try (NameServer server = new NameServer(Duration.ZERO);
         InnerResolvers inner = new InnerResolvers()) {
       Knowledge knowledge = records.knowledge();
       server.know(knowledge);
