@@ -31,7 +31,7 @@ final class SteadyRoutes {
       Comparator.comparing((Seen each) -> !each.route().ofEngine())
           .thenComparing(each -> !each.route().onLink())
           .thenComparing(each -> !each.prefix().ipv4())
-          .thenComparing(each -> each.prefix().bits())
+          .thenComparingInt(each -> each.prefix().bits())
           .thenComparing(each -> each.prefix().value())
           .thenComparing(each -> each.route().device());
 
