@@ -31,17 +31,24 @@ record VxlanDevice(
   /** Marks the devices that belong to Skep. */
   static final String ALIAS = "io.skep";
 
+  /**
+   * Hosts track the packets between nodes as connections, one for each source port. These 64 spread
+   * the load over queues and links, and spare a new entry for each connection of a container.
+   */
+  private static final String SOURCE_PORTS = "49152 49216";
+
   /** The commands that create the device, without its tables. */
   List<String> creation(int port) {
     boolean bridged = !master.isEmpty();
     String add =
-        "ip link add %s%s mtu %d type vxlan id %d dstport %d%s nolearning%s ttl 64"
+        "ip link add %s%s mtu %d type vxlan id %d dstport %d srcport %s%s nolearning%s ttl 64"
             .formatted(
                 name,
                 mac.isEmpty() ? "" : " address " + mac,
                 mtu,
                 id,
                 port,
+                SOURCE_PORTS,
                 local.isEmpty() ? "" : " local " + local,
                 bridged ? " proxy" : "");
     // Marked at once: if its bridge has just gone, the next step fails, and it must be found again.
