@@ -1,10 +1,12 @@
 package io.skep.agent.engine;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -15,20 +17,17 @@ import org.slf4j.LoggerFactory;
  * forwards drops the routes that routers have advertised, unless {@code accept_ra} is 2.
  */
 public final class HostIpv6 {
-  /** Lists each changed parameter below {@link #PARAMETERS}, with the value that it had. */
-  public static final Path CHANGED = Path.of("/run/skep-ipv6");
-
-  /** The folder with the parameters of each device. */
-  public static final Path PARAMETERS = Path.of("/proc/sys/net/ipv6/conf");
-
-  /** The line in {@link #CHANGED} of a host that did not forward by itself. */
-  public static final String NO_ROUTER = "all/forwarding 0";
-
   private static final Logger LOG = LoggerFactory.getLogger(HostIpv6.class);
+
+  private static final String DEVICES = "/proc/sys/net/ipv6/conf/";
+  private static final String FORWARDING = "forwarding";
 
   /** What is no uplink. The engine itself turns advertisements off on bridges of other names. */
   private static final Pattern INNER =
       Pattern.compile("all|default|lo|docker.*|br-[0-9a-f]{12}|veth.*|(ov|vx)[0-9]+|vxm|skep.*");
+
+  /** An engine has {@code fe80::1} in a bridge that it created with IPv6. */
+  private static final String OF_ENGINE = "fe800000000000000000000000000001";
 
   private HostIpv6() {}
 
@@ -42,11 +41,15 @@ public final class HostIpv6 {
     }
     try {
       if (!wasNoRouter() && !forwards()) {
-        remember(NO_ROUTER);
-      }
-      if (wasNoRouter() || forwardsForOldBridge()) {
+        HostParameters.remember(parameter("all", FORWARDING));
         for (String device : uplinks()) {
-          listen(device + "/accept_ra");
+          HostParameters.remember(parameter(device, FORWARDING));
+        }
+      }
+      // For a mesh bridge with IPv6, the engine turns forwarding on before the daemon starts.
+      if (wasNoRouter() || has(OverlayNames.MESH_BRIDGE, OF_ENGINE)) {
+        for (String device : uplinks()) {
+          listen(parameter(device, "accept_ra"));
         }
       }
     } catch (IOException e) {
@@ -54,58 +57,49 @@ public final class HostIpv6 {
     }
   }
 
+  private static void listen(String file) throws IOException {
+    if (HostParameters.value(file).equals("1")) {
+      HostParameters.remember(file);
+      Files.writeString(Path.of(file), "2", StandardOpenOption.WRITE);
+    }
+  }
+
+  /** Returns the file of a device's parameter. */
+  public static String parameter(String device, String name) {
+    return DEVICES + device + "/" + name;
+  }
+
   /** Whether the kernel forwards IPv6 packets. */
   public static boolean forwards() {
-    return value("all/forwarding").equals("1");
+    return HostParameters.value(parameter("all", FORWARDING)).equals("1");
   }
 
   /** Whether the host forwarded no IPv6 packets before the swarm needed that. */
   public static boolean wasNoRouter() {
-    return lines(CHANGED).contains(NO_ROUTER);
+    return HostParameters.remembered().contains(parameter("all", FORWARDING) + " 0");
   }
 
-  /** An engine turns forwarding on by itself for a mesh bridge that was created with IPv6. */
-  private static boolean forwardsForOldBridge() {
-    return lines(Path.of("/proc/net/if_inet6")).stream()
-        .anyMatch(line -> line.startsWith("fe80" + "0".repeat(27) + "1") && isOfMesh(line));
+  /** Whether a device has an address, given as 32 hexadecimal digits. */
+  public static boolean has(String device, String address) {
+    return HostParameters.lines(Path.of("/proc/thread-self/net/if_inet6")).stream()
+        .anyMatch(line -> line.startsWith(address) && line.endsWith(" " + device));
   }
 
-  private static boolean isOfMesh(String address) {
-    return address.endsWith(" " + OverlayNames.MESH_BRIDGE);
+  /** Returns the uplinks that the host had when it did not forward yet. */
+  public static List<String> firstUplinks() {
+    return wasNoRouter()
+        ? outer(
+            HostParameters.remembered().stream()
+                .filter(line -> line.startsWith(DEVICES) && line.contains("/" + FORWARDING + " "))
+                .map(line -> line.substring(DEVICES.length(), line.lastIndexOf('/'))))
+        : uplinks();
   }
 
-  private static List<String> uplinks() throws IOException {
-    try (Stream<Path> devices = Files.list(PARAMETERS)) {
-      return devices
-          .map(device -> String.valueOf(device.getFileName()))
-          .filter(device -> !INNER.matcher(device).matches())
-          .toList();
-    }
+  private static List<String> uplinks() {
+    return outer(Stream.of(Objects.requireNonNullElse(new File(DEVICES).list(), new String[0])));
   }
 
-  private static void listen(String parameter) throws IOException {
-    if (value(parameter).equals("1")) {
-      remember(parameter + " 1");
-      Files.writeString(PARAMETERS.resolve(parameter), "2", StandardOpenOption.WRITE);
-    }
-  }
-
-  private static void remember(String line) throws IOException {
-    if (!lines(CHANGED).contains(line)) {
-      Files.writeString(CHANGED, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    }
-  }
-
-  private static String value(String parameter) {
-    return String.join("", lines(PARAMETERS.resolve(parameter)));
-  }
-
-  /** Returns no lines for a file that is not there, such as that of a device which has gone. */
-  private static List<String> lines(Path file) {
-    try {
-      return Files.readAllLines(file);
-    } catch (IOException e) {
-      return List.of();
-    }
+  private static List<String> outer(Stream<String> devices) {
+    return devices.filter(device -> !INNER.matcher(device).matches()).sorted().toList();
   }
 }

@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.KernelReading.Section;
 import io.skep.agent.network.KernelReading.TablePlace;
@@ -23,19 +24,20 @@ final class Alignment {
   /** Marks the rules in chains of others. iptables would show other characters in quotes. */
   static final String COMMENT = "skep-names";
 
-  /** The routing table for replies to other nodes. */
+  /** The one routing table for replies that earlier releases have. */
   static final int REPLY_ROUTES = 10_000;
-
-  static final String MARKED =
-      "fwmark 0x%x/0x%x lookup %d".formatted(MeshAddresses.MARK, MeshAddresses.MARK, REPLY_ROUTES);
 
   private final KernelReading is;
   private final int port;
   private final StringBuilder script = new StringBuilder();
   private final List<String> differences = new ArrayList<>();
 
-  /** The bridges of the wanted devices. */
-  private List<String> overlays = List.of();
+  /** Commands that must wait until the tables of nftables are written. */
+  private final StringBuilder last = new StringBuilder();
+
+  // What is wanted, as far as the methods have been told.
+  private List<VxlanDevice> devices = List.of();
+  private boolean encrypted;
 
   /**
    * Begins a comparison.
@@ -49,7 +51,7 @@ final class Alignment {
 
   /** The commands; empty if there is no difference. */
   String script() {
-    return script.toString();
+    return script.toString() + last;
   }
 
   /** Names each difference, for people. */
@@ -70,13 +72,14 @@ final class Alignment {
    * @param before as it was wanted the last time
    */
   void tunnel(Tunnel wanted, Tunnel before, TunnelKeys keys) {
+    encrypted = !wanted.equals(Tunnel.NONE);
     TunnelAlignment.corrections(is.lines(Section.TUNNEL), wanted, before, keys)
         .forEach(each -> differs(each.what(), each.command()));
   }
 
   /** Creates, corrects and removes VXLAN devices, so that these remain. */
   void devices(List<VxlanDevice> wanted) {
-    overlays = wanted.stream().map(VxlanDevice::master).filter(name -> !name.isEmpty()).toList();
+    devices = wanted;
     Map<String, JsonNode> present = is.devices();
     Set<String> names = new HashSet<>();
     wanted.forEach(device -> names.add(device.name()));
@@ -112,9 +115,15 @@ final class Alignment {
 
   /** Changes only the tables of devices that have not changed otherwise since they were read. */
   void entriesSince(List<VxlanDevice> before, List<VxlanDevice> wanted) {
+    devices = wanted;
     for (int i = 0; i < wanted.size(); i++) {
       VxlanDevice old = before.get(i).without(wanted.get(i));
       entries(wanted.get(i).without(before.get(i)), old.forwarding(), old.neighbourEntries());
+      if (isMesh(wanted.get(i)) && !wanted.get(i).equals(before.get(i))) {
+        for (boolean ipv6 : versions()) {
+          routes(ipv6, ReplyRoutes.of(before.get(i), ipv6), ReplyRoutes.of(wanted.get(i), ipv6));
+        }
+      }
     }
   }
 
@@ -193,40 +202,71 @@ final class Alignment {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Sends replies to other nodes over the mesh's device. */
-  void replyRoutes(boolean ipv6) {
-    route("-4", MeshAddresses.NOWHERE, Section.RULES, Section.ROUTES);
-    if (ipv6) {
-      route("-6", MeshAddresses.NOWHERE6, Section.RULES6, Section.ROUTES6);
+  /**
+   * Sends replies to other nodes over the mesh's device, which {@link #devices} was given.
+   *
+   * @param hasIpv6 whether the host has IPv6
+   */
+  void replyRoutes(boolean hasIpv6) {
+    for (VxlanDevice mesh : devices.stream().filter(Alignment::isMesh).toList()) {
+      for (boolean ipv6 : hasIpv6 ? versions() : List.of(false)) {
+        String rules = is.text(ipv6 ? Section.RULES6 : Section.RULES);
+        String routes =
+            creates(mesh.name()) ? "" : is.text(ipv6 ? Section.ROUTES6 : Section.ROUTES);
+        routes(ipv6, ReplyRoutes.parse(rules, routes), ReplyRoutes.of(mesh, ipv6));
+      }
+    }
+    if (is.text(Section.RULES).contains(Removal.EARLIER_RULE)
+        || is.text(Section.ROUTES).contains(" table " + REPLY_ROUTES)) {
+      script.append(Removal.earlierRules());
+      last.append(Removal.earlierTables());
     }
   }
 
-  private void route(String version, String nowhere, Section rules, Section routes) {
-    if (!is.text(rules).contains(MARKED)) {
+  private void routes(boolean ipv6, ReplyRoutes before, ReplyRoutes wanted) {
+    List<String> commands = wanted.changesFrom(before);
+    if (!commands.isEmpty()) {
+      int version = ipv6 ? 6 : 4;
       differs(
-          "the rule for replies (IPv" + version.substring(1) + ")",
-          "ip %s rule add pref 100 %s".formatted(version, MARKED));
-    }
-    String route = "default via " + nowhere + " dev " + MeshAddresses.DEVICE;
-    if (!is.text(routes).contains(route)) {
-      differs(
-          "the route for replies (IPv" + version.substring(1) + ")",
-          "ip %s route replace %s table %d".formatted(version, route, REPLY_ROUTES));
+          "rules and routes for replies (IPv" + version + ")",
+          "ip -" + version + " -force -batch - <<'END'",
+          String.join("\n", commands),
+          "END");
     }
   }
 
-  /** Sets kernel parameters. */
+  private static boolean isMesh(VxlanDevice device) {
+    return device.name().equals(MeshAddresses.DEVICE);
+  }
+
+  /** For each version of IP that the mesh's device has, whether it is IPv6. */
+  private List<Boolean> versions() {
+    return devices.stream()
+        .filter(Alignment::isMesh)
+        .flatMap(mesh -> mesh.addresses().stream())
+        .map(address -> address.contains(":"))
+        .toList();
+  }
+
+  /** Sets kernel parameters, and lets the host carry IPv6 if the mesh's device has it. */
   void settings(List<KernelSetting> wanted) {
     if (script.indexOf("type vxlan") >= 0) {
       // The files of a new device could not be read before.
       wanted.forEach(setting -> script.append(setting.command()));
     }
     for (KernelSetting each : wanted.stream().filter(KernelSetting::differs).toList()) {
-      if (MeshAddresses.BRIDGES.stream().anyMatch(each.file()::contains)) {
+      if (each.isOfBridge()) {
         script.append(each.command()); // The engine has made the bridge or a port of it.
       } else {
         differs(each.file() + " is not " + each.value(), each.command().strip());
       }
+    }
+    if (versions().contains(true)) {
+      script.append(MeshIpv6.bridges());
+      if (!HostIpv6.forwards()) {
+        differences.add("IPv6 forwarding is off");
+      }
+      last.append(MeshIpv6.forwarding());
     }
   }
 
@@ -244,9 +284,13 @@ final class Alignment {
    * the engine's firewall rules.
    */
   void passage() {
-    Stream.concat(
-            MeshPassages.corrections("iptables", is.lines(Section.FORWARD), overlays).stream(),
-            MeshPassages.corrections("ip6tables", is.lines(Section.FORWARD6), overlays).stream())
+    List<String> overlays =
+        devices.stream().map(VxlanDevice::master).filter(name -> !name.isEmpty()).toList();
+    Stream.of(
+            MeshPassages.corrections(false, is.lines(Section.FORWARD), overlays),
+            MeshPassages.corrections(true, is.lines(Section.FORWARD6), overlays),
+            MeshPassages.tunnel(is.lines(Section.INPUT), encrypted, port))
+        .flatMap(List::stream)
         .forEach(each -> differs(each.what(), each.command()));
   }
 

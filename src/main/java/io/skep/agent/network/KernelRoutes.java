@@ -11,6 +11,7 @@ import io.skep.protocol.AgentQuestion.ReadRoutes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
@@ -21,8 +22,17 @@ import java.util.regex.Pattern;
  * this moment.
  */
 final class KernelRoutes {
-  /** An address in a map of a rule, as in {@code 0 : 10.0.1.7, 1 : 10.0.1.8 . 80}. */
-  private static final Pattern TARGET = Pattern.compile("\\d+ : ([0-9]+(?:\\.[0-9]+){3})");
+  /** An address of a rule, as in {@code dnat ip to 10.0.1.7:80} or {@code 1 : 10.0.1.8}. */
+  private static final Pattern TARGET =
+      Pattern.compile("(?:\\d :|dnat ip to) ([0-9]+(?:\\.[0-9]+){3})");
+
+  /** The same for a port that is published on IPv6 addresses only. */
+  private static final Pattern TARGET6 =
+      Pattern.compile("(?:\\d :|dnat ip6 to) \\[?([0-9a-f]+:[0-9a-f:]+)");
+
+  /** What leads a port or a range to its chain: an element or a rule. */
+  private static final Pattern LEAD =
+      Pattern.compile("(tcp|udp|sctp) (?:\\.|dport) (\\d+)(?:-(\\d+))? (?:: )?goto (all_\\w+)");
 
   private static final List<Section> NEEDED =
       List.of(Section.DEVICES, Section.FORWARDING, Section.NEIGHBOURS);
@@ -65,13 +75,37 @@ final class KernelRoutes {
   PortRoutes read(ReadPort wanted) throws InterruptedException {
     List<String> here = new ArrayList<>();
     List<Integer> nodes = new ArrayList<>();
-    String key = wanted.protocol() + " . " + wanted.port();
-    String chain = "all_" + wanted.protocol() + "_" + wanted.port();
-    String rules = listed(new TablePlace(0, Mesh.TABLE), "published", key, "chain %s " + chain);
-    for (String target : addresses(TARGET, rules)) {
-      MeshAddresses.node(target).ifPresentOrElse(nodes::add, () -> here.add(target));
+    String leads =
+        "nft get element %s %s '{ %s . %d }'; nft list chain %s %s\n"
+            .formatted(
+                Mesh.TABLE,
+                MeshTranslation.PUBLISHED,
+                wanted.protocol(),
+                wanted.port(),
+                Mesh.TABLE,
+                MeshTranslation.PUBLISHED_RANGES);
+    Optional<String> chain =
+        MeshTranslation.PROTOCOLS.contains(wanted.protocol())
+            ? LEAD.matcher(shell.run(leads).text())
+                .results()
+                .filter(lead -> leadsFrom(lead, wanted))
+                .map(lead -> lead.group(4))
+                .findFirst()
+            : Optional.empty();
+    if (chain.isPresent()) {
+      String rules = shell.run("nft list chain " + Mesh.TABLE + " " + chain.get()).text();
+      List<String> ipv4 = addresses(TARGET, rules);
+      for (String target : ipv4.isEmpty() ? addresses(TARGET6, rules) : ipv4) {
+        MeshAddresses.node(target).ifPresentOrElse(nodes::add, () -> here.add(target));
+      }
     }
     return new PortRoutes(here, nodes);
+  }
+
+  private static boolean leadsFrom(MatchResult lead, ReadPort port) {
+    long first = Long.parseLong(lead.group(2));
+    long last = lead.group(3) == null ? first : Long.parseLong(lead.group(3));
+    return lead.group(1).equals(port.protocol()) && port.port() >= first && port.port() <= last;
   }
 
   /**

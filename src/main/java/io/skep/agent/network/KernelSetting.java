@@ -1,9 +1,7 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.HostParameters;
 import io.skep.agent.engine.OverlayNames;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -27,15 +25,22 @@ record KernelSetting(String file, String value) {
 
   /** Whether the kernel has another value; false if it does not have the parameter. */
   boolean differs() {
-    try {
-      return !Files.readString(Path.of(file)).strip().equals(value);
-    } catch (IOException e) {
-      return false;
-    }
+    String present = HostParameters.value(file);
+    return !present.isEmpty() && !present.equals(value);
   }
 
-  /** A command that sets the value. */
+  /** Whether it belongs to a bridge of the engine. */
+  boolean isOfBridge() {
+    return MeshAddresses.BRIDGES.stream().anyMatch(bridge -> file.contains("/" + bridge + "/"));
+  }
+
+  /** A command that sets the value. A bridge may outlast the swarm, so its old one is noted. */
   String command() {
-    return "f=%s; [ ! -e $f ] || echo %s > $f\n".formatted(file, value);
+    String note =
+        isOfBridge()
+            ? "grep -qs \"^$f \" RECORD || echo \"$f $(cat $f)\" >> RECORD; "
+                .replace("RECORD", HostParameters.record().toString())
+            : "";
+    return "f=%s; [ ! -e $f ] || { %secho %s > $f; }\n".formatted(file, note, value);
   }
 }

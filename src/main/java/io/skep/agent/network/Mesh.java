@@ -3,24 +3,26 @@ package io.skep.agent.network;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.network.MeshTranslation.Destinations;
+import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishScope;
 import io.skep.protocol.NetworkUpdate.Peer;
-import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
+import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Computes the routing mesh: any node takes connections to published ports, and passes them on to
@@ -31,61 +33,55 @@ final class Mesh {
   /** The table of the routing mesh on the host. */
   static final String TABLE = "inet skep";
 
-  /** The table that addresses replies to the node from which their connection came. */
+  /** The table in which earlier releases address replies to other nodes. */
   static final String REPLIES_TABLE = "netdev skep";
 
   /** The size of the largest packet between nodes, in bytes. */
   private static final int MTU = 1450;
-
-  private static final String DECLARED =
-      """
-      set nodes { type ipv4_addr; }
-      set nodes6 { type ipv6_addr; }
-      set self { type ipv4_addr . ipv4_addr; }
-      set self6 { type ipv6_addr . ipv6_addr; }
-      set masked_tcp { type inet_service; }
-      set masked_udp { type inet_service; }
-      set masked_sctp { type inet_service; }
-      map peers { type ether_addr : mark; }
-      map zones { typeof ether saddr : ct original zone; }
-      map published { type inet_proto . inet_service : verdict; }
-      map own { type inet_proto . inet_service : verdict; }
-      """;
-
-  private static final String REPLIES_DECLARED = "map macs { type mark : ether_addr; }\n";
-
-  private static final String REPLIES_HOOKS =
-      """
-      chain replies { type filter hook egress device "%s" priority 0;
-      ether daddr %s ether daddr set meta mark map @macs
-      meta mark set 0
-      }
-      """
-          .formatted(MeshAddresses.DEVICE, MeshAddresses.NOWHERE_MAC);
 
   private final Endpoints endpoints;
   private final Peer self;
   private final Map<String, NetworkedContainer> local;
   private final Predicate<PublishedPort> mayTake;
   private final boolean encrypted;
+  private final MeshPorts ports;
 
-  /** A published port with its protocol, as in {@code tcp . 8080}. */
-  record PublishedPort(String protocol, long number) {
-    /** Returns the port of a spec; TCP is the default. */
+  /**
+   * A published port.
+   *
+   * @param scope the addresses on which nodes take connections to it
+   */
+  record PublishedPort(String protocol, long number, PublishScope scope) {
+    /** The port of name servers. */
+    static final long NAMES = 53;
+
+    private static final InetAddress RESOLVER = InetAddress.ofLiteral("127.0.0.53");
+    private static final PublishScope LOCALHOST = new PublishScope(List.of("127.0.0.1/32"));
+
+    /** Returns the port of a spec, on all addresses; TCP is the default. */
     static PublishedPort of(PortConfig port) {
-      String protocol = Objects.requireNonNullElse(port.protocol(), "tcp");
-      return new PublishedPort(protocol.toLowerCase(Locale.ROOT), port.publishedPort());
+      String protocol = Objects.requireNonNullElse(port.protocol(), "tcp").toLowerCase(Locale.ROOT);
+      return new PublishedPort(protocol, port.publishedPort(), PublishScope.ANY);
     }
 
-    private String key() {
-      return protocol + " . " + number;
+    /**
+     * Whether it would take the questions to a host's own resolver, such as systemd-resolved. Of
+     * the loopback addresses it then has only {@link #atLocalhost one}, and only if that is free.
+     */
+    boolean isBesideResolver() {
+      return number == NAMES && scope.contains(RESOLVER);
+    }
+
+    /** Returns the same port on 127.0.0.1 alone. */
+    PublishedPort atLocalhost() {
+      return new PublishedPort(protocol, number, LOCALHOST);
     }
   }
 
   /**
    * Prepares the computation.
    *
-   * @param local the containers on this node, by task
+   * @param local the containers on this node, by task or else by their own id
    * @param mayTake whether no other program on this node uses a port
    */
   Mesh(
@@ -98,32 +94,27 @@ final class Mesh {
     this.local = local;
     this.mayTake = mayTake;
     this.encrypted = Tunnel.hasMesh(endpoints.state().networks().values());
+    this.ports = MeshPorts.of(endpoints.state());
   }
 
   /** Returns the ports that services publish in the routing mesh. */
   static Set<PublishedPort> ports(NetworkState state) {
-    Set<PublishedPort> ports = new LinkedHashSet<>();
-    state.services().values().stream()
-        .flatMap(service -> service.ports().stream())
-        .filter(port -> port.publishedPort() > 0)
-        .forEach(port -> ports.add(PublishedPort.of(port)));
-    return ports;
+    return MeshPorts.of(state).all();
   }
 
   /**
-   * Returns the device that carries connections between nodes.
+   * Returns the device that carries connections between nodes. It has an IPv6 address if the host
+   * must forward IPv6.
    *
    * @param local the address from which this host sends its packets; empty for any
    */
   VxlanDevice device(String local) {
     Map<String, String> remotes = new TreeMap<>();
     Map<String, String> neighbours = new TreeMap<>();
-    neighbours.put(MeshAddresses.NOWHERE, MeshAddresses.NOWHERE_MAC);
     Set<String> addresses = new TreeSet<>();
     addresses.add(MeshAddresses.ipv4(self.number()) + "/18");
-    boolean ipv6 = OverlayNames.hasIpv6();
+    boolean ipv6 = needsIpv6();
     if (ipv6) {
-      neighbours.put(MeshAddresses.NOWHERE6, MeshAddresses.NOWHERE_MAC);
       addresses.add(MeshAddresses.ipv6(self.number()) + "/64");
     }
     for (Peer peer : others()) {
@@ -146,6 +137,17 @@ final class Mesh {
         neighbours);
   }
 
+  private boolean needsIpv6() {
+    return OverlayNames.hasIpv6()
+        && (!ports.all().isEmpty()
+            || local.values().stream()
+                .flatMap(container -> container.addresses().keySet().stream())
+                .map(endpoints.state().networks()::get)
+                .anyMatch(
+                    network ->
+                        network != null && !network.pools().stream().allMatch(IpamPool::ofIpv4)));
+  }
+
   private int mtu() {
     if (encrypted) {
       return MTU - Tunnel.OVERHEAD;
@@ -160,13 +162,9 @@ final class Mesh {
         .toList();
   }
 
-  /** Returns the table that gives replies the hardware address of the right node. */
+  /** Returns an empty table in place of that of earlier releases. */
   Ruleset replies() {
-    Ruleset.Builder table = new Ruleset.Builder();
-    for (Peer peer : others()) {
-      table.element("macs", MeshAddresses.mark(peer.number()), MeshAddresses.mac(peer.number()));
-    }
-    return table.build(REPLIES_TABLE, REPLIES_DECLARED, REPLIES_HOOKS);
+    return new Ruleset.Builder().build(REPLIES_TABLE, "", "");
   }
 
   /**
@@ -193,20 +191,21 @@ final class Mesh {
     }
     strangers(table, MeshAddresses.VXLAN, encrypted);
     overlays.forEach(network -> strangers(table, network.vxlan(), network.isEncrypted()));
-    for (String protocol : List.of("tcp", "udp", "sctp")) {
+    table.chain("names");
+    for (OverlayNetwork network : overlays) {
+      // Where the host has the gateway's address, containers may ask it for names there.
+      String bridge = OverlayNames.bridge(network.vxlan());
       table.rule(
-          "masks",
-          "meta l4proto %s ct original proto-dst @masked_%s masquerade"
-              .formatted(protocol, protocol));
+          "names",
+          "iifname \"" + bridge + "\" ip daddr " + OverlayNames.gateway(network) + " accept");
     }
-    for (ServiceEndpoint service : endpoints.state().services().values()) {
-      for (PortConfig each : service.ports()) {
-        if (each.publishedPort() > 0) {
-          publish(table, service, each);
-        }
-      }
-    }
-    return table.build(TABLE, DECLARED, hooks(port));
+    table.chain("transit");
+    MeshIpv6.transit(needsIpv6()).forEach(rule -> table.rule("transit", rule));
+    publish(new MeshTranslation(table, mayTake));
+    Ruleset built = table.build(TABLE, MeshHooks.DECLARED, MeshHooks.chains(port));
+    SortedMap<String, Map<String, String>> elements = new TreeMap<>(built.elements());
+    ports.targets().forEach((protocol, map) -> elements.put("targets_" + protocol, map));
+    return new Ruleset(TABLE, built.declared(), built.hooks(), built.chains(), elements);
   }
 
   /** Drops a network's packets if they are not from a node of the swarm. */
@@ -221,135 +220,55 @@ final class Mesh {
     }
   }
 
-  private void publish(Ruleset.Builder table, ServiceEndpoint service, PortConfig port) {
-    PublishedPort published = PublishedPort.of(port);
-    if (service.masquerade()) {
-      table.element("masked_" + published.protocol(), String.valueOf(published.number()));
+  private void publish(MeshTranslation rules) {
+    Map<String, List<NetworkedContainer>> running = new HashMap<>();
+    for (NetworkedContainer container : new TreeMap<>(local).values()) {
+      TaskEndpoint task = endpoints.state().tasks().get(container.task());
+      if (task != null) {
+        running.computeIfAbsent(task.service(), service -> new ArrayList<>()).add(container);
+      }
     }
-    List<String> own = new ArrayList<>();
-    List<String> own6 = new ArrayList<>();
-    List<String> all = new ArrayList<>();
-    List<String> all6 = new ArrayList<>();
-    for (TaskEndpoint task : endpoints.of(service.id())) {
+    List<Boolean> versions = OverlayNames.hasIpv6() ? List.of(false, true) : List.of(false);
+    ports
+        .groups()
+        .forEach(
+            (id, groups) -> {
+              List<NetworkedContainer> here = running.getOrDefault(id, List.of());
+              List<Destinations> to =
+                  versions.stream().map(ipv6 -> destinations(id, here, ipv6)).toList();
+              boolean masquerade = Objects.requireNonNull(ports.services().get(id)).masquerade();
+              groups.forEach(group -> rules.publish(group, to, masquerade));
+            });
+  }
+
+  /**
+   * Finds the tasks of a service.
+   *
+   * @param running its containers on this node, ready or not
+   */
+  private Destinations destinations(
+      String service, List<NetworkedContainer> running, boolean ipv6) {
+    List<NetworkedContainer> ready = new ArrayList<>();
+    List<String> others = new ArrayList<>();
+    for (TaskEndpoint task : endpoints.of(service)) {
       NetworkedContainer here = local.get(task.id());
       if (here != null) {
-        add(own, here.addresses().get(NetworkEngine.MESH), port.targetPort());
-        add(own6, here.addresses6().get(NetworkEngine.MESH), port.targetPort());
+        ready.add(here);
       } else if (!task.node().equals(self.id())) {
         Peer there = endpoints.state().nodes().get(task.node());
         if (there != null && !Tunnel.underlay(there, encrypted).isEmpty()) {
-          add(all, MeshAddresses.ipv4(there.number()), port.publishedPort());
-          add(all6, MeshAddresses.ipv6(there.number()), port.publishedPort());
+          int node = there.number();
+          others.add(ipv6 ? MeshAddresses.ipv6(node) : MeshAddresses.ipv4(node));
         }
       }
     }
-    all.addAll(own);
-    all6.addAll(own6);
-    if (mayTake.test(published)) {
-      fill(table, "published", "all_", published, all, all6);
-    }
-    if (own.isEmpty() && own6.isEmpty()) {
-      // Other nodes learn a moment earlier or later than this one which tasks are ready.
-      for (NetworkedContainer here : local.values()) {
-        TaskEndpoint task = endpoints.state().tasks().get(here.task());
-        if (task != null && task.service().equals(service.id())) {
-          add(own, here.addresses().get(NetworkEngine.MESH), port.targetPort());
-          add(own6, here.addresses6().get(NetworkEngine.MESH), port.targetPort());
-        }
-      }
-    }
-    fill(table, "own", "own_", published, own, own6);
+    return new Destinations(ipv6, addresses(ready, ipv6), others, addresses(running, ipv6));
   }
 
-  private static void add(List<String> to, @Nullable String address, long port) {
-    if (address != null) {
-      to.add(address + " . " + port);
-    }
-  }
-
-  private static void fill(
-      Ruleset.Builder table,
-      String map,
-      String prefix,
-      PublishedPort port,
-      List<String> tasks,
-      List<String> tasks6) {
-    String chain = prefix + port.protocol() + "_" + port.number();
-    rule(table, chain, port, "ip", tasks);
-    rule(table, chain, port, "ip6", tasks6);
-    if (!tasks.isEmpty() || !tasks6.isEmpty()) {
-      table.element(map, port.key(), "goto " + chain);
-    }
-  }
-
-  private static void rule(
-      Ruleset.Builder table, String chain, PublishedPort port, String ip, List<String> tasks) {
-    if (!tasks.isEmpty()) {
-      table.rule(
-          chain,
-          "meta nfproto %s meta l4proto %s dnat %s to %s"
-              .formatted(ip.equals("ip") ? "ipv4" : "ipv6", port.protocol(), ip, oneOf(tasks)));
-    }
-  }
-
-  /** An expression that chooses one of these values at random for each connection. */
-  private static String oneOf(List<String> values) {
-    return IntStream.range(0, values.size())
-        .mapToObj(i -> i + " : " + values.get(i))
-        .collect(Collectors.joining(", ", "numgen random mod " + values.size() + " map { ", " }"));
-  }
-
-  private static String hooks(int port) {
-    return """
-        chain first { type filter hook prerouting priority -310;
-        udp dport PORT jump strangers
-        udp dport PORT notrack
-        iifname "MESH" ct original zone set ether saddr map @zones
-        }
-        chain marks { type filter hook prerouting priority mangle;
-        iifname { "BRIDGE" } ct state new meta mark set meta mark | INSIDE
-        iifname "MESH" ct state new ct mark set ether saddr map @peers
-        ct direction reply ct mark & MARK != 0 meta mark set ct mark
-        }
-        chain arriving { type nat hook prerouting priority -101;
-        ip daddr NAMES return
-        iifname "ov*" meta l4proto { tcp, udp } th dport 53 return
-        iifname "MESH" meta l4proto . th dport vmap @own
-        iifname != "MESH" fib daddr type local meta l4proto . th dport vmap @published
-        }
-        chain local { type nat hook output priority -101;
-        ip6 daddr ::1 return
-        ip daddr 127.0.0.0/8 meta l4proto { tcp, udp } th dport 53 return
-        fib daddr type local meta l4proto . th dport vmap @published
-        }
-        chain leaving { type nat hook postrouting priority 99;
-        oifname "MESH" ip saddr . ip daddr @self masquerade
-        oifname "MESH" ip6 saddr . ip6 daddr @self6 masquerade
-        oifname { "MESH", "BRIDGE" } ip saddr 127.0.0.0/8 masquerade
-        oifname { "MESH", "BRIDGE" } ct status dnat meta mark & INSIDE != 0 masquerade
-        oifname { "MESH", "BRIDGE" } ct status dnat jump masks
-        }
-        chain guard_input { type filter hook input priority -10;
-        iifname "TUNNEL" meta l4proto != udp drop
-        iifname "TUNNEL" udp dport != PORT drop
-        iifname "MESH" ct status & dnat == 0 drop
-        }
-        chain guard_output { type filter hook output priority -10;
-        ip saddr NAMES icmp type destination-unreachable drop
-        }
-        chain guard_forward { type filter hook forward priority -10;
-        iifname "TUNNEL" drop
-        iifname "MESH" ct status & dnat == 0 drop
-        oifname "MESH" ct status & dnat == 0 drop
-        oifname "MESH" tcp flags & (syn|rst) == syn tcp option maxseg size set rt mtu
-        }
-        """
-        .replace("NAMES", OverlayNames.NAME_SERVER)
-        .replace("INSIDE", "0x20000")
-        .replace("PORT", String.valueOf(port))
-        .replace("TUNNEL", Tunnel.DEVICE)
-        .replace("MARK", "0x%x".formatted(MeshAddresses.MARK))
-        .replace("MESH", MeshAddresses.DEVICE)
-        .replace("BRIDGE", String.join("\", \"", MeshAddresses.BRIDGES));
+  private static List<String> addresses(List<NetworkedContainer> containers, boolean ipv6) {
+    return containers.stream()
+        .map(container -> ipv6 ? container.addresses6() : container.addresses())
+        .flatMap(addresses -> Stream.ofNullable(addresses.get(NetworkEngine.MESH)))
+        .toList();
   }
 }

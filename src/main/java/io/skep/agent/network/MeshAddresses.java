@@ -20,18 +20,10 @@ final class MeshAddresses {
   /** Its VXLAN network identifier; those of overlay networks begin with 4096. */
   static final long VXLAN = 4000;
 
-  /** The next hop of replies, which no node has; rules replace its hardware address. */
-  static final String NOWHERE = "169.254.127.254";
-
-  /** The same for IPv6. */
-  static final String NOWHERE6 = "fd53:6b65:7000::ffff";
-
-  /** The hardware address of this next hop. */
-  static final String NOWHERE_MAC = "02:00:00:00:00:01";
-
   /** Is set in the packet marks of replies to other nodes; the lower 16 bits are their number. */
   static final int MARK = 0x10000;
 
+  private static final String PREFIX6 = "fd53:6b65:7000::";
   private static final long FIRST = Ipv4Block.address("169.254.64.0").orElseThrow();
   private static final long FIRST_IN_TUNNEL = Ipv4Block.address("169.254.128.0").orElseThrow();
 
@@ -46,14 +38,17 @@ final class MeshAddresses {
     return Ipv4Block.text(FIRST_IN_TUNNEL + node);
   }
 
-  /** Returns the number of the node with this IPv4 address in the mesh; empty for others. */
-  static OptionalInt node(String ipv4) {
-    long node = Ipv4Block.address(ipv4).orElse(0L) - FIRST;
+  /** Returns the number of the node with this address in the mesh; empty for others. */
+  static OptionalInt node(String address) {
+    long node =
+        address.matches(PREFIX6 + "[0-9a-f]{1,4}")
+            ? Long.parseLong(address.substring(PREFIX6.length()), 16)
+            : Ipv4Block.address(address).orElse(0L) - FIRST;
     return node > 0 && node < 1 << 14 ? OptionalInt.of((int) node) : OptionalInt.empty();
   }
 
   static String ipv6(int node) {
-    return "fd53:6b65:7000::%x".formatted(node);
+    return PREFIX6 + Integer.toHexString(node);
   }
 
   static String mac(int node) {

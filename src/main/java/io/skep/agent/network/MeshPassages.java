@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rules in the engine's chain for users that let the swarm's packets pass its firewall. */
+/** The rules of iptables that let the swarm's packets pass the host's and the engine's firewall. */
 final class MeshPassages {
   private static final String ADD = "-A DOCKER-USER ";
   private static final String TRANSLATED = " -m conntrack --ctstate DNAT -j ACCEPT";
@@ -13,15 +13,18 @@ final class MeshPassages {
   /** The comment tells these rules from those of a user who has a bridge of such a name. */
   private static final String OF_OVERLAY = " -m comment --comment skep-overlay -j ACCEPT";
 
+  private static final String OF_TUNNEL = "--comment skep-tunnel";
+
   private MeshPassages() {}
 
   /**
-   * Returns what puts the rules behind those of the user.
+   * Returns what puts the rules into the engine's chain for users, behind those of the user.
    *
    * @param chain its present lines; none if the engine leaves the firewall alone
    * @param overlays the bridges of this node's overlay networks
    */
-  static List<Correction> corrections(String tool, List<String> chain, List<String> overlays) {
+  static List<Correction> corrections(boolean ipv6, List<String> chain, List<String> overlays) {
+    String tool = tool(ipv6);
     if (chain.isEmpty()) {
       return List.of();
     }
@@ -32,7 +35,7 @@ final class MeshPassages {
             .toList();
     int end = rules.lastIndexOf("-j RETURN");
     int place = end < 0 ? rules.size() + 1 : end + 1;
-    List<String> wanted = new ArrayList<>(ofMesh());
+    List<String> wanted = new ArrayList<>(ofMesh(ipv6));
     overlays.forEach(bridge -> wanted.add("-i " + bridge + " -o " + bridge + OF_OVERLAY));
     List<Correction> all = new ArrayList<>();
     for (String rule : wanted) {
@@ -49,20 +52,69 @@ final class MeshPassages {
     return all;
   }
 
-  private static List<String> ofMesh() {
-    return Stream.concat(Stream.of(MeshAddresses.DEVICE), MeshAddresses.BRIDGES.stream())
+  private static String tool(boolean ipv6) {
+    return ipv6 ? "ip6tables" : "iptables";
+  }
+
+  private static List<String> ofMesh(boolean ipv6) {
+    List<String> rules = new ArrayList<>();
+    Stream.concat(Stream.of(MeshAddresses.DEVICE), MeshAddresses.BRIDGES.stream())
         .flatMap(device -> Stream.of("-i " + device, "-o " + device))
-        .map(way -> way + TRANSLATED)
-        .toList();
+        .forEach(way -> rules.add(way + TRANSLATED));
+    for (String bridge : ipv6 ? MeshAddresses.BRIDGES : List.<String>of()) {
+      // The engine has no rules for the way out, as it does not know of these addresses.
+      String subnet = MeshIpv6.subnet(bridge);
+      rules.add("-s %s -i %s ! -o %s -j ACCEPT".formatted(subnet, bridge, bridge));
+      rules.add(
+          "-d %s -o %s -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT"
+              .formatted(subnet, bridge));
+    }
+    return rules;
+  }
+
+  /**
+   * Returns what lets packets in that come out of the encrypted tunnel. They pass the firewall a
+   * second time, from addresses that its owner does not know.
+   *
+   * @param input the present lines of the chain INPUT
+   * @param port the UDP port of overlay networks
+   */
+  static List<Correction> tunnel(List<String> input, boolean wanted, int port) {
+    String rule =
+        "INPUT -i %s -p udp -m udp --dport %d -m comment %s -j ACCEPT"
+            .formatted(Tunnel.DEVICE, port, OF_TUNNEL);
+    List<Correction> all = new ArrayList<>();
+    if (wanted && !input.isEmpty() && !input.contains("-A " + rule)) {
+      all.add(new Correction("iptables: no " + rule, "iptables -w -I " + rule));
+    }
+    for (String line : input) {
+      if (line.contains(OF_TUNNEL) && !(wanted && line.equals("-A " + rule))) {
+        all.add(new Correction("iptables: needless " + line, "iptables -w -D" + line.substring(2)));
+      }
+    }
+    return all;
   }
 
   /** Returns a script that removes all of the rules. */
-  static String removal(String tool) {
+  static String removal() {
+    StringBuilder script =
+        new StringBuilder(removal("iptables", "INPUT", ".* " + OF_TUNNEL + " .*"));
+    for (boolean ipv6 : List.of(false, true)) {
+      String rules =
+          "-i ov[0-9]* -o ov[0-9]*" + OF_OVERLAY + "\n" + String.join("\n", ofMesh(ipv6));
+      script.append(removal(tool(ipv6), "DOCKER-USER", rules));
+    }
+    return script.toString();
+  }
+
+  /** Removes the rules that match one of the patterns, which are given one a line. */
+  private static String removal(String tool, String chain, String patterns) {
     return """
-        %s -w -S DOCKER-USER 2>/dev/null | sed 's/^%s//' |
-          grep -x -e '-i ov[0-9]* -o ov[0-9]*%s' -e '%s' |
-          while read -r rule; do %s -w -D DOCKER-USER $rule; done
+        TOOL -w -S CHAIN 2>/dev/null | sed 's/^-A CHAIN //' | grep -x -e 'PATTERNS' |
+          while read -r rule; do TOOL -w -D CHAIN $rule; done
         """
-        .formatted(tool, ADD, OF_OVERLAY, String.join("' -e '", ofMesh()), tool);
+        .replace("TOOL", tool)
+        .replace("CHAIN", chain)
+        .replace("PATTERNS", patterns);
   }
 }

@@ -26,12 +26,15 @@ public final class Requirements {
           "CAP_SYS_ADMIN",
           21);
 
-  /** A rule at a place that kernels before 5.16 do not have; it is checked and not applied. */
+  /** Rules with the youngest features that a node uses; they are checked and not applied. */
   private static final String PROBE =
       """
       nft -c -f - <<'END'
-      table netdev skep_probe {
-      chain c { type filter hook egress device "lo" priority 0; }
+      table inet skep_needs {
+      map zones { typeof ether saddr : ct original zone; }
+      chain c { type nat hook prerouting priority 0;
+      fib daddr type local dnat ip to numgen random mod 2 map { 0 : 192.0.2.1, 1 : 192.0.2.2 }
+      }
       }
       END
       """;
@@ -69,7 +72,7 @@ public final class Requirements {
       String refused = new Shell().run(PROBE).errors();
       if (!refused.isEmpty()) {
         String first = refused.lines().findFirst().orElse(refused);
-        missing.add("Linux 5.16 or later with its module nf_tables (nft says: " + first + ")");
+        missing.add("Linux 5.14 or later with its modules for nf_tables (nft says: " + first + ")");
       }
     }
     return missing.isEmpty()

@@ -1,0 +1,142 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.OverlayNames;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The parts of the host's table that are the same in every swarm. */
+final class MeshHooks {
+  /** The sets and maps. */
+  static final String DECLARED =
+      """
+      set nodes { type ipv4_addr; }
+      set nodes6 { type ipv6_addr; }
+      set self { type ipv4_addr . ipv4_addr; }
+      set self6 { type ipv6_addr . ipv6_addr; }
+      set masked_tcp { type inet_service; }
+      set masked_udp { type inet_service; }
+      set masked_sctp { type inet_service; }
+      map peers { type ether_addr : mark; }
+      map zones { typeof ether saddr : ct original zone; }
+      map published { type inet_proto . inet_service : verdict; }
+      map own { type inet_proto . inet_service : verdict; }
+      map targets_tcp { type inet_service : inet_service; }
+      map targets_udp { type inet_service : inet_service; }
+      map targets_sctp { type inet_service : inet_service; }
+      """;
+
+  /** Marks the first packet of a container to an address of its own host. */
+  private static final int INSIDE = 0x20000;
+
+  /**
+   * Packets from other nodes have the client's address as their source. Filters of the reverse
+   * path, such as that of firewalld, look up the way back with the packet's mark. So while these
+   * filters run, such packets have the mark that leads back to their node, and replies have none.
+   * The device routes its own packets by the mark too, so none may remain at the end.
+   */
+  private static final String MARKS =
+      """
+      chain first { type filter hook prerouting priority -310;
+      udp dport PORT jump strangers
+      iifname { "MESH", BRIDGES } jump no_loopback
+      iifname "MESH" ct original zone set ether saddr map @zones
+      iifname "MESH" meta mark set ether saddr map @peers
+      }
+      chain no_loopback {
+      ip saddr 127.0.0.0/8 drop
+      ip daddr 127.0.0.0/8 drop
+      }
+      chain marks { type filter hook prerouting priority 300;
+      iifname "MESH" ct state new ct mark set ether saddr map @peers
+      iifname "MESH" meta mark set 0
+      ct direction reply ct mark & MARK != 0 meta mark set ct mark
+      }
+      chain unmark { type filter hook postrouting priority 300;
+      oifname "MESH" meta mark set 0
+      }
+      """;
+
+  /** The bridges have the same subnets on all nodes, so their containers are masqueraded. */
+  private static final String TRANSLATION =
+      """
+      chain arriving { type nat hook prerouting priority -101;
+      ip daddr { 127.0.0.0/8, NAMES } return
+      iifname "MESH" goto from_nodes
+      fib daddr type local goto from_clients
+      }
+      chain local { type nat hook output priority -101;
+      ip daddr NAMES return
+      ip6 daddr ::1 return
+      fib daddr type local goto from_clients
+      }
+      chain from_nodes {
+      meta l4proto . th dport vmap @own
+      goto ranges_own
+      }
+      chain from_clients {
+      meta l4proto { tcp, udp } th dport 53 jump names
+      iifname { BRIDGES } meta mark set meta mark | INSIDE
+      meta l4proto . th dport vmap @published
+      goto ranges_published
+      }
+      chain leaving { type nat hook postrouting priority 99;
+      oifname "MESH" ip saddr . ip daddr @self masquerade
+      oifname "MESH" ip6 saddr . ip6 daddr @self6 masquerade
+      oifname { "MESH", BRIDGES } ip saddr 127.0.0.0/8 masquerade
+      oifname { "MESH", BRIDGES } ct status dnat meta mark & INSIDE != 0 masquerade
+      oifname { "MESH", BRIDGES } ct status dnat jump masks
+      oifname != { BRIDGES } ip6 saddr { SUBNETS } masquerade
+      }
+      """;
+
+  /** The engine knows nothing of IPv6 in the bridges, and so does not isolate them. */
+  private static final String GUARDS =
+      """
+      chain guard_input { type filter hook input priority -10;
+      iifname "TUNNEL" meta l4proto != udp drop
+      iifname "TUNNEL" udp dport != PORT drop
+      iifname "MESH" ct status & dnat == 0 drop
+      }
+      chain guard_output { type filter hook output priority -10;
+      ip saddr NAMES icmp type destination-unreachable drop
+      }
+      chain guard_forward { type filter hook forward priority -10;
+      iifname "TUNNEL" drop
+      iifname "MESH" ct status & dnat == 0 drop
+      oifname "MESH" ct status & dnat == 0 drop
+      oifname "MESH" tcp flags & (syn|rst) == syn tcp option maxseg size set rt mtu
+      meta nfproto ipv6 ct status & dnat == 0 jump guard_ipv6
+      }
+      chain guard_ipv6 {
+      ct state new oifname { BRIDGES } ip6 daddr { SUBNETS } drop
+      ct state new ip6 saddr { SUBNETS } oifname "docker0" drop
+      ct state new ip6 saddr { SUBNETS } oifname "br-*" drop
+      goto transit
+      }
+      """;
+
+  private MeshHooks() {}
+
+  /**
+   * Returns the chains. They lead to {@code strangers}, {@code names} and {@code transit}, and to
+   * those of {@link MeshTranslation}.
+   *
+   * @param port the UDP port of overlay networks
+   */
+  static String chains(int port) {
+    return (MARKS + TRANSLATION + GUARDS)
+        .replace("NAMES", OverlayNames.NAME_SERVER)
+        .replace("PORT", String.valueOf(port))
+        .replace("TUNNEL", Tunnel.DEVICE)
+        .replace("INSIDE", "0x" + Integer.toHexString(INSIDE))
+        .replace("MARK", "0x" + Integer.toHexString(MeshAddresses.MARK))
+        .replace("MESH", MeshAddresses.DEVICE)
+        .replace("SUBNETS", OverlayNames.MESH_SUBNET6 + ", " + OverlayNames.GATEWAY_SUBNET6)
+        .replace("BRIDGES", quoted(MeshAddresses.BRIDGES));
+  }
+
+  /** Names devices as the elements of a set. */
+  static String quoted(List<String> devices) {
+    return devices.stream().collect(Collectors.joining("\", \"", "\"", "\""));
+  }
+}

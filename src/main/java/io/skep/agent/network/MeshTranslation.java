@@ -1,0 +1,209 @@
+package io.skep.agent.network;
+
+import io.skep.agent.network.Mesh.PublishedPort;
+import io.skep.agent.network.MeshPorts.PortGroup;
+import io.skep.model.spec.PublishScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Writes the rules that pass connections to published ports on to tasks. A group of ports has two
+ * chains, however many ports it has: {@code all_} for clients, and {@code own_} for connections
+ * that another node has passed on.
+ *
+ * <p>Single ports lead there through a map, and ranges through one rule each. A map of intervals
+ * would serve both, but older kernels refuse some changes of one within a transaction.
+ */
+final class MeshTranslation {
+  /** The map from single ports to the chains for clients. */
+  static final String PUBLISHED = "published";
+
+  /** The chain that does the same for ranges. It is named to be written after those it leads to. */
+  static final String PUBLISHED_RANGES = "ranges_published";
+
+  /** The protocols that a port may have. */
+  static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
+
+  /** Fewer neighbouring ports than this are no range, so that few rules are tried in turn. */
+  private static final int RANGE = 16;
+
+  /**
+   * Where the connections of a service go, over one version of IP.
+   *
+   * @param own the addresses of the ready tasks on this node
+   * @param others the address of its node for each other ready task
+   * @param spare those of the tasks on this node that take what other nodes send if none is ready,
+   *     as they learn a moment earlier or later than this one which tasks are
+   */
+  record Destinations(boolean ipv6, List<String> own, List<String> others, List<String> spare) {
+    private String ip() {
+      return ipv6 ? "ip6" : "ip";
+    }
+  }
+
+  private record PortRun(long first, long last) {}
+
+  private final Ruleset.Builder table;
+  private final Predicate<PublishedPort> mayTake;
+
+  /**
+   * Prepares to write into a table.
+   *
+   * @param mayTake whether no other program on this node uses a port
+   */
+  MeshTranslation(Ruleset.Builder table, Predicate<PublishedPort> mayTake) {
+    this.table = table;
+    this.mayTake = mayTake;
+    List.of(PUBLISHED_RANGES, "ranges_own", "masks").forEach(table::chain);
+    for (String protocol : PROTOCOLS) {
+      table.rule("masks", mask(protocol, "@masked_" + protocol));
+    }
+  }
+
+  /**
+   * Adds the rules of a group.
+   *
+   * @param masquerade whether tasks see the address of a node in place of the client's
+   */
+  void publish(PortGroup group, List<Destinations> versions, boolean masquerade) {
+    String protocol = group.first().protocol();
+    String name = protocol + "_" + group.first().number();
+    List<PortRun> runs = runs(group, port -> true);
+    List<String> forClients = new ArrayList<>();
+    for (Destinations to : versions) {
+      forClients.addAll(forClients(group, to));
+      List<String> own = to.own().isEmpty() ? to.spare() : to.own();
+      if (!own.isEmpty()) {
+        table.rule("own_" + name, match(group, to) + dnat(to, own, target(group)));
+      }
+    }
+    if (table.has("own_" + name)) {
+      lead("own", protocol, runs, "own_" + name);
+    }
+    List<PortRun> free = runs(group, mayTake);
+    if (!forClients.isEmpty() && !free.isEmpty()) {
+      if (group.first().isBesideResolver()) {
+        String served = mayTake.test(group.first().atLocalhost()) ? "ip daddr != 127.0.0.1 " : "";
+        table.rule("all_" + name, served + "ip daddr 127.0.0.0/8 return");
+      }
+      forClients.forEach(rule -> table.rule("all_" + name, rule));
+      lead(PUBLISHED, protocol, free, "all_" + name);
+    }
+    if (masquerade) {
+      runs.forEach(run -> mask(protocol, run));
+    }
+  }
+
+  private static List<String> forClients(PortGroup group, Destinations to) {
+    PublishScope scope = group.first().scope();
+    List<String> blocks =
+        scope.blocks().stream().filter(block -> block.contains(":") == to.ipv6()).toList();
+    if (blocks.isEmpty()) {
+      return List.of();
+    }
+    String match = match(group, to);
+    if (!blocks.getFirst().endsWith("/0")) {
+      match += to.ip() + " daddr { " + String.join(", ", blocks) + " } ";
+    }
+    List<String> rules = new ArrayList<>();
+    if (!to.own().isEmpty()) {
+      int all = to.own().size() + to.others().size();
+      String share =
+          to.others().isEmpty() ? "" : "numgen random mod " + all + " < " + to.own().size() + " ";
+      rules.add(match + share + dnat(to, to.own(), target(group)));
+    }
+    if (!to.others().isEmpty()) {
+      rules.add(match + dnat(to, to.others(), "")); // The other node takes the published port.
+    }
+    return rules;
+  }
+
+  private static String match(PortGroup group, Destinations to) {
+    return "meta nfproto ipv"
+        + (to.ipv6() ? 6 : 4)
+        + " meta l4proto "
+        + group.first().protocol()
+        + " ";
+  }
+
+  /** The port of a task, as it follows the address; empty if it is the published one. */
+  private static String target(PortGroup group) {
+    String protocol = group.first().protocol();
+    if (group.isMapped()) {
+      return " : " + protocol + " dport map @targets_" + protocol;
+    }
+    return group.oneTarget() ? " : " + group.targets().getFirst() : "";
+  }
+
+  /** Translates to one of these addresses, chosen at random for each connection. */
+  private static String dnat(Destinations to, List<String> addresses, String port) {
+    String start = "dnat " + to.ip() + " to ";
+    if (addresses.size() == 1) {
+      String address = addresses.getFirst();
+      return start + (to.ipv6() && !port.isEmpty() ? "[" + address + "]" : address) + port;
+    }
+    String choice = "numgen random mod " + addresses.size() + " map { ";
+    return IntStream.range(0, addresses.size())
+        .mapToObj(i -> i + " : " + addresses.get(i))
+        .collect(Collectors.joining(", ", start + choice, " }" + port));
+  }
+
+  private void lead(String map, String protocol, List<PortRun> runs, String chain) {
+    for (PortRun run : runs) {
+      if (isRange(run)) {
+        table.rule("ranges_" + map, protocol + " dport " + text(run) + " goto " + chain);
+      } else {
+        for (long port = run.first(); port <= run.last(); port++) {
+          table.element(map, protocol + " . " + port, "goto " + chain);
+        }
+      }
+    }
+  }
+
+  private void mask(String protocol, PortRun run) {
+    if (isRange(run)) {
+      table.rule("masks", mask(protocol, text(run)));
+    } else {
+      for (long port = run.first(); port <= run.last(); port++) {
+        table.element("masked_" + protocol, Long.toString(port));
+      }
+    }
+  }
+
+  private static String mask(String protocol, String ports) {
+    return "meta l4proto " + protocol + " ct original proto-dst " + ports + " masquerade";
+  }
+
+  private static boolean isRange(PortRun run) {
+    return run.last() - run.first() + 1 >= RANGE;
+  }
+
+  private static String text(PortRun run) {
+    return run.first() + "-" + run.last();
+  }
+
+  /** Joins those neighbouring ports of a group that pass a test. */
+  private static List<PortRun> runs(PortGroup group, Predicate<PublishedPort> test) {
+    List<PortRun> runs = new ArrayList<>();
+    long first = -1;
+    long last = -1;
+    for (PublishedPort port : group.ports()) {
+      if (test.test(port)) {
+        if (port.number() > last + 1) {
+          if (first > 0) {
+            runs.add(new PortRun(first, last));
+          }
+          first = port.number();
+        }
+        last = port.number();
+      }
+    }
+    if (first > 0) {
+      runs.add(new PortRun(first, last));
+    }
+    return runs;
+  }
+}

@@ -1,0 +1,113 @@
+package io.skep.agent.network;
+
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.NetworkChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Sockets that are bound and never listen. Each is named {@code PROTOCOL/PORT/ADDRESS}, with an
+ * empty address for all. As a program, it keeps them for a {@link PortHolder}.
+ */
+final class PortSockets implements Closeable {
+  private final Map<String, NetworkChannel> held = new HashMap<>();
+
+  /** Whether the process has run out of files, so that further ports are only tried. */
+  private boolean full;
+
+  /**
+   * Follows orders until its input ends. Each line has the names of sockets, with {@code +} before
+   * those to open and {@code -} before those to close. The answer has a 0 for each one whose port
+   * is in use, and a 1 for each other.
+   */
+  public static void main(String[] arguments) throws IOException {
+    PortSockets sockets = new PortSockets();
+    var orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = orders.readLine(); line != null; line = orders.readLine()) {
+      System.out.println(sockets.follow(line));
+    }
+  }
+
+  /** Follows one line of orders, and returns the answer. */
+  String follow(String orders) throws IOException {
+    StringBuilder answer = new StringBuilder();
+    for (String order : orders.split(" ", -1)) {
+      String name = order.substring(1);
+      answer.append((order.startsWith("+") ? open(name) : release(name)) ? '1' : '0');
+    }
+    return answer.toString();
+  }
+
+  private boolean open(String name) throws IOException {
+    try {
+      NetworkChannel socket = bound(name);
+      if (full) {
+        socket.close();
+      } else {
+        held.put(name, socket);
+      }
+      return true;
+    } catch (BindException e) {
+      return false;
+    } catch (IOException e) {
+      if (full || held.isEmpty()) {
+        throw e;
+      }
+      release(held.keySet().iterator().next());
+      full = true;
+      return open(name);
+    }
+  }
+
+  private boolean release(String name) throws IOException {
+    NetworkChannel socket = held.remove(name);
+    if (socket != null) {
+      socket.close();
+      full = false;
+    }
+    return true;
+  }
+
+  private static NetworkChannel bound(String name) throws IOException {
+    String[] parts = name.split("/", -1);
+    int port = Integer.parseInt(parts[1]);
+    boolean tcp = parts[0].equals("tcp");
+    NetworkChannel socket;
+    if (parts[2].contains(".")) {
+      var ipv4 = StandardProtocolFamily.INET; // Java would take 0.0.0.0 for IPv6 too.
+      socket = tcp ? SocketChannel.open(ipv4) : DatagramChannel.open(ipv4);
+    } else {
+      socket = tcp ? SocketChannel.open() : DatagramChannel.open();
+    }
+    try {
+      return socket
+          .setOption(StandardSocketOptions.SO_REUSEADDR, false)
+          .bind(
+              parts[2].isEmpty()
+                  ? new InetSocketAddress(port)
+                  : new InetSocketAddress(InetAddress.ofLiteral(parts[2]), port));
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (NetworkChannel socket : held.values()) {
+      socket.close();
+    }
+    held.clear();
+  }
+}
