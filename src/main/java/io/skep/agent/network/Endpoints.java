@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.OverlayNames;
+import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
 import io.skep.protocol.ServingTasks;
@@ -14,9 +15,15 @@ import java.util.Map;
 final class Endpoints {
   private final NetworkState state;
   private final Map<String, List<TaskEndpoint>> ready = new HashMap<>();
+  private final Map<String, List<IpamPool>> withIpv6 = new HashMap<>();
 
   Endpoints(NetworkState state) {
     this.state = state;
+    for (OverlayNetwork network : state.networks().values()) {
+      if (!network.pools().stream().allMatch(IpamPool::ofIpv4)) {
+        withIpv6.put(network.id(), network.pools());
+      }
+    }
     for (TaskEndpoint task : state.tasks().values()) {
       ready.computeIfAbsent(task.service(), key -> new ArrayList<>()).add(task);
     }
@@ -47,7 +54,7 @@ final class Endpoints {
 
   /** The IPv6 address that belongs to an IPv4 address; empty if the network has no IPv6. */
   String ipv6(String network, String address) {
-    OverlayNetwork overlay = state.networks().get(network);
-    return overlay == null ? "" : OverlayNames.ipv6(overlay.pools(), address);
+    List<IpamPool> pools = withIpv6.get(network);
+    return pools == null ? "" : OverlayNames.ipv6(pools, address);
   }
 }

@@ -5,30 +5,22 @@ import io.skep.agent.ContainerNetworks.PlainContainers;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
-import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.model.NodeId;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
-import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.OverlayAttachment;
 import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,8 +56,10 @@ public final class NodeNetworks implements ContainerNetworks {
   private final NetworkEngine engine;
   private final HostClaim claim;
   private final TunnelKeys keys;
-  private final KernelSettings kernel = new KernelSettings();
-  private final PublishedPorts ports = new PublishedPorts();
+
+  /** Used by the thread of the rounds only, until that has ended. */
+  private final HostNetworks host;
+
   private final FaultFinder faults;
   private final LocalContainers containers;
   private final Thread rounds;
@@ -94,18 +88,14 @@ public final class NodeNetworks implements ContainerNetworks {
   /** When they were last read. */
   private long looked;
 
-  // Used by the thread of the rounds only.
-  private @Nullable WantedNetworks before;
-  private Connections connections = Connections.NONE;
-  private final ContainerNames names = new ContainerNames();
-  private @Nullable KernelMonitor monitor;
-
   private NodeNetworks(NodeId self, NetworkEngine engine, HostClaim claim, TunnelKeys keys) {
     this.keys = keys;
     this.claim = claim;
     this.self = self;
     this.engine = engine;
     this.containers = new LocalContainers(self, engine);
+    PublishedPorts ports = new PublishedPorts();
+    this.host = new HostNetworks(self.value(), keys, ports, this::touch);
     this.faults = new FaultFinder(self, containers, keys);
     faults.watch(this::problem, this::state, List::of);
     this.rounds = Thread.ofPlatform().daemon().name("networks").unstarted(this::run);
@@ -302,7 +292,8 @@ public final class NodeNetworks implements ContainerNetworks {
         gathering = false;
         now = state;
         // News are passed on at once. What others have changed is looked for afterwards.
-        look = number == done || System.nanoTime() - looked > CHECK.toNanos();
+        Duration due = touched || !host.isTold() ? CHECK : RARE_CHECK;
+        look = number == done || System.nanoTime() - looked > due.toNanos();
         if (look) {
           touched = false;
           looked = System.nanoTime();
@@ -345,7 +336,7 @@ public final class NodeNetworks implements ContainerNetworks {
     if (fresh || !repairs.isEmpty()) {
       to.accept(new InLine(now.version(), repairs));
     }
-    Duration quiet = monitor != null && monitor.isListening() ? RARE_CHECK : CHECK;
+    Duration quiet = host.isTold() ? RARE_CHECK : CHECK;
     pause(containers.haveChanged() ? RETRY : quiet, number);
   }
 
@@ -357,59 +348,15 @@ public final class NodeNetworks implements ContainerNetworks {
   private List<String> round(NetworkState all, boolean look)
       throws InterruptedException, IOException {
     Optional<EngineException> lost = containers.refresh(all);
-    List<NetworkedContainer> here = containers.last();
-    Peer node = all.nodes().get(self.value());
-    NetworkState now = node == null ? all : all.reachableFrom(node);
-    Endpoints endpoints = new Endpoints(now);
-    ports.hold(Mesh.ports(now));
-    NodeLayout layout = NodeLayout.find(now, network -> obstacle(network).isEmpty());
-    WantedNetworks wanted =
-        node == null || node.address().isEmpty()
-            ? WantedNetworks.NONE
-            : WantedNetworks.of(
-                endpoints,
-                node,
-                Overlays.ownAddress(node),
-                layout,
-                here,
-                names.prepare(endpoints, layout, here),
-                ports::has);
-    List<String> repairs = List.of();
-    if (!wanted.equals(WantedNetworks.NONE) || !wanted.equals(before)) {
-      List<String> differences =
-          new ArrayList<>(GatewayAlignment.align(wanted.gateways(), layout.host()));
-      differences.addAll(kernel.align(wanted, before, keys, now.port(), look));
-      if (wanted.gateways().equals(Gateways.NONE)) {
-        GatewayNamespace.end();
-      }
-      if (wanted.equals(before) && !differences.isEmpty()) {
-        LOG.warn("repaired network settings that somebody had changed: {}", differences);
-        repaired.addAndGet(differences.size());
-        repairs = differences.stream().limit(MOST_NAMED).toList();
-      }
-      before = wanted;
-      monitor(!wanted.equals(WantedNetworks.NONE));
-      Connections reachable = connections.next(endpoints, here);
-      Map<Long, Set<String>> namespaces = new HashMap<>();
-      here.forEach(each -> namespaces.put(each.pid(), Overlays.of(each)));
-      namespaces.put(wanted.gateways().pid(), wanted.gateways().ids());
-      reachable.forgetSince(connections, namespaces);
-      connections = reachable;
-      names.answer(endpoints, layout, here);
+    List<String> repairs = host.align(all, containers.last(), look);
+    if (!repairs.isEmpty()) {
+      LOG.warn("repaired network settings that somebody had changed: {}", repairs);
+      repaired.addAndGet(repairs.size());
     }
     if (lost.isPresent()) {
       throw lost.get();
     }
-    return repairs;
-  }
-
-  private void monitor(boolean needed) throws InterruptedException {
-    if (needed && monitor == null) {
-      monitor = KernelMonitor.start(this::touch);
-    } else if (!needed && monitor != null) {
-      monitor.close();
-      monitor = null;
-    }
+    return repairs.stream().limit(MOST_NAMED).toList();
   }
 
   @Override
@@ -420,16 +367,8 @@ public final class NodeNetworks implements ContainerNetworks {
   @Override
   public void leave() {
     close();
-    names.leave();
     try {
-      kernel.align(WantedNetworks.NONE, null, keys, 0, true);
-      GatewayAlignment.align(Gateways.NONE, Links.read(0));
-      GatewayNamespace.end();
-      new Shell()
-          .run(
-              containers.last().stream()
-                  .map(OutsideNames::afterLeaving)
-                  .collect(Collectors.joining()));
+      host.leave(containers.last());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | IOException e) {
@@ -447,11 +386,7 @@ public final class NodeNetworks implements ContainerNetworks {
     faults.close();
     try {
       rounds.join(LIMIT);
-      ports.close();
-      names.close();
-      if (monitor != null) {
-        monitor.close();
-      }
+      host.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {

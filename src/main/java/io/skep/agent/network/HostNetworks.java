@@ -1,0 +1,128 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.protocol.NetworkUpdate.Peer;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that this node has set up for the swarm's networks: the kernel's settings, the sockets of
+ * published ports, and the name server. Not thread-safe.
+ */
+final class HostNetworks implements Closeable {
+  private final String self;
+  private final TunnelKeys keys;
+  private final PublishedPorts ports;
+  private final Runnable touched;
+  private final KernelSettings kernel = new KernelSettings();
+  private final ContainerNames names = new ContainerNames();
+  private @Nullable WantedNetworks before;
+  private Connections connections = Connections.NONE;
+  private @Nullable KernelMonitor monitor;
+
+  /**
+   * Begins with whatever an earlier run of the daemon has left.
+   *
+   * @param self the id of this node
+   * @param touched is called when the kernel's settings have changed
+   */
+  HostNetworks(String self, TunnelKeys keys, PublishedPorts ports, Runnable touched) {
+    this.self = self;
+    this.keys = keys;
+    this.ports = ports;
+    this.touched = touched;
+  }
+
+  /**
+   * Compares everything once, and returns what somebody else had changed.
+   *
+   * @param look whether to read the kernel's settings, too
+   */
+  List<String> align(NetworkState all, List<NetworkedContainer> here, boolean look)
+      throws InterruptedException, IOException {
+    Peer node = all.nodes().get(self);
+    NetworkState now = node == null ? all : all.reachableFrom(node);
+    Endpoints endpoints = new Endpoints(now);
+    ports.hold(Mesh.ports(now));
+    NodeLayout layout =
+        NodeLayout.find(now, network -> !network.isEncrypted() || keys.missing().isEmpty());
+    WantedNetworks wanted =
+        node == null || node.address().isEmpty()
+            ? WantedNetworks.NONE
+            : WantedNetworks.of(
+                endpoints,
+                node,
+                Overlays.ownAddress(node),
+                layout,
+                here,
+                names.prepare(endpoints, layout, here),
+                ports::has);
+    if (wanted.equals(WantedNetworks.NONE) && wanted.equals(before)) {
+      return List.of();
+    }
+    List<String> differences = write(wanted, layout.host(), now.port(), look);
+    boolean repaired = !differences.isEmpty() && wanted.equals(before);
+    before = wanted;
+    monitor(!wanted.equals(WantedNetworks.NONE));
+    Connections reachable = connections.next(endpoints, here);
+    Map<Long, Set<String>> namespaces = new HashMap<>();
+    here.forEach(each -> namespaces.put(each.pid(), Overlays.of(each)));
+    namespaces.put(wanted.gateways().pid(), wanted.gateways().ids());
+    reachable.forgetSince(connections, namespaces);
+    connections = reachable;
+    names.answer(endpoints, layout, here);
+    return repaired ? differences : List.of();
+  }
+
+  private List<String> write(WantedNetworks wanted, Links host, int port, boolean look)
+      throws InterruptedException, IOException {
+    List<String> differences = new ArrayList<>(GatewayAlignment.align(wanted.gateways(), host));
+    differences.addAll(kernel.align(wanted, before, keys, port, look));
+    if (wanted.gateways().equals(Gateways.NONE)) {
+      GatewayNamespace.end();
+    }
+    return differences;
+  }
+
+  private void monitor(boolean needed) throws InterruptedException {
+    if (needed && monitor == null) {
+      monitor = KernelMonitor.start(touched);
+    } else if (!needed && monitor != null) {
+      monitor.close();
+      monitor = null;
+    }
+  }
+
+  /** Whether the kernel tells of changes at present. */
+  boolean isTold() {
+    return monitor != null && monitor.isListening();
+  }
+
+  /**
+   * Removes everything, after {@link #close}.
+   *
+   * @param here the containers, of which the plain ones run on
+   */
+  void leave(List<NetworkedContainer> here) throws InterruptedException, IOException {
+    names.leave();
+    before = null;
+    write(WantedNetworks.NONE, Links.read(0), 0, true);
+    new Shell().run(here.stream().map(OutsideNames::afterLeaving).collect(Collectors.joining()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    ports.close();
+    names.close();
+    if (monitor != null) {
+      monitor.close();
+    }
+  }
+}
