@@ -85,6 +85,12 @@ public final class ManyServicesBench {
           namespaces.add(new ProcessBuilder("unshare", "--net", "sleep", "100000").start());
         }
         LockSupport.parkNanos(1_000_000_000);
+        for (Process each : namespaces) {
+          // The kernel is quicker to list the connections of a container that has none.
+          shell.run(
+              "nsenter -n -t %d conntrack -I -t 9999 -p udp -s 10.0.0.9 -d 10.0.0.1 --sport 9 --dport 53"
+                  .formatted(each.pid()));
+        }
         new ManyServicesBench(namespaces).run(ports);
         namespaces.forEach(Process::destroyForcibly);
       }
