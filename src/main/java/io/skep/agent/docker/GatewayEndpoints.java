@@ -100,7 +100,7 @@ final class GatewayEndpoints {
     } else if (priority.isEmpty() && !gateway.isEmpty() && !task) {
       networks.disconnect(gateway, id);
     }
-    return container.at("/State/Running").asBoolean() && (ours || !gateway.isEmpty());
+    return ours || !gateway.isEmpty();
   }
 
   /** Takes plain containers out of the networks of the swarm, and out of the gateway network. */

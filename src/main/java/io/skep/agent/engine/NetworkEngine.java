@@ -32,7 +32,7 @@ public interface NetworkEngine {
    * Connects a container to the gateway network or disconnects it, as its other networks require.
    * Does nothing if the container is gone.
    *
-   * @return whether the container runs and is in an overlay network, or has just left the last
+   * @return whether the container is or was in an overlay network
    */
   boolean alignGateway(String container);
 

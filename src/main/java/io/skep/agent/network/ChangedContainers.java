@@ -4,8 +4,10 @@ import io.skep.agent.engine.NetworkEngine.Listed;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Finds the plain containers of this node that have started, stopped or got another name without
@@ -18,6 +20,14 @@ final class ChangedContainers {
   private record Change(TaskEndpoint told, Listed actual) {}
 
   private Map<Change, Long> due = Map.of();
+
+  /** Those that have not been reported at all. */
+  private final Set<Change> heldBack = new HashSet<>();
+
+  /** Whether a new container has not started yet, and will be reported in a few seconds. */
+  boolean holdsBack() {
+    return !heldBack.isEmpty();
+  }
 
   /**
    * Returns those to report now.
@@ -42,12 +52,16 @@ final class ChangedContainers {
         long time = due.getOrDefault(change, reported || actual.running() ? nanos : later);
         if (nanos - time >= 0) {
           changed.put(told, actual);
+          heldBack.remove(change);
           time = later;
+        } else if (!due.containsKey(change)) {
+          heldBack.add(change);
         }
         next.put(change, time);
       }
     }
     due = next;
+    heldBack.retainAll(next.keySet());
     return changed;
   }
 }

@@ -56,9 +56,9 @@ final class LocalContainers {
     looks = LOOKS;
   }
 
-  /** Whether the next round lists them. */
+  /** Whether the next round lists them, or has one to report soon. */
   synchronized boolean haveChanged() {
-    return looks > 0;
+    return looks > 0 || (!listed.isEmpty() && changes.holdsBack());
   }
 
   private synchronized boolean look() {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 record NetworkRemoval(ActiveSwarm swarm, NetworkId id) {
   private static final int LOOKS_AT_RUNNING = 20;
-  private static final int LOOKS_AT_NEW = 120;
+  private static final int LOOKS_AT_NEW = 150;
 
   private static final Executor SOON =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);

@@ -33,7 +33,7 @@ public interface ContainerAttachments {
 
   /**
    * Follows a change of a container's networks: connects it to the gateway network or disconnects
-   * it, and waits until it can use them if it runs.
+   * it, and waits until the node has taken note of it.
    */
   CompletionStage<Void> rewired(String container);
 

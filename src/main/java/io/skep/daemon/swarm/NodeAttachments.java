@@ -106,11 +106,20 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
     return async(
             () -> {
               if (engine instanceof NetworkEngine here && here.alignGateway(container)) {
-                networks.settle();
+                settle(container);
               }
               return true;
             })
         .thenAccept(done -> {});
+  }
+
+  /** The change has been made, so a client must not take it for failed. */
+  private void settle(String container) {
+    try {
+      networks.settle();
+    } catch (EngineException e) {
+      LOG.warn("container {}: {}", container, e.words());
+    }
   }
 
   @Override

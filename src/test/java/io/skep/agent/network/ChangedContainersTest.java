@@ -48,6 +48,8 @@ final class ChangedContainersTest {
   @Test
   void aNewContainerHasTimeToStart() {
     assertThat(isReported(NEW, "one", false, 0)).isFalse();
+    assertThat(changed.holdsBack()).isTrue();
     assertThat(isReported(NEW, "one", false, LATER)).isTrue();
+    assertThat(changed.holdsBack()).isFalse();
   }
 }
