@@ -76,15 +76,20 @@ public record ApiRequest(
 
   /** Returns the same request with another id. */
   public ApiRequest withId(String other) {
-    return with(other, body);
+    return with(other, rawQuery, body);
   }
 
   /** Returns the same request with another body. */
   public ApiRequest withBody(ByteString other) {
-    return with(id, other);
+    return with(id, rawQuery, other);
   }
 
-  private ApiRequest with(String newId, ByteString newBody) {
+  /** Returns the same request with another query, given without the question mark. */
+  public ApiRequest withRawQuery(String other) {
+    return with(id, other, body);
+  }
+
+  private ApiRequest with(String newId, String newQuery, ByteString newBody) {
     return new ApiRequest(
         newId,
         principal,
@@ -94,8 +99,8 @@ public record ApiRequest(
         method,
         path,
         variables,
-        rawQuery,
-        query,
+        newQuery,
+        newQuery.equals(rawQuery) ? query : Query.parse(newQuery),
         headers,
         newBody,
         clientLeft);

@@ -5,15 +5,21 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
+import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.LocalNetworks.Made;
 import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.swarm.SwarmLifecycle;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Shows the swarm's ids of networks where the engine describes containers. Clients such as Docker
@@ -38,13 +44,45 @@ public final class ContainerNetworkIds {
   /** Wraps a handler that describes one or more containers. */
   public Handler translating(Handler handler) {
     return request ->
-        handler
-            .handle(request)
+        filtered(request)
+            .thenCompose(handler::handle)
             .thenCompose(
                 answer ->
                     answer.status() == 200 && lifecycle.attachments().isPresent()
                         ? translated(request, answer)
                         : CompletableFuture.completedFuture(answer));
+  }
+
+  /** Lets the filter {@code network} find containers by what clients know of the networks. */
+  private CompletionStage<ApiRequest> filtered(ApiRequest request) {
+    if (lifecycle.attachments().isEmpty() || !request.query().text("filters").contains("network")) {
+      return CompletableFuture.completedFuture(request);
+    }
+    return local.allMade(request).thenApply(made -> filtering(request, made));
+  }
+
+  private static ApiRequest filtering(ApiRequest request, List<Made> made) {
+    Map<String, List<String>> filters = new TreeMap<>(request.filters(400));
+    List<String> asked = filters.getOrDefault("network", List.of());
+    List<String> names =
+        made.stream()
+            .filter(
+                network ->
+                    asked.stream()
+                        .anyMatch(
+                            each ->
+                                each.equals(network.swarmName())
+                                    || (!each.isEmpty() && network.swarmId().startsWith(each))))
+            .map(Made::name)
+            .toList();
+    if (asked.containsAll(names)) {
+      return request;
+    }
+    filters.put("network", Stream.concat(asked.stream(), names.stream()).toList());
+    // The first value of a parameter counts.
+    String first =
+        URLEncoder.encode(Json.line(filters).utf8String().strip(), StandardCharsets.UTF_8);
+    return request.withRawQuery("filters=" + first + "&" + request.rawQuery());
   }
 
   private CompletionStage<ApiResponse> translated(ApiRequest request, ApiResponse answer) {
