@@ -56,7 +56,11 @@ final class FirewallCommands {
   private static Stream<FirewallOpening> rules(
       Firewall firewall, Collection<FirewallProbe> probes) {
     return probes.stream()
-        .flatMap(probe -> FirewallOpening.of(probe, firewall.kind() != Kind.UFW).stream())
+        .flatMap(
+            probe ->
+                Stream.concat(
+                    FirewallOpening.pastReversePath(probe, firewall.rules()).stream(),
+                    FirewallOpening.of(probe, firewall.kind() != Kind.UFW).stream()))
         .distinct();
   }
 

@@ -1,14 +1,16 @@
 package io.skep.agent.network;
 
 import io.skep.agent.network.FirewallProbe.End;
+import io.skep.agent.network.FirewallProbe.Way;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * A rule that lets packets pass, which each kind of firewall writes in its own way. An empty text
  * or 0 matches any.
  *
- * @param hook {@code input}, {@code forward} or {@code output}
+ * @param hook such as {@code input} or {@code forward}
  * @param in the device by which they arrive; a star at its end stands for any rest
  * @param out the device by which they leave
  * @param port their destination port
@@ -49,6 +51,20 @@ record FirewallOpening(
       case INTO_TUNNEL -> List.of(udp("output", "", Tunnel.DEVICE, "", to.port()));
       case UNDERLAY -> List.of(udp("input", "", "", probe.from().address(), to.port()));
     };
+  }
+
+  /**
+   * Returns the rule that spares a probe a filter of the reverse path, if these rules of nftables
+   * have one. The host has no route into an overlay, and that to a client behind another node only
+   * for the packet's mark.
+   */
+  static Optional<FirewallOpening> pastReversePath(FirewallProbe probe, String rules) {
+    boolean bridged = probe.way() == Way.OVERLAY && rules.contains("fib saddr .");
+    boolean marked = probe.way() == Way.MESH_ARRIVING && rules.contains("fib saddr . iif");
+    String device = bridged ? OVERLAYS : MeshAddresses.DEVICE;
+    return bridged || marked
+        ? Optional.of(new FirewallOpening("prerouting", device, "", State.ANY, "", "", 0))
+        : Optional.empty();
   }
 
   private static List<FirewallOpening> translated() {

@@ -37,6 +37,32 @@ final class ProbeHost implements AutoCloseable {
   /** An address behind which the host can hide its containers. */
   private static final String OUTER = "192.0.2.1";
 
+  /**
+   * Does to probes what Skep's own tables do before and after a firewall; see {@link MeshHooks}.
+   */
+  private static final String TABLE =
+      """
+      table inet skep {
+      chain first { type filter hook prerouting priority -310;
+      iifname "OVERLAY" notrack
+      iifname "MESH" meta mark set MARK
+      }
+      chain arriving { type nat hook prerouting priority -101;
+      TRANSLATIONS
+      }
+      chain marks { type filter hook prerouting priority 300;
+      iifname "MESH" ct state new ct mark set MARK
+      iifname "MESH" meta mark set 0
+      ct direction reply ct mark MARK meta mark set MARK
+      }
+      }
+      """
+          .replace("MESH", MeshAddresses.DEVICE)
+          .replace("MARK", String.valueOf(MeshAddresses.MARK));
+
+  /** The routing table for replies to clients behind other nodes. */
+  private static final int REPLIES = 100;
+
   private final Shell shell = new Shell();
   private final List<FirewallProbe> probes;
   private final ProbeNamespace host = new ProbeNamespace();
@@ -67,8 +93,8 @@ final class ProbeHost implements AutoCloseable {
     List<String> rules = new ArrayList<>();
     set(host, "link set lo up");
     for (FirewallProbe probe : probes) {
-      connect(probe.from());
-      connect(probe.target());
+      connect(probe.from(), probe.way() == Way.MESH_ARRIVING ? " table " + REPLIES : "");
+      connect(probe.target(), "");
       for (End own : List.of(probe.from(), probe.to())) {
         if (own.isHost()) {
           set(
@@ -85,15 +111,18 @@ final class ProbeHost implements AutoCloseable {
       }
     }
     StringBuilder script = new StringBuilder();
-    // The second file is missing on a host without IPv6.
+    // The last file is missing on a host without IPv6.
     script.append(
         in(
             host,
             "sh 2>/dev/null",
             """
+        echo 0 | tee /proc/sys/net/ipv4/conf/*/rp_filter >/dev/null
         echo 1 >/proc/sys/net/ipv4/ip_forward
         echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
         """));
+    String rule = "rule add fwmark %d table %d".formatted(MeshAddresses.MARK, REPLIES);
+    script.append(in(host, "sh 2>/dev/null", "ip -4 " + rule + "; ip -6 " + rule));
     settings.forEach(
         (namespace, lines) ->
             script.append(in(namespace, "ip -force -batch -", String.join("\n", lines))));
@@ -101,15 +130,7 @@ final class ProbeHost implements AutoCloseable {
         in(
             host,
             "nft -f -",
-            """
-        table inet skep {
-          chain first { type filter hook prerouting priority -310; iifname "%s" notrack; }
-          chain arriving { type nat hook prerouting priority -101;
-        %s
-          }
-        }
-        """
-                .formatted(overlay(), String.join("\n", rules))));
+            TABLE.replace("OVERLAY", overlay()).replace("TRANSLATIONS", String.join("\n", rules))));
     String errors = shell.run(script.toString()).errors();
     if (!errors.isEmpty()) {
       throw new IOException(errors);
@@ -138,8 +159,12 @@ final class ProbeHost implements AutoCloseable {
     return FIRST_PORT + TRIES * probes.indexOf(probe);
   }
 
-  /** Gives an end its namespace and address, and routes between it and the host. */
-  private void connect(End end) throws IOException {
+  /**
+   * Gives an end its namespace and address, and routes between it and the host.
+   *
+   * @param table where the host keeps its route, as {@code ip} takes it; empty for the main one
+   */
+  private void connect(End end, String table) throws IOException {
     if (end.isHost()) {
       return;
     }
@@ -152,7 +177,7 @@ final class ProbeHost implements AutoCloseable {
     // The two containers of a bridge are each other's next hop.
     route(far, "default", end, FAR, isFirstInBridge(end) ? FAR_MAC : NEAR_MAC);
     if (!bridged) {
-      route(host, end.address(), end, end.device(), FAR_MAC);
+      route(host, end.address() + table, end, end.device(), FAR_MAC);
     }
   }
 

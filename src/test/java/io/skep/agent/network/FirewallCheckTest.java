@@ -96,6 +96,18 @@ final class FirewallCheckTest {
   }
 
   @Test
+  void aFilterOfTheReversePathStopsOverlaysAndWithoutMarksTheMeshToo() throws Exception {
+    String marked = "fib saddr . mark . iif oif exists accept";
+    String overlays = "nft 'insert rule inet wall c iifname \"ov*\" accept'";
+    assertThat(check(dropping("prerouting", marked)).findings(COMMANDS))
+        .extracting(Blocked::command)
+        .containsExactly(overlays);
+    assertThat(check(dropping("prerouting", marked.replace(" . mark", ""))).findings(COMMANDS))
+        .extracting(Blocked::command)
+        .containsExactly(overlays, overlays.replace("ov*", "vxm"));
+  }
+
+  @Test
   void aCommandThatWouldNotHelpIsLeftOut() throws Exception {
     assertThat(check(dropping("prerouting", "iifname != \"skepwg\" accept")).findings(COMMANDS))
         .containsExactly(
