@@ -1,6 +1,9 @@
 package io.skep.diagnosis;
 
 import io.skep.model.NodeId;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishLabels;
+import io.skep.model.spec.PublishScope;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.PortRoutes;
 import io.skep.protocol.AgentQuestion.ReadPort;
@@ -37,6 +40,18 @@ final class PortTrace {
   void follow(ServiceEndpoint service, TraceEnd.OfPort port) {
     String published = port.number() + "/" + port.protocol();
     trace.passes("", service.name() + " publishes port " + published + " on all nodes");
+    PublishScope scope =
+        PublishLabels.of(service.publishing())
+            .scope(new PortConfig(null, port.protocol(), 0, port.number(), null));
+    if (scope.equals(PublishScope.NONE)) {
+      trace.stops("", "the port is closed, as a label " + PublishLabels.ADDRESS + " is faulty");
+      return;
+    }
+    if (!scope.equals(PublishScope.ANY)) {
+      trace.passes(
+          "",
+          "only at their addresses within " + scope + ", by the label " + PublishLabels.ADDRESS);
+    }
     List<TaskEndpoint> ready = known.ready(service.id());
     if (ready.isEmpty()) {
       trace.stops("", known.whyNone(service.id()));
