@@ -18,7 +18,8 @@ In this checkout (see CONTRIBUTING.md):
                 Try the example stack, the packages, the tutorial or an upgrade.
   bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
   bench-gossip, bench-history, bench-journal, bench-limits,
-  bench-many-services, bench-network, bench-proof, bench-scale
+  bench-many-services, bench-network, bench-port-ranges, bench-proof,
+  bench-scale
                 Run a benchmark; see docs/benchmarks.md.
 USAGE
 }
@@ -37,6 +38,7 @@ program_of() {
     bench-limits) echo io.skep.bench.LimitsBench ;;
     bench-many-services) echo io.skep.agent.network.ManyServicesBench ;;
     bench-network) echo io.skep.multijvm.NetworkBench ;;
+    bench-port-ranges) echo io.skep.multijvm.PortRangeBench ;;
     bench-proof) echo io.skep.bench.ProofBench ;;
     bench-scale) echo io.skep.bench.ScaleBench ;;
     chaos) echo io.skep.multijvm.Chaos ;;
