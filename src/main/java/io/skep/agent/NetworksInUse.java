@@ -3,6 +3,7 @@ package io.skep.agent;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
 import io.skep.protocol.AssignedTask;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,11 +29,16 @@ final class NetworksInUse {
   void put(AssignedTask task) {
     Set<String> ids = new HashSet<>();
     task.met().networks().forEach(network -> ids.add(network.id()));
-    task.met().overlays().forEach(overlay -> ids.add(overlay.network().id()));
+    Set<String> spanning = new HashSet<>();
+    task.met().overlays().forEach(overlay -> spanning.add(overlay.network().id()));
     if (!ContainerRequest.ingressPorts(task).isEmpty()) {
-      ids.add(NetworkEngine.MESH);
+      spanning.add(NetworkEngine.MESH);
     }
-    if (ids.isEmpty()) {
+    // A drained node keeps its tasks as history. The engine spares a network until they stop.
+    if (!task.desired().isAfter(TaskState.COMPLETE)) {
+      ids.addAll(spanning);
+    }
+    if (ids.isEmpty() && spanning.isEmpty()) {
       byTask.remove(task.id());
     } else {
       byTask.put(task.id(), ids);
@@ -41,7 +47,9 @@ final class NetworksInUse {
 
   /** Forgets a task that has been removed. */
   void remove(TaskId task) {
-    byTask.remove(task);
+    if (byTask.remove(task) != null) {
+      before = null; // Its container may have been the last in a network.
+    }
   }
 
   /** The networks to keep; empty if they have not changed since the last call. */
