@@ -30,7 +30,19 @@ final class ContainerInterfaces {
       }
     }
     String outer = container.addresses().get(NetworkEngine.MESH);
-    if (outer != null) {
+    if (outer == null) {
+      // Older engines give even a closed container a default route. It leads nowhere.
+      Overlays.of(container).stream()
+          .sorted()
+          .map(state.networks()::get)
+          .filter(network -> network != null && !Gateways.isOnHost(network, host))
+          .forEach(
+              network ->
+                  script
+                      .append("ip route del default via ")
+                      .append(OverlayNames.gateway(network))
+                      .append('\n'));
+    } else {
       String routes = ipv4(container, outer, host) + ipv6(container, outer, state);
       script.append(routes.isEmpty() ? "" : onDevice(outer, routes));
     }
