@@ -112,6 +112,11 @@ final class CertifiedEngine implements Engine {
   }
 
   @Override
+  public boolean leaveNetworks() {
+    return engine.leaveNetworks();
+  }
+
+  @Override
   public String create(ContainerRequest request) {
     return engine.create(request);
   }
