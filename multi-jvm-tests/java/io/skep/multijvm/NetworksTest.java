@@ -327,13 +327,12 @@ final class NetworksTest {
     for (String sabotage :
         List.of(
             // Not the whole ruleset: a Docker Engine does not restore its own rules.
-            "nft delete table inet skep; nft delete table netdev skep;"
-                + " iptables -F DOCKER-USER; iptables -F INPUT",
+            "nft delete table inet skep;" + " iptables -F DOCKER-USER; iptables -F INPUT",
             "ip link del vxm; for d in $(ls /proc/sys/net/ipv4/conf); do"
                 + " case $d in vx*) ip link del $d;; esac; done",
             "for d in $(ls /proc/sys/net/ipv4/conf); do"
                 + " case $d in vx*) ip neigh flush dev $d nud permanent;; esac; done",
-            "ip rule del pref 100; ip route flush table 10000",
+            "ip rule del pref 100; ip route flush table all dev vxm proto boot",
             "ip link set eth0 down; ip link set eth0 up")) {
       Ran.of(LIMIT, swarm.host(0).inside(List.of("sh", "-c", sabotage)));
       await(sabotage)

@@ -101,8 +101,6 @@ final class KernelSettings {
     if (known == null && !wanted.names().isEmpty()) {
       alignment.nameServer(wanted.names());
     }
-    // The kernel removes the rules of a device with it, and does not count that as a change.
-    boolean isMeshNew = alignment.creates(MeshAddresses.DEVICE);
     Map<TablePlace, ElementChanges> elements = new LinkedHashMap<>();
     RulesetChanges edits = new RulesetChanges();
     Map<TablePlace, AppliedTable> tables = new HashMap<>();
@@ -112,9 +110,7 @@ final class KernelSettings {
             (place, table) -> {
               AppliedTable old = applied.getOrDefault(place, AppliedTable.NONE);
               long count = changes.getOrDefault(place.pid(), old.changes());
-              boolean same =
-                  (count == old.changes() || isSame(old.sum(), is.sum(place)))
-                      && !(isMeshNew && place.table().equals(Mesh.REPLIES_TABLE));
+              boolean same = count == old.changes() || isSame(old.sum(), is.sum(place));
               Optional<ElementChanges> few =
                   same && place.pid() > 0
                       ? edits.ofElements(old.ruleset(), table)

@@ -162,11 +162,6 @@ final class Mesh {
         .toList();
   }
 
-  /** Returns an empty table in place of that of earlier releases. */
-  Ruleset replies() {
-    return new Ruleset.Builder().build(REPLIES_TABLE, "", "");
-  }
-
   /**
    * Returns the host's table.
    *

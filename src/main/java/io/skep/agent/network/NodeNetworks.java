@@ -97,7 +97,7 @@ public final class NodeNetworks implements ContainerNetworks {
     PublishedPorts ports = new PublishedPorts();
     this.host = new HostNetworks(self.value(), keys, ports, this::touch);
     this.faults = new FaultFinder(self, containers, keys);
-    faults.watch(this::problem, this::state, List::of);
+    faults.watch(this::problem, this::state, ports::heldByOthers);
     this.rounds = Thread.ofPlatform().daemon().name("networks").unstarted(this::run);
     this.events = Thread.ofVirtual().name("network-events").unstarted(this::watch);
   }

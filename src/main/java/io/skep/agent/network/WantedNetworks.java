@@ -73,11 +73,9 @@ record WantedNetworks(
     boolean mesh = published || !networks.isEmpty();
     if (mesh) {
       Map<String, NetworkedContainer> byTask = new HashMap<>();
-      containers.forEach(container -> byTask.put(container.task(), container));
-      byTask.remove("");
+      containers.forEach(each -> byTask.put(each.task().isEmpty() ? each.id() : each.task(), each));
       Mesh all = new Mesh(endpoints, self, byTask, mayTake);
       devices.add(all.device(meshEncrypted ? inTunnel : local));
-      tables.put(new TablePlace(0, Mesh.REPLIES_TABLE), all.replies());
       tables.put(new TablePlace(0, Mesh.TABLE), all.table(networks, state.port()));
     }
     VirtualIps virtualIps = new VirtualIps(endpoints);

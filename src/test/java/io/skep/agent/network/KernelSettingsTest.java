@@ -161,13 +161,13 @@ final class KernelSettingsTest {
             "ip link set vx4096 down",
             "ip neigh flush dev vx4096 nud permanent",
             "ip rule del pref 100",
-            "ip route flush table 10000",
+            "ip route flush table 530002",
             "iptables -F; ip6tables -F",
             "nsenter --net=/proc/" + container.pid() + "/ns/net nft flush table inet skep")) {
       inNode(() -> shell.run(sabotage));
       assertThat(align(wanted(true), true)).as(sabotage).isNotEmpty();
       assertThat(align(wanted(true), true)).as("after " + sabotage).isEmpty();
-      assertThat(nft(node)).as(sabotage).contains("chain replies", "all_tcp_8080");
+      assertThat(nft(node)).as(sabotage).contains("all_tcp_8080");
     }
   }
 
