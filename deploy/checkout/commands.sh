@@ -155,6 +155,10 @@ run_program() {
       cd "$home" || exit 1
       exec "$java" --enable-native-access=ALL-UNNAMED -Xmx512m -XX:+UseSerialGC "$@"
       ;;
+    *.ManyServicesBench) # with the files of a node under a /run of its own
+      exec unshare --net --mount sh -c 'mount -t tmpfs tmpfs /run && ip link set lo up && exec "$@"' bench \
+        "$java" $native -XX:+UseCompactObjectHeaders -XX:+UseParallelGC -Xmx4g "$@"
+      ;;
     *) # in a network namespace of its own
       exec unshare --net sh -c 'ip link set lo up && exec "$@"' bench \
         "$java" $native -XX:+UseCompactObjectHeaders -XX:+UseParallelGC -Xmx4g -Xss512k "$@"
