@@ -91,7 +91,10 @@ final class NameSurvey {
         .at("/NetworkSettings/Networks")
         .forEachEntry(
             (network, endpoint) -> {
-              address(endpoint.path("IPAddress").asText(), word + "@" + network);
+              // Swarm's engines do not show this network among those of a container.
+              if (!network.equals("docker_gwbridge")) {
+                address(endpoint.path("IPAddress").asText(), word + "@" + network);
+              }
             });
     if (word.matches("(client|dots|plain|late|left).*")) {
       clients.put(word, NetworkNamespace.ofContainer(host, id));

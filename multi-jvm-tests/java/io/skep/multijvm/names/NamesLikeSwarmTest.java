@@ -1,21 +1,15 @@
 package io.skep.multijvm.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
-import io.skep.testbed.Lan;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,10 +38,10 @@ final class NamesLikeSwarmTest {
   @Test
   void skepAnswersAsSwarmDoesAlsoWithoutItsDaemons() throws IOException {
     Map<String, String> swarm =
-        onTwoHosts(
+        TwoHosts.ask(
             hosts ->
                 settled("swarm", survey(hosts, hosts.stream().map(EngineHost::docker).toList())));
-    Map<String, String> skep = onTwoHosts(NamesLikeSwarmTest::ofSkep);
+    Map<String, String> skep = TwoHosts.ask(NamesLikeSwarmTest::ofSkep);
     assertThat(swarm).containsEntry("client.h1 UDP A db", "db.1@back db.2@back vip:db@back");
     assertThat(swarm.keySet())
         .filteredOn(asked -> !isAlike(asked, swarm.get(asked), skep.get(asked)))
@@ -77,50 +71,14 @@ final class NamesLikeSwarmTest {
     return answers;
   }
 
-  private interface Asking {
-    Map<String, String> on(List<EngineHost> hosts) throws IOException;
-  }
-
-  private static Map<String, String> onTwoHosts(Asking asking) throws IOException {
-    try (Lan lan = Lan.start();
-        OutsideNameServer _ = new OutsideNameServer(lan);
-        EngineHost first = EngineHost.start("h0", lan, "", 0);
-        EngineHost second = EngineHost.start("h1", lan, "", 0)) {
-      return asking.on(List.of(first, second));
-    }
-  }
-
   private static NameSurvey survey(List<EngineHost> hosts, List<DockerCli> nodes)
       throws IOException {
-    DockerCli manager = nodes.getFirst();
-    String address = hosts.getFirst().address();
-    manager.ok("swarm", "init", "--advertise-addr", address);
-    String token = manager.ok("swarm", "join-token", "-q", "worker");
-    nodes
-        .getLast()
-        .ok(
-            "swarm",
-            "join",
-            "--token",
-            token,
-            "--advertise-addr",
-            hosts.getLast().address(),
-            address + ":2377");
+    TwoHosts.formSwarm(hosts, nodes);
     new NamedContainers(nodes).deploy();
-    return new NameSurvey(manager, hosts);
+    return new NameSurvey(nodes.getFirst(), hosts);
   }
 
-  /** Asks until the answers are the same twice. */
   private static Map<String, String> settled(String name, NameSurvey survey) throws IOException {
-    AtomicReference<Map<String, String>> last = new AtomicReference<>(Map.of());
-    Map<String, String> answers =
-        await(name)
-            .atMost(Duration.ofMinutes(3))
-            .pollInterval(Duration.ofSeconds(10))
-            .until(survey::answers, now -> now.equals(last.getAndSet(now)));
-    Files.write(
-        Path.of("target", "names-" + name + ".txt"),
-        answers.entrySet().stream().map(each -> each.getKey() + " = " + each.getValue()).toList());
-    return answers;
+    return TwoHosts.settled("names-" + name, survey::answers);
   }
 }

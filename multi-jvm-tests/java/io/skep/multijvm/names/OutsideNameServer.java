@@ -1,6 +1,7 @@
 package io.skep.multijvm.names;
 
 import io.skep.testbed.Lan;
+import io.skep.testbed.NetworkNamespace;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -22,8 +23,13 @@ final class OutsideNameServer implements AutoCloseable {
   private final ServerSocket tcp;
 
   OutsideNameServer(Lan lan) {
-    udp = Question.within(lan.outside(), () -> new DatagramSocket(53));
-    tcp = Question.within(lan.outside(), () -> new ServerSocket(53));
+    this(lan.outside());
+  }
+
+  /** Serves the same names somewhere else, such as in a container. */
+  OutsideNameServer(NetworkNamespace where) {
+    udp = Question.within(where, () -> new DatagramSocket(53));
+    tcp = Question.within(where, () -> new ServerSocket(53));
     Thread.ofPlatform().daemon().start(this::receive);
     Thread.ofPlatform().daemon().start(this::accept);
   }

@@ -1,0 +1,60 @@
+package io.skep.multijvm.names;
+
+import io.skep.testbed.DockerCli;
+import io.skep.testbed.EngineHost;
+import io.skep.testbed.Lan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
+
+/** The hosts h0 and h1, on which Docker Swarm and Skep are asked the same things. */
+final class TwoHosts {
+  private TwoHosts() {}
+
+  interface Asking {
+    Map<String, String> on(List<EngineHost> hosts) throws IOException;
+  }
+
+  /** Asks on new hosts, in a LAN with a name server. */
+  static Map<String, String> ask(Asking asking) throws IOException {
+    try (Lan lan = Lan.start();
+        OutsideNameServer _ = new OutsideNameServer(lan);
+        EngineHost first = EngineHost.start("h0", lan, "", 0);
+        EngineHost second = EngineHost.start("h1", lan, "", 0)) {
+      return asking.on(List.of(first, second));
+    }
+  }
+
+  /** Makes the first node a manager and the second its worker. */
+  static void formSwarm(List<EngineHost> hosts, List<DockerCli> nodes) {
+    DockerCli manager = nodes.getFirst();
+    String address = hosts.getFirst().address();
+    manager.ok("swarm", "init", "--advertise-addr", address);
+    String token = manager.ok("swarm", "join-token", "-q", "worker");
+    String own = hosts.getLast().address();
+    nodes
+        .getLast()
+        .ok("swarm", "join", "--token", token, "--advertise-addr", own, address + ":2377");
+  }
+
+  /** Asks until the answers are the same twice, and leaves them in {@code target/NAME.txt}. */
+  static Map<String, String> settled(String name, Callable<Map<String, String>> survey)
+      throws IOException {
+    AtomicReference<Map<String, String>> last = new AtomicReference<>(Map.of());
+    Map<String, String> answers =
+        Awaitility.await(name)
+            .atMost(NameSurvey.SOON)
+            .pollInterval(Duration.ofSeconds(10))
+            .until(survey, now -> now.equals(last.getAndSet(now)));
+    Files.write(
+        Path.of("target", name + ".txt"),
+        answers.entrySet().stream().map(each -> each.getKey() + " = " + each.getValue()).toList());
+    return answers;
+  }
+}
