@@ -1,10 +1,13 @@
 package io.skep.agent.engine;
 
+import io.skep.model.spec.IpBlock;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -26,8 +29,10 @@ public final class HostIpv6 {
   private static final Pattern INNER =
       Pattern.compile("all|default|lo|docker.*|br-[0-9a-f]{12}|veth.*|(ov|vx)[0-9]+|vxm|skep.*");
 
-  /** An engine has {@code fe80::1} in a bridge that it created with IPv6. */
-  private static final String OF_ENGINE = "fe800000000000000000000000000001";
+  /** The link-local address that a node has in the bridges of the routing mesh. */
+  public static final String LINK_LOCAL = "fe80::53";
+
+  private static boolean warned;
 
   private HostIpv6() {}
 
@@ -46,15 +51,23 @@ public final class HostIpv6 {
           HostParameters.remember(parameter(device, FORWARDING));
         }
       }
-      // For a mesh bridge with IPv6, the engine turns forwarding on before the daemon starts.
-      if (wasNoRouter() || has(OverlayNames.MESH_BRIDGE, OF_ENGINE)) {
+      if (wasNoRouter() || forwardsForMeshBridge()) {
         for (String device : uplinks()) {
           listen(parameter(device, "accept_ra"));
         }
       }
     } catch (IOException e) {
-      LOG.warn("this host may lose the IPv6 routes that routers advertise: {}", e.toString());
+      if (!warned) {
+        LOG.warn("cannot keep the IPv6 routes that routers advertise: {}", e.toString());
+      }
+      warned = true;
     }
+  }
+
+  /** For a mesh bridge that it created with IPv6, an engine turns forwarding on when it starts. */
+  private static boolean forwardsForMeshBridge() {
+    String first = IpBlock.text(IpBlock.plus(IpBlock.first(OverlayNames.MESH_SUBNET6), 1));
+    return has(OverlayNames.MESH_BRIDGE, first) && !has(OverlayNames.MESH_BRIDGE, LINK_LOCAL);
   }
 
   private static void listen(String file) throws IOException {
@@ -79,10 +92,11 @@ public final class HostIpv6 {
     return HostParameters.remembered().contains(parameter("all", FORWARDING) + " 0");
   }
 
-  /** Whether a device has an address, given as 32 hexadecimal digits. */
+  /** Whether a device has an IPv6 address. */
   public static boolean has(String device, String address) {
+    String digits = HexFormat.of().formatHex(InetAddress.ofLiteral(address).getAddress());
     return HostParameters.lines(Path.of("/proc/thread-self/net/if_inet6")).stream()
-        .anyMatch(line -> line.startsWith(address) && line.endsWith(" " + device));
+        .anyMatch(line -> line.startsWith(digits) && line.endsWith(" " + device));
   }
 
   /** Returns the uplinks that the host had when it did not forward yet. */

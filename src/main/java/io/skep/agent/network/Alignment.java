@@ -263,10 +263,11 @@ final class Alignment {
     }
     if (versions().contains(true)) {
       script.append(MeshIpv6.bridges());
-      if (!HostIpv6.forwards()) {
+      String forwarding = MeshIpv6.forwarding();
+      if (!forwarding.isEmpty() && !HostIpv6.forwards()) {
         differences.add("IPv6 forwarding is off");
       }
-      last.append(MeshIpv6.forwarding());
+      last.append(forwarding);
     }
   }
 

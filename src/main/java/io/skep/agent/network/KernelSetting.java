@@ -38,7 +38,7 @@ record KernelSetting(String file, String value) {
   String command() {
     String note =
         isOfBridge()
-            ? "grep -qs \"^$f \" RECORD || echo \"$f $(cat $f)\" >> RECORD; "
+            ? "grep -qs \"^$f \" RECORD || echo \"$f $(cat $f)\" 2>/dev/null >> RECORD; "
                 .replace("RECORD", HostParameters.record().toString())
             : "";
     return "f=%s; [ ! -e $f ] || { %secho %s > $f; }\n".formatted(file, note, value);

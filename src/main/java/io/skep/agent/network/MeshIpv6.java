@@ -5,7 +5,6 @@ import io.skep.agent.engine.HostParameters;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.model.spec.IpBlock;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -23,7 +22,7 @@ final class MeshIpv6 {
    * The host looks for a container's hardware address only from a link-local address, and the
    * kernel's own is not usable for a second after the first container has joined the bridge.
    */
-  private static final String LINK_LOCAL = "fe80::53/64";
+  private static final String LINK_LOCAL = HostIpv6.LINK_LOCAL + "/64";
 
   private MeshIpv6() {}
 
@@ -46,7 +45,7 @@ final class MeshIpv6 {
         script.append(on.command());
       }
       for (String address : addresses(bridge)) {
-        String plain = HexFormat.of().formatHex(IpBlock.first(address.replace("/64", "/128")));
+        String plain = address.substring(0, address.indexOf('/'));
         if (!HostParameters.value(on.file()).isEmpty() && !HostIpv6.has(bridge, plain)) {
           // The engine may remove the bridge at any time.
           script.append("ip addr replace %s dev %s nodad 2>/dev/null\n".formatted(address, bridge));
@@ -62,11 +61,14 @@ final class MeshIpv6 {
    */
   static String forwarding() {
     HostIpv6.keepRouters();
-    String script = HostIpv6.forwards() ? "" : write("all", 1);
+    if (!HostIpv6.wasNoRouter()) {
+      return ""; // The host forwards by itself, or its routes could not be made safe.
+    }
+    if (!HostIpv6.forwards()) {
+      return write("all", 1) + write("default", 0);
+    }
     boolean later = HostParameters.value(HostIpv6.parameter("default", "forwarding")).equals("1");
-    return HostIpv6.wasNoRouter() && (later || !script.isEmpty())
-        ? script + write("default", 0)
-        : script;
+    return later ? write("default", 0) : "";
   }
 
   private static String write(String device, int value) {
