@@ -7,6 +7,7 @@ import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeEvent;
+import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.EventSelection;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.subscription.SubscriptionEvent;
@@ -22,7 +23,10 @@ import io.skep.model.Recorded;
 import io.skep.model.Rejection;
 import io.skep.model.Release;
 import io.skep.model.Sealed;
+import io.skep.model.ServiceId;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.PublishLabels;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -30,6 +34,7 @@ import io.skep.state.WayBack;
 import io.skep.testdata.Specs;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +114,19 @@ final class FormatRulesTest {
             WayBack.OPEN.after(List.of(logged(2, "refusal|r", new EmptiedEvent("00")))).oldest(1))
         .isEqualTo(Release.SECOND);
     assertThat(FormatRules.keepsFirstFormat(swarm(1))).as("the retention waits").isTrue();
+  }
+
+  /** Nodes of Skep 0.2.0 would publish the ports on all addresses. */
+  @Test
+  void limitsOnAddressesWaitForTheThirdFormat() {
+    Map<String, String> labels = Map.of(PublishLabels.ADDRESS, "127.0.0.1");
+    var create =
+        new ServiceCommand.CreateService(
+            new ServiceSpec("db", labels, null, null, null, null, null, null));
+    ServiceId id = new ServiceId("db");
+    assertThat(ServiceRules.of(swarm(2), id, create).verdict().apply(swarm(2)))
+        .contains(new PublishedPortRules.LimitsNeedUpgrade());
+    assertThat(ServiceRules.of(swarm(3), id, create).verdict().apply(swarm(3))).isEmpty();
   }
 
   private static SwarmView swarm(int format) {
