@@ -7,41 +7,55 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The network namespace that has this node's gateway address in each overlay network. A sleeping
  * process holds it, so that it outlives the daemon; a mount would end with the daemon's sandbox.
  */
 final class GatewayNamespace {
-  /** Names the process. */
-  static final Path PID = Path.of("/run/skep-namespace.pid");
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayNamespace.class);
 
-  private static final Path OWN = Path.of("/proc/self/ns/net");
+  /** Names the process to operators. */
+  private static final Path PID = Path.of("/run/skep-namespace.pid");
+
+  private static final Path SELF = Path.of("/proc/self");
   private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private static volatile @Nullable ProcessHandle last;
 
   private GatewayNamespace() {}
 
   /** Returns the process that holds it; empty if there is none. */
-  static Optional<ProcessHandle> find() {
-    try {
-      Path process = Path.of("/proc/" + Long.parseLong(Files.readString(PID).strip()));
-      // Another process may have got the number since.
-      String environment =
-          Files.readString(process.resolve("environ"), StandardCharsets.ISO_8859_1);
-      boolean ours =
-          environment.contains(mark() + "\0")
-              && Files.getOwner(process).equals(Files.getOwner(PID))
-              && !Files.isSameFile(process.resolve("ns/net"), OWN);
-      return ours
-          ? ProcessHandle.of(Long.parseLong(process.getFileName().toString()))
-          : Optional.empty();
-    } catch (IOException | NumberFormatException none) {
-      return Optional.empty();
-    }
+  static Optional<ProcessHandle> find() throws IOException {
+    String mark = mark();
+    Optional<ProcessHandle> found =
+        Optional.ofNullable(last)
+            .filter(process -> holds(process, mark))
+            .or(() -> ProcessHandle.allProcesses().filter(each -> holds(each, mark)).findFirst());
+    last = found.orElse(null);
+    return found;
   }
 
   private static String mark() throws IOException {
-    return "SKEP_NAMESPACE_OF=" + Files.readSymbolicLink(OWN);
+    return "SKEP_NAMESPACE_OF=" + Files.readSymbolicLink(SELF.resolve("ns/net"));
+  }
+
+  /** A container or another user can copy the mark, and must not get a way into the networks. */
+  private static boolean holds(ProcessHandle process, String mark) {
+    Path proc = Path.of("/proc/" + process.pid());
+    try {
+      return Files.isSameFile(proc.resolve("ns/pid"), SELF.resolve("ns/pid"))
+          && Files.isSameFile(proc.resolve("ns/user"), SELF.resolve("ns/user"))
+          && !Files.isSameFile(proc.resolve("ns/net"), SELF.resolve("ns/net"))
+          && Files.getOwner(proc).equals(Files.getOwner(SELF))
+          && Files.readString(proc.resolve("environ"), StandardCharsets.ISO_8859_1)
+              .contains(mark + "\0");
+    } catch (IOException ended) {
+      return false;
+    }
   }
 
   /** Makes it unless it exists, and returns its process. */
@@ -56,13 +70,18 @@ final class GatewayNamespace {
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    Files.writeString(PID, holder.pid() + "\n");
     long end = System.nanoTime() + LIMIT.toNanos();
-    while (find().isEmpty()) {
+    while (!holds(holder.toHandle(), mark())) {
       if (holder.waitFor(2, TimeUnit.MILLISECONDS) || System.nanoTime() - end > 0) {
         holder.destroyForcibly();
         throw new IOException("`unshare --net` does not make the namespace of the gateways");
       }
+    }
+    last = holder.toHandle();
+    try {
+      Files.writeString(PID, holder.pid() + "\n");
+    } catch (IOException e) {
+      LOG.debug("cannot write {}", PID, e);
     }
     return holder.pid();
   }
@@ -72,7 +91,9 @@ final class GatewayNamespace {
     Optional<ProcessHandle> found = find();
     if (found.isPresent()) {
       found.get().destroyForcibly();
-      Files.deleteIfExists(PID);
+      if (Files.isWritable(PID)) {
+        Files.deleteIfExists(PID);
+      }
     }
   }
 }

@@ -85,7 +85,7 @@ final class HostNetworks implements Closeable {
       throws InterruptedException, IOException {
     List<String> differences = new ArrayList<>(GatewayAlignment.align(wanted.gateways(), host));
     differences.addAll(kernel.align(wanted, before, keys, port, look));
-    if (wanted.gateways().equals(Gateways.NONE)) {
+    if (wanted.gateways().pid() == 0 && (before == null || before.gateways().pid() != 0)) {
       GatewayNamespace.end();
     }
     return differences;

@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes the packets of overlay networks past the host's firewall. The engine makes every bridge
- * show the frames that arrive at its ports to that firewall, which costs a fifth of the speed.
- * Frames that are sent through the bridge's own device are not shown, so a rule on each port puts
- * them there. A port without a rule, as that of a container that has just started, works all the
- * same. Not thread-safe.
+ * show the frames that arrive at its ports to that firewall, which slows them. Frames that are sent
+ * through the bridge's own device are not shown, so a rule on each port puts them there. A port
+ * without a rule, as that of a container that has just started, works all the same. Not
+ * thread-safe.
  */
 final class Shortcuts {
   private static final Logger LOG = LoggerFactory.getLogger(Shortcuts.class);
@@ -90,7 +90,7 @@ final class Shortcuts {
                   .formatted(wanted.isEmpty() ? ":" : LIST, REMOVAL, wanted));
       String next = output.errors().isEmpty() ? wanted : tables(gateways);
       if (next.equals(wanted) || tried == TRIES) {
-        report(output.errors());
+        report(wanted.isEmpty() ? "" : output.errors());
         written = wanted;
         listed = output.text();
         suspect = false;
