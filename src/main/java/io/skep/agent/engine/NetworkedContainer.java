@@ -41,4 +41,10 @@ public record NetworkedContainer(
     nameservers = List.copyOf(nameservers);
     links = Map.copyOf(links);
   }
+
+  /** Returns the container with another {@link #resolver}. */
+  public NetworkedContainer withResolver(String other) {
+    return new NetworkedContainer(
+        id, name, task, pid, addresses, addresses6, macs, all, resolved, nameservers, links, other);
+  }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.NameServer.Knowledge;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * All that is needed to answer names on this node, in a form that can be stored.
@@ -96,11 +98,26 @@ record NameRecords(
     Path next = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(next);
     Files.createFile(next, OWNER_ONLY);
-    JSON.writeValue(next.toFile(), this);
+    // Release 0.2.0 knows no resolver, and its containers have those of the host.
+    JSON.writeValue(
+        next.toFile(), with(each -> addresses.contains(each.resolver()) ? "" : each.resolver()));
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   static NameRecords read(Path file) throws IOException {
-    return JSON.readValue(file.toFile(), NameRecords.class);
+    NameRecords stored = JSON.readValue(file.toFile(), NameRecords.class);
+    boolean onHost = !stored.addresses.isEmpty();
+    return stored.with(
+        each ->
+            onHost && each.resolved() && each.resolver().isEmpty()
+                ? OverlayNames.NAME_SERVER
+                : each.resolver());
+  }
+
+  private NameRecords with(Function<NetworkedContainer, String> resolver) {
+    return new NameRecords(
+        swarm,
+        containers.stream().map(each -> each.withResolver(resolver.apply(each))).toList(),
+        addresses);
   }
 }
