@@ -18,7 +18,6 @@ want_engine() {
   # With these a node connects the containers of all nodes.
   want nft nftables
   want ip iproute2
-  want conntrack conntrack
   want wg wireguard-tools # for encrypted networks
 }
 
@@ -38,6 +37,7 @@ want_tests() {
   want_engine
   want busybox busybox
   want wireguard-go wireguard-go # for kernels without WireGuard
+  want conntrack conntrack
   want curl curl
   want socat socat
   # Tests with these are skipped without them. Ubuntu has Chromium only as a snap.

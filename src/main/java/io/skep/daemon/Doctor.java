@@ -174,7 +174,7 @@ final class Doctor {
                       "kernel",
                       "No overlay networks: "
                           + why
-                          + ". The daemon needs root, and \"apt install conntrack iproute2 iptables nftables\"."))
+                          + ". The daemon needs root, and \"apt install iproute2 iptables nftables\"."))
           .orElse(Check.ok("kernel", "Linux " + System.getProperty("os.version")));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
