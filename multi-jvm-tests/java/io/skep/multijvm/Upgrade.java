@@ -52,10 +52,14 @@ public final class Upgrade {
   /** Runs it; needs root. */
   public static void main(String[] arguments) {
     assertThat(arguments)
-        .as("the launcher of the previous version, and optionally the journal")
+        .as("the launcher of the previous version, and optionally the journal or \"networks\"")
         .hasSizeBetween(1, 2);
     String journal = arguments.length == 2 ? arguments[1] : "raft";
-    assertThat(journal).as("the journal").isIn("raft", "cassandra");
+    assertThat(journal).as("the journal").isIn("raft", "cassandra", "networks");
+    if (journal.equals("networks")) {
+      NetworkUpgrade.run(Path.of(arguments[0]).toAbsolutePath());
+      return;
+    }
     Lan lan = Lan.start();
     Function<EngineHost, String[]> options =
         journal.equals("cassandra") ? onCassandra(lan) : _ -> new String[0];
