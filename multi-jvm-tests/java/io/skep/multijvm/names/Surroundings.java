@@ -105,7 +105,8 @@ final class Surroundings implements AutoCloseable {
     TASKS.forEach(name -> look(0, name, task(name), seen));
     PLAIN.forEach(name -> look(1, name, name, seen));
     String page = "http://" + hosts.getLast().address() + ":8081/etc/hostname";
-    seen.put("plain, port", "exit " + exit(0, "exec " + task("web") + " wget -T5 -O- " + page));
+    seen.put(
+        "plain, port", "exit " + exit(0, "exec " + task("web") + " timeout 30 wget -O- " + page));
     seen.put("plain, ports", docker(1, "port plain").lines().findFirst().orElse(""));
     return seen;
   }

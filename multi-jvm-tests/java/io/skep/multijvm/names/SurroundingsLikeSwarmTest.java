@@ -30,15 +30,13 @@ import org.junit.jupiter.api.Timeout;
 final class SurroundingsLikeSwarmTest {
   private static final List<String> OTHERWISE =
       List.of(
-          // Swarm gives it to the ingress network.
+          // Swarm may give it to the ingress network, or to the gateway network once it is free.
           "published, eth0",
+          "moved, eth0",
           // Engine 20.10 drops a container's own name when the container leaves a bridge.
           "both, /etc/hosts",
           "left, /etc/hosts",
-          "left, hostname -i",
-          // Engine 20.10 gives one to the containers of an internal bridge. It leads nowhere.
-          "db, default route",
-          "shut, default route");
+          "left, hostname -i");
 
   @Test
   void aContainerSeesWhatItSeesUnderSwarm() throws IOException {
