@@ -7,7 +7,9 @@ import io.skep.model.Decrypter;
 import io.skep.model.NodeId;
 import io.skep.model.Sealed;
 import io.skep.model.TaskId;
+import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.LogDriver;
+import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
@@ -16,10 +18,13 @@ import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.model.spec.swarm.TaskDefaults;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.RegistryAuth;
+import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * keeps their containers until the tasks are removed.
  */
 final class Assignment {
+  /** How many of a task's ports in the routing mesh its node is told, for each protocol. */
+  private static final int MESH_PORTS = 64;
+
   private final Decrypter decrypter;
   private final AssignedDependencies surroundings;
 
@@ -82,7 +90,7 @@ final class Assignment {
             task.slot(),
             node,
             networks.local(withDefaults(task.spec(), view.cluster())),
-            task.endpoint(),
+            shortened(task.endpoint()),
             task.resources(),
             task.desired(),
             task.status(),
@@ -98,6 +106,27 @@ final class Assignment {
   static Optional<NodeId> node(SwarmView view, TaskId id) {
     Versioned<Task> entry = view.tasks().get(id);
     return entry == null ? Optional.empty() : Optional.ofNullable(nodeOf(entry.value()));
+  }
+
+  /**
+   * Leaves out most ports of a long range in the routing mesh, as twenty tasks with 10,000 would
+   * not fit a frame. The node learns them once, with the service. For a task, it only needs to know
+   * that there are any, and on which ones to expect a server.
+   */
+  static @Nullable EndpointSpec shortened(@Nullable EndpointSpec endpoint) {
+    List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
+    if (endpoint == null || ports == null || ports.size() <= MESH_PORTS) {
+      return endpoint;
+    }
+    Map<String, Integer> seen = new HashMap<>();
+    List<PortConfig> kept = new ArrayList<>();
+    for (PortConfig port : ports) {
+      if (!Endpoints.isIngress(port)
+          || seen.merge(String.valueOf(port.protocol()), 1, Integer::sum) <= MESH_PORTS) {
+        kept.add(port);
+      }
+    }
+    return new EndpointSpec(endpoint.mode(), kept);
   }
 
   private static @Nullable NodeId nodeOf(Task task) {
