@@ -3,6 +3,7 @@ package io.skep.multijvm;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.NetworkNamespace;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,7 @@ public final class PortRangeBench {
     create("web", "8080:80", "--network", "back");
   }
 
-  /** Runs all of it, some two minutes with three rounds. */
+  /** Runs all of it, with three rounds unless another number is given. */
   public static void main(String[] arguments) throws Exception {
     int rounds = arguments.length == 0 ? 3 : Integer.parseInt(arguments[0]);
     PortRangeBench bench = new PortRangeBench();
@@ -129,7 +130,7 @@ public final class PortRangeBench {
 
   private static String ask(int port) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress("127.0.0.1", port), 50);
+      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 50);
       socket.setSoTimeout(500);
       socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
       String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

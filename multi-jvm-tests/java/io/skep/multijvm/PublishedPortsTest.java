@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Test;
 @Tag("exhaustive")
 final class PublishedPortsTest {
   private static final String LABEL = "io.skep.publish.address";
-  private static final String WEB =
-      "trap exit TERM; echo hello > /tmp/index.html; httpd -h /tmp -p %d; sleep 9999 & wait";
 
   private static HostSwarm swarm;
   private static DockerCli docker;
@@ -51,7 +49,9 @@ final class PublishedPortsTest {
     List<String> command = new ArrayList<>(List.of("service", "create", "-d", "--name", name));
     command.addAll(List.of("--no-resolve-image", "--constraint", "node.role==worker"));
     command.addAll(List.of(options.split(" ", -1)));
-    command.addAll(List.of("busybox", "sh", "-c", WEB.formatted(port)));
+    String web = "echo hello > /tmp/index.html; httpd -h /tmp -p " + port;
+    command.addAll(
+        List.of("busybox", "sh", "-c", "trap exit TERM; " + web + "; sleep 9999 & wait"));
     docker.ok(command.toArray(String[]::new));
   }
 
