@@ -82,7 +82,7 @@ final class ContainerInterfaces {
    * an address to the containers that need one.
    */
   private static String ipv6(NetworkedContainer container, String ipv4, NetworkState state) {
-    String address = container.addresses6().get(NetworkEngine.MESH);
+    String address = container.addresses6().getOrDefault(NetworkEngine.MESH, "");
     boolean outbound =
         container.addresses6().keySet().stream()
             .map(state.networks()::get)
