@@ -140,11 +140,17 @@ record Firewall(Kind kind, String place, String rules) {
 
   /** The names of a table's chains that filter at a hook, such as {@code forward}. */
   List<String> chainsAt(String hook) {
-    return BASE_CHAIN
-        .matcher(rules)
-        .results()
-        .filter(chain -> chain.group(2).equals("filter") && chain.group(3).equals(hook))
-        .map(chain -> chain.group(1))
+    List<String> all =
+        BASE_CHAIN
+            .matcher(rules)
+            .results()
+            .filter(chain -> chain.group(2).equals("filter") && chain.group(3).equals(hook))
+            .map(chain -> chain.group(1))
+            .toList();
+    // iptables refuses a chain of its own once nft has written to it.
+    boolean shared = all.size() > 1 && place.matches("ip6? filter");
+    return all.stream()
+        .filter(name -> !shared || !name.equals(hook.toUpperCase(Locale.ROOT)))
         .toList();
   }
 
