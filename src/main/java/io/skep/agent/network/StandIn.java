@@ -130,6 +130,7 @@ final class StandIn {
     written = null;
     try {
       Files.deleteIfExists(RECORDS);
+      Files.deleteIfExists(PID);
     } catch (IOException e) {
       LOG.debug("cannot delete {}", RECORDS, e);
     }
