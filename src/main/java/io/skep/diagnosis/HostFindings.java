@@ -6,9 +6,7 @@ import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.HostReport;
 import io.skep.protocol.HostReport.Blocked;
 import io.skep.protocol.HostReport.OldNetwork;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -80,18 +78,21 @@ public final class HostFindings {
 
   private static NetworkFault oldLayout(String node, NodeId id, OldNetwork network) {
     StringBuilder problem = new StringBuilder("network " + network.name() + " has the old layout");
-    Deque<String> steps = new ArrayDeque<>(List.of("wait until this warning is gone"));
+    List<String> steps = new ArrayList<>();
     if (!network.tasks().isEmpty()) {
       problem.append("; tasks: ").append(some(network.tasks()));
+      steps.add("docker node update --availability drain " + id);
+      steps.add("wait until its tasks have stopped");
     }
     if (!network.containers().isEmpty()) {
       problem.append("; plain containers: ").append(some(network.containers()));
-      steps.addFirst(on(node, forEach("disconnect", network)));
-      steps.addLast(on(node, forEach("connect", network)));
+      steps.add(on(node, forEach("disconnect", network) + " && " + forEach("connect", network)));
     }
-    if (!network.tasks().isEmpty() || network.containers().isEmpty()) {
-      steps.addFirst("docker node update --availability drain " + id);
-      steps.addLast("docker node update --availability active " + id);
+    if (!network.tasks().isEmpty()) {
+      steps.add("docker node update --availability active " + id);
+    }
+    if (steps.isEmpty()) {
+      steps.add("disconnect any stopped containers; the next container that joins makes it anew");
     }
     return finding(node, problem.toString(), String.join("; ", steps));
   }

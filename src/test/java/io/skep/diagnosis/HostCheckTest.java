@@ -137,11 +137,11 @@ final class HostCheckTest {
                 "host1",
                 "",
                 "network back has the old layout; tasks: web.1",
-                "docker node update --availability drain n1; wait until this warning is gone; docker node update --availability active n1"),
+                "docker node update --availability drain n1; wait until its tasks have stopped; docker node update --availability active n1"),
             new NetworkFault(
                 "host1",
                 "",
                 "network a;b has the old layout; plain containers: shell",
-                "on host1: docker network disconnect 'a;b' shell; wait until this warning is gone; on host1: docker network connect 'a;b' shell"));
+                "on host1: docker network disconnect 'a;b' shell && docker network connect 'a;b' shell"));
   }
 }
