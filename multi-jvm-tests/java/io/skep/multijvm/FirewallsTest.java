@@ -147,6 +147,14 @@ final class FirewallsTest {
         == 0) {
       failing.add(Traffic.MESH);
     }
+    // Such an engine also puts no internal bridge into its zone.
+    if (swarm
+            .run(
+                1, "firewall-cmd --state && ! firewall-cmd --get-active-zones | grep -w 'ov[0-9]*'")
+            .exit()
+        == 0) {
+      failing.add(Traffic.FIRST_PACKETS);
+    }
     soon().untilAsserted(() -> assertThat(named(faults())).hasSameElementsAs(failing));
     // Whether a container is quicker than its rules is a matter of chance.
     failing.remove(Traffic.FIRST_PACKETS);

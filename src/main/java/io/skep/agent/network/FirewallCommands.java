@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import static io.skep.agent.network.FirewallOpening.quoted;
 
 import io.skep.agent.network.Firewall.Kind;
+import io.skep.agent.network.HostDevices.Device;
 import io.skep.model.spec.Ipv4Block;
 import java.util.Collection;
 import java.util.List;
@@ -76,7 +77,7 @@ final class FirewallCommands {
 
   private Stream<String> ofFirewalld(Firewall firewall, FirewallProbe probe) {
     return switch (probe.way()) {
-      case OVERLAY -> host.overlays().stream().flatMap(bridge -> trusted(bridge.name()));
+      case OVERLAY -> host.overlays().stream().flatMap(bridge -> trusted(withLaterOnes(bridge)));
       case OUTBOUND, MASQUERADED -> trusted(probe.from().device());
       case FROM_TUNNEL -> trusted(Tunnel.DEVICE);
       case UNDERLAY ->
@@ -90,6 +91,13 @@ final class FirewallCommands {
       // No zone stops these; a policy or a setting of the operator's does.
       case MESH, MESH_ARRIVING, INTO_TUNNEL -> Stream.empty();
     };
+  }
+
+  /**
+   * A pattern with the first digit, as {@code ov+} would also trust a host's {@code ovs} devices.
+   */
+  private static String withLaterOnes(Device bridge) {
+    return bridge.name().replaceFirst("^(ov[0-9]).*", "$1+");
   }
 
   private static Stream<String> trusted(String device) {
