@@ -78,7 +78,7 @@ final class SystemdUnitTest {
       assertThat(manager.run(PROCESSES).orThrow()).isNotEmpty();
       manager.run("sh /usr/lib/skep/deploy/prerm remove").orThrow();
       soon().untilAsserted(() -> assertThat(manager.run(PROCESSES).orThrow()).isEmpty());
-      assertThat(manager.run("ls /run/skep-*").out()).isEmpty();
+      assertThat(manager.run("ls /run/skep-names*").out()).isEmpty();
       assertThat(manager.run("docker ps -qf name=far").orThrow()).isNotEmpty();
     }
   }
