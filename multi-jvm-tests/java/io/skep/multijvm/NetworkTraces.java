@@ -20,7 +20,7 @@ final class NetworkTraces {
       nft list tables | grep skep
       ip rule | grep fwmark
       ip -6 rule | grep fwmark
-      ip route show table 10000 2>/dev/null
+      ip route show table all | grep -E 'table 5[34][0-9]{4}'
       ip neigh show nud permanent | grep -E 'dev (ov|vx)'
       ip addr show lo | grep 169.254
       iptables -S | grep -E 'vxm|skep'
