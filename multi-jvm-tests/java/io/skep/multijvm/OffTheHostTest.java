@@ -42,7 +42,7 @@ final class OffTheHostTest {
       nft list tables | grep -v 'table ip6\\? \\(filter\\|nat\\|raw\\)$'
       iptables -S; ip6tables -S DOCKER-USER; iptables -t nat -S
       cd /proc/sys/net; grep . ipv4/ip_forward ipv6/conf/*/forwarding ipv6/conf/*/accept_ra
-      grep -ls 'SKEP_NAMESPACE_O[F]' /proc/[0-9]*/environ
+      grep -ls 'skep_namespace_o[f]' /proc/[0-9]*/environ
       """;
 
   private static HostSwarm swarm;

@@ -40,7 +40,7 @@ final class GatewayNamespace {
   }
 
   private static String mark() throws IOException {
-    return "SKEP_NAMESPACE_OF=" + Files.readSymbolicLink(SELF.resolve("ns/net"));
+    return "skep_namespace_of=" + Files.readSymbolicLink(SELF.resolve("ns/net"));
   }
 
   /** A container or another user can copy the mark, and must not get a way into the networks. */
