@@ -95,7 +95,7 @@ final class Names {
 
   private boolean isLabel(String name) {
     String javaPackage = name.replaceFirst("\\.[A-Z*].*", "").replace('.', '/');
-    return isAmong(labels, name)
+    return isAmong(labels, name.replaceFirst("(?<=\\.publish\\.address)\\.[0-9-]+$", ""))
         || EVENT_TYPE.matcher(name).matches()
         || JAVA.stream().anyMatch(root -> Files.isDirectory(Path.of(root, javaPackage)));
   }
