@@ -242,7 +242,7 @@ final class OffTheHostTest {
                 + "; nft flush ruleset'; ip link set "
                 + bridge
                 + " arp on",
-            "for family in inet netdev bridge; do nft delete table $family skep_overlays; done")) {
+            "nft delete table netdev skep_overlays")) {
       swarm.run(1, sabotage);
 
       eventually(
@@ -252,7 +252,7 @@ final class OffTheHostTest {
                 .contains(virtualIp);
             assertThat(swarm.run(1, inside + "nft list ruleset").out()).contains(virtualIp);
             assertThat(swarm.run(1, "ip link show " + bridge).out()).contains("NOARP");
-            assertThat(swarm.run(1, "nft list tables | grep skep_overlays").out()).hasLineCount(3);
+            assertThat(swarm.run(1, "nft list tables | grep skep_overlays").out()).hasLineCount(1);
           });
     }
   }

@@ -16,9 +16,6 @@ record Gateways(long pid, List<OverlayNetwork> networks) {
   /** No networks. */
   static final Gateways NONE = new Gateways(0, List.of());
 
-  /** The table that keeps the host out of these networks. */
-  static final String TABLE = "inet skep_overlays";
-
   /** The host's end of the veth pair that leads from a network's bridge to the namespace. */
   static String port(OverlayNetwork network) {
     return "skep" + network.vxlan();
@@ -42,35 +39,5 @@ record Gateways(long pid, List<OverlayNetwork> networks) {
 
   Set<String> ids() {
     return networks.stream().map(OverlayNetwork::id).collect(Collectors.toSet());
-  }
-
-  /**
-   * Returns the host's table. The frames of a bridge pass the host's firewall, which must not take
-   * them for its own: a container may well have an address of the host or of its neighbours.
-   */
-  Ruleset hostTable() {
-    Ruleset.Builder table = new Ruleset.Builder();
-    for (OverlayNetwork network : networks) {
-      String bridge = '"' + OverlayNames.bridge(network.vxlan()) + '"';
-      table.element("bridges", bridge);
-      table.element("within", bridge + " . " + bridge);
-    }
-    return table.build(
-        TABLE,
-        """
-        set bridges { type ifname; }
-        set within { type ifname . ifname; }
-        """,
-        """
-        chain first { type filter hook prerouting priority -310;
-        iifname @bridges notrack
-        }
-        chain guard_input { type filter hook input priority -10;
-        iifname @bridges drop
-        }
-        chain guard_forward { type filter hook forward priority -10;
-        iifname @bridges iifname . oifname != @within drop
-        }
-        """);
   }
 }

@@ -140,7 +140,7 @@ final class KernelSettings {
     if (changes.getOrDefault(0L, 0L) != hostChanges) {
       shortcuts.suspect();
     }
-    if (shortcuts.align(wanted.gateways(), read)) {
+    if (shortcuts.align(wanted.gateways(), wanted.addresses(), read)) {
       differences.add("the shortcuts of overlay networks were changed");
     }
     Map<Long, Long> written = changes(wanted);
@@ -243,11 +243,6 @@ final class KernelSettings {
   private static String removal(WantedNetworks wanted, @Nullable WantedNetworks old) {
     boolean mesh = !wanted.mesh() && (old == null || old.mesh());
     boolean served = wanted.names().isEmpty() && (old == null || !old.names().isEmpty());
-    boolean apart =
-        wanted.gateways().equals(Gateways.NONE)
-            && (old == null || !old.gateways().equals(Gateways.NONE));
-    return (mesh ? Removal.mesh() : "")
-        + (served ? Removal.names() : "")
-        + (apart ? Removal.table(new TablePlace(0, Gateways.TABLE)) : "");
+    return (mesh ? Removal.mesh() : "") + (served ? Removal.names() : "");
   }
 }

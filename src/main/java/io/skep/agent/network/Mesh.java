@@ -114,14 +114,18 @@ final class Mesh {
     Set<String> addresses = new TreeSet<>();
     addresses.add(MeshAddresses.ipv4(self.number()) + "/18");
     boolean ipv6 = needsIpv6();
+    boolean open = !ports.all().isEmpty();
     if (ipv6) {
       addresses.add(MeshAddresses.ipv6(self.number()) + "/64");
     }
     for (Peer peer : others()) {
       String mac = MeshAddresses.mac(peer.number());
       remotes.put(mac, Tunnel.underlay(peer, encrypted));
-      neighbours.put(MeshAddresses.ipv4(peer.number()), mac);
-      if (ipv6) {
+      // Each neighbour has a routing rule, and any such rule slows all routing of the host.
+      if (open) {
+        neighbours.put(MeshAddresses.ipv4(peer.number()), mac);
+      }
+      if (open && ipv6) {
         neighbours.put(MeshAddresses.ipv6(peer.number()), mac);
       }
     }
@@ -165,10 +169,9 @@ final class Mesh {
   /**
    * Returns the host's table.
    *
-   * @param overlays this node's overlay networks
-   * @param port the UDP port that carries them
+   * @param port the UDP port of overlay networks
    */
-  Ruleset table(List<OverlayNetwork> overlays, int port) {
+  Ruleset table(NodeLayout layout, int port) {
     Ruleset.Builder table = new Ruleset.Builder();
     for (Peer peer : endpoints.state().nodes().values()) {
       if (!peer.address().isEmpty()) {
@@ -184,35 +187,47 @@ final class Mesh {
       table.element("peers", mac, MeshAddresses.mark(peer.number()));
       table.element("zones", mac, String.valueOf(peer.number()));
     }
-    strangers(table, MeshAddresses.VXLAN, encrypted);
-    overlays.forEach(network -> strangers(table, network.vxlan(), network.isEncrypted()));
+    strangers(table, layout.networks());
     table.chain("names");
-    for (OverlayNetwork network : overlays) {
-      // Where the host has the gateway's address, containers may ask it for names there.
-      String bridge = OverlayNames.bridge(network.vxlan());
-      table.rule(
-          "names",
-          "iifname \"" + bridge + "\" ip daddr " + OverlayNames.gateway(network) + " accept");
+    for (OverlayNetwork network : layout.networks()) {
+      String bridge = '"' + OverlayNames.bridge(network.vxlan()) + '"';
+      if (layout.gateways().networks().contains(network)) {
+        table.element("overlays", bridge);
+      } else {
+        // Where the host has the gateway's address, containers may ask it for names there.
+        table.rule(
+            "names",
+            "iifname " + bridge + " ip daddr " + OverlayNames.gateway(network) + " accept");
+      }
     }
     table.chain("transit");
     MeshIpv6.transit(needsIpv6()).forEach(rule -> table.rule("transit", rule));
     publish(new MeshTranslation(table, mayTake));
-    Ruleset built = table.build(TABLE, MeshHooks.DECLARED, MeshHooks.chains(port));
+    Ruleset built =
+        table.build(
+            TABLE,
+            MeshHooks.DECLARED,
+            MeshHooks.chains(port, !ports.all().isEmpty(), !layout.hostNameServers().isEmpty()));
     SortedMap<String, Map<String, String>> elements = new TreeMap<>(built.elements());
     ports.targets().forEach((protocol, map) -> elements.put("targets_" + protocol, map));
     return new Ruleset(TABLE, built.declared(), built.hooks(), built.chains(), elements);
   }
 
-  /** Drops a network's packets if they are not from a node of the swarm. */
-  private static void strangers(Ruleset.Builder table, long vxlan, boolean encrypted) {
+  /**
+   * Drops the packets of networks if they are not from a node, or not encrypted as they must be.
+   */
+  private void strangers(Ruleset.Builder table, List<OverlayNetwork> overlays) {
+    Map<Long, Boolean> encryption = new TreeMap<>(Map.of(MeshAddresses.VXLAN, encrypted));
+    overlays.forEach(network -> encryption.put(network.vxlan(), network.isEncrypted()));
+    List<String> rules =
+        new ArrayList<>(List.of("ip saddr @nodes accept", "ip6 saddr @nodes6 accept"));
     // The identifier is 12 bytes behind the start of the UDP header.
-    String ofNetwork = "@th,96,24 " + vxlan;
-    if (encrypted) {
-      table.rule("strangers", ofNetwork + " iifname != \"" + Tunnel.DEVICE + "\" drop");
-    } else {
-      table.rule("strangers", ofNetwork + " ip saddr != @nodes drop");
-      table.rule("strangers", ofNetwork + " ip6 saddr != @nodes6 drop");
+    encryption.forEach(
+        (vxlan, secret) -> rules.add(secret ? 0 : rules.size(), "@th,96,24 " + vxlan + " drop"));
+    if (encryption.containsValue(true)) {
+      rules.addFirst("iifname \"" + Tunnel.DEVICE + "\" accept");
     }
+    rules.forEach(rule -> table.rule("strangers", rule));
   }
 
   private void publish(MeshTranslation rules) {

@@ -16,6 +16,7 @@ final class MeshHooks {
       set masked_tcp { type inet_service; }
       set masked_udp { type inet_service; }
       set masked_sctp { type inet_service; }
+      set overlays { type ifname; }
       map peers { type ether_addr : mark; }
       map zones { typeof ether saddr : ct original zone; }
       map published { type inet_proto . inet_service : verdict; }
@@ -33,26 +34,43 @@ final class MeshHooks {
    * path, such as that of firewalld, look up the way back with the packet's mark. So while these
    * filters run, such packets have the mark that leads back to their node, and replies have none.
    * The device routes its own packets by the mark too, so none may remain at the end.
+   *
+   * <p>Each hook costs every packet of the host about one percent, so those in prerouting are
+   * guards too. They also see the frames of overlay bridges, which the host must not track: a
+   * container may have an address of the host or of its neighbours.
    */
   private static final String MARKS =
       """
       chain first { type filter hook prerouting priority -310;
-      udp dport PORT jump strangers
+      udp dport PORT goto strangers
+      iifname @overlays notrack accept
+      iifname "TUNNEL" drop
       iifname { "MESH", BRIDGES } jump no_loopback
       iifname "MESH" ct original zone set ether saddr map @zones
       iifname "MESH" meta mark set ether saddr map @peers
+      iifname "MESH" goto arrived
       }
       chain no_loopback {
       ip saddr 127.0.0.0/8 drop
       ip daddr 127.0.0.0/8 drop
       }
+      """;
+
+  /** A swarm without published ports has nothing to mark. */
+  private static final String CLOSED = "chain arrived {\ndrop\n}\n";
+
+  private static final String OPEN =
+      """
+      chain arrived {
+      }
       chain marks { type filter hook prerouting priority 300;
+      ct status dnat goto translated
+      iifname "MESH" drop
+      }
+      chain translated {
       iifname "MESH" ct state new ct mark set ether saddr map @peers
       iifname "MESH" meta mark set 0
       ct direction reply ct mark & MARK != 0 meta mark set ct mark
-      }
-      chain unmark { type filter hook postrouting priority 300;
-      oifname "MESH" meta mark set 0
       }
       """;
 
@@ -92,18 +110,10 @@ final class MeshHooks {
   /** The engine knows nothing of IPv6 in the bridges, and so does not isolate them. */
   private static final String GUARDS =
       """
-      chain guard_input { type filter hook input priority -10;
-      iifname "TUNNEL" meta l4proto != udp drop
-      iifname "TUNNEL" udp dport != PORT drop
-      iifname "MESH" ct status & dnat == 0 drop
-      }
-      chain guard_output { type filter hook output priority -10;
-      ip saddr NAMES icmp type destination-unreachable drop
-      }
       chain guard_forward { type filter hook forward priority -10;
       iifname "TUNNEL" drop
-      iifname "MESH" ct status & dnat == 0 drop
       oifname "MESH" ct status & dnat == 0 drop
+      oifname "MESH" meta mark set meta mark & INSIDE
       oifname "MESH" tcp flags & (syn|rst) == syn tcp option maxseg size set rt mtu
       meta nfproto ipv6 ct status & dnat == 0 jump guard_ipv6
       }
@@ -115,6 +125,14 @@ final class MeshHooks {
       }
       """;
 
+  /** Lets clients try again, not fail, between a daemon and its stand-in. */
+  private static final String NO_REFUSAL =
+      """
+      chain guard_output { type filter hook output priority -10;
+      ip saddr NAMES icmp type destination-unreachable drop
+      }
+      """;
+
   private MeshHooks() {}
 
   /**
@@ -122,9 +140,11 @@ final class MeshHooks {
    * those of {@link MeshTranslation}.
    *
    * @param port the UDP port of overlay networks
+   * @param open whether the mesh has ports
+   * @param names whether the host has the name server
    */
-  static String chains(int port) {
-    return (MARKS + TRANSLATION + GUARDS)
+  static String chains(int port, boolean open, boolean names) {
+    return (MARKS + (open ? OPEN : CLOSED) + TRANSLATION + GUARDS + (names ? NO_REFUSAL : ""))
         .replace("NAMES", OverlayNames.NAME_SERVER)
         .replace("PORT", String.valueOf(port))
         .replace("TUNNEL", Tunnel.DEVICE)

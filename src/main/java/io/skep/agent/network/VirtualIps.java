@@ -20,7 +20,7 @@ final class VirtualIps {
   static final String TABLE = "inet skep";
 
   /** The client ports of connections that a gateway has translated; the kernel gives lower ones. */
-  static final String EARLY_PORTS = "61000-61899";
+  static final String EARLY_PORTS = "61440-62463";
 
   /** Tasks are numbered in the connection's mark, from a value that other programs hardly use. */
   private static final int FIRST_TASK = 0x5300_0000;
@@ -66,10 +66,9 @@ final class VirtualIps {
           chain choose { type nat hook output priority -101;
           jump names
           jump translate
-          }
-          chain refuse { type filter hook output priority 0;
-          ct state established accept
           jump unserved
+          }
+          chain quiet { type filter hook ingress device "lo" priority 0;
           %s
           }
           chain refuse_forwarded { type filter hook forward priority 0;

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -25,6 +26,7 @@ import java.util.function.Predicate;
  * @param mesh whether the node takes part in the routing mesh
  * @param names the addresses of the host at which containers ask for names
  * @param bridged the first process of each container in a bridge of the routing mesh
+ * @param addresses those of the containers on this node, by network
  */
 record WantedNetworks(
     Tunnel tunnel,
@@ -34,12 +36,21 @@ record WantedNetworks(
     boolean mesh,
     Set<String> names,
     Gateways gateways,
-    Set<Long> bridged) {
+    Set<Long> bridged,
+    Map<String, Set<String>> addresses) {
 
   /** Nothing, as outside of a swarm. */
   static final WantedNetworks NONE =
       new WantedNetworks(
-          Tunnel.NONE, List.of(), Map.of(), Map.of(), false, Set.of(), Gateways.NONE, Set.of());
+          Tunnel.NONE,
+          List.of(),
+          Map.of(),
+          Map.of(),
+          false,
+          Set.of(),
+          Gateways.NONE,
+          Set.of(),
+          Map.of());
 
   /**
    * Computes them.
@@ -76,16 +87,19 @@ record WantedNetworks(
       containers.forEach(each -> byTask.put(each.task().isEmpty() ? each.id() : each.task(), each));
       Mesh all = new Mesh(endpoints, self, byTask, mayTake);
       devices.add(all.device(meshEncrypted ? inTunnel : local));
-      tables.put(new TablePlace(0, Mesh.TABLE), all.table(networks, state.port()));
+      tables.put(new TablePlace(0, Mesh.TABLE), all.table(layout, state.port()));
     }
     VirtualIps virtualIps = new VirtualIps(endpoints);
     if (!gateways.networks().isEmpty()) {
-      tables.put(new TablePlace(0, Gateways.TABLE), gateways.hostTable());
       tables.put(new TablePlace(gateways.pid(), VirtualIps.TABLE), virtualIps.ofGateways(gateways));
     }
     Map<TablePlace, String> corrections = new HashMap<>();
     Set<Long> bridged = new HashSet<>();
+    Map<String, Set<String>> addresses = new HashMap<>();
     for (NetworkedContainer container : containers) {
+      container
+          .addresses()
+          .forEach((id, own) -> addresses.computeIfAbsent(id, key -> new TreeSet<>()).add(own));
       if (container.addresses().containsKey(NetworkEngine.MESH)) {
         bridged.add(container.pid());
       }
@@ -107,7 +121,15 @@ record WantedNetworks(
             ? Tunnel.of(state.nodes().values(), self, state.port(), local.isEmpty())
             : Tunnel.NONE;
     return new WantedNetworks(
-        tunnel, devices, tables, corrections, mesh, layout.hostNameServers(), gateways, bridged);
+        tunnel,
+        devices,
+        tables,
+        corrections,
+        mesh,
+        layout.hostNameServers(),
+        gateways,
+        bridged,
+        addresses);
   }
 
   /** Whether others differ only in the content of tables, and in which containers there are. */

@@ -47,7 +47,7 @@ final class MeshNode implements AutoCloseable {
               all.ownPorts();
               all.replyRoutes(true);
               all.passage();
-              Ruleset table = mesh.table(List.of(), 4789);
+              Ruleset table = mesh.table(NodeLayout.NONE, 4789);
               String commands = table.changesFrom(written);
               if (!commands.isEmpty()) {
                 all.table(new TablePlace(0, Mesh.TABLE), commands, "table");

@@ -271,7 +271,6 @@ final class MeshPacketsTest {
     b.host.run(
         ReplyRoutes.removal("-4")
             + """
-            nft delete chain inet skep unmark
             ip neigh add 169.254.127.254 lladdr 02:00:00:00:00:01 dev vxm nud permanent
             ip rule add pref 100 fwmark 0x10000/0x10000 lookup 10000
             ip route add default via 169.254.127.254 dev vxm table 10000

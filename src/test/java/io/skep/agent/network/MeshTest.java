@@ -14,7 +14,8 @@ final class MeshTest {
   private static Ruleset table(int ports, int firstTarget) {
     NetworkState state = MeshSwarm.publishing(range("udp", 10_001, ports, firstTarget), Map.of());
     Map<String, NetworkedContainer> local = Map.of("t", MeshSwarm.container());
-    return new Mesh(new Endpoints(state), MeshSwarm.B, local, port -> true).table(List.of(), 4789);
+    return new Mesh(new Endpoints(state), MeshSwarm.B, local, port -> true)
+        .table(NodeLayout.NONE, 4789);
   }
 
   /** With two chains for each port, listing the table of 1,000 ports took seconds. */

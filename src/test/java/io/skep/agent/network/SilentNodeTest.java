@@ -36,7 +36,7 @@ final class SilentNodeTest {
   private String behindPort() {
     NetworkState state = swarm.state();
     Mesh mesh = new Mesh(new Endpoints(state), state.nodes().get("n1"), Map.of(), port -> true);
-    return mesh.table(List.of(), 4789).chains().get("all_tcp_80").getFirst();
+    return mesh.table(NodeLayout.NONE, 4789).chains().get("all_tcp_80").getFirst();
   }
 
   @Test

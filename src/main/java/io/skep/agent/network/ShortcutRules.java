@@ -1,0 +1,97 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.network.Links.Link;
+import io.skep.model.spec.NetworkSpec.IpamPool;
+import io.skep.protocol.OverlayNetwork;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the chains of the {@link Shortcuts}. Every frame meets one, so they are short. */
+final class ShortcutRules {
+  /** The index is there so that the rules are written again for a new bridge of the same name. */
+  private static final String GUARD =
+      """
+      chain bridge%d { type filter hook ingress device "%s" priority 0; policy drop; }
+      """;
+
+  /**
+   * Looks for the early ports at the places of the destination port and of the identifier of a
+   * ping. The kernel has a fast way to compare four bytes under a mask.
+   */
+  private static final String MAYBE_EARLY =
+      """
+      @th,0,32 & 0xfc00 == 0xf000 jump early_BRIDGE
+      @th,32,32 & 0xfc000000 == 0xf0000000 jump early_BRIDGE
+      """;
+
+  /** Replies to what {@link VirtualIps#ofGateways} has translated return through the gateway. */
+  private static final String EARLY =
+      """
+      chain early_BRIDGE {
+      meta l4proto { tcp, udp, sctp } th dport EARLY goto gateway_BRIDGE
+      icmp type echo-reply icmp id EARLY goto gateway_BRIDGE
+      icmpv6 type echo-reply icmpv6 id EARLY goto gateway_BRIDGE
+      }
+      """;
+
+  /** The bridge learns where containers are from their ARP, and from their multicast. */
+  private static final String FORWARD = "meta protocol != arp fwd to \"BRIDGE\"\n";
+
+  private ShortcutRules() {}
+
+  /** Returns only the chains that keep frames from the host. */
+  static String guards(Gateways gateways, Links host) {
+    return gateways.networks().stream()
+        .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
+        .map(bridge -> GUARD.formatted(bridge.index(), bridge.name()))
+        .collect(Collectors.joining());
+  }
+
+  /**
+   * Returns all chains.
+   *
+   * @param addresses those of the containers on this node, by network
+   */
+  static String all(Gateways gateways, Map<String, Set<String>> addresses, Links host) {
+    StringBuilder text = new StringBuilder(guards(gateways, host));
+    for (OverlayNetwork network : gateways.networks()) {
+      Set<String> here = addresses.getOrDefault(network.id(), Set.of());
+      host.named(OverlayNames.bridge(network.vxlan()))
+          .ifPresent(
+              bridge ->
+                  text.append(
+                      chains(network, here, host.ports(bridge))
+                          .replace("EARLY", VirtualIps.EARLY_PORTS)
+                          .replace("BRIDGE", bridge.name())));
+    }
+    return text.toString();
+  }
+
+  private static String chains(OverlayNetwork network, Set<String> here, List<Link> ports) {
+    StringBuilder text = new StringBuilder("chain gateway_BRIDGE {\n");
+    for (IpamPool pool : network.pools()) {
+      // Only the first fragment has a port, and the gateway would wait for the others.
+      text.append(pool.ofIpv4() ? "ip frag-off & 0x3fff == 0 ip" : "exthdr frag missing ip6");
+      text.append(" daddr %s ether daddr set %s\n".formatted(pool.subnet(), Gateways.mac(network)));
+    }
+    text.append("}\n").append(EARLY);
+    // A frame for another node must not leave again: two with old entries would pass it to and fro.
+    String local =
+        Stream.concat(Stream.of(Gateways.mac(network)), here.stream().map(OverlayNames::mac))
+            .collect(Collectors.joining(", ", "ether daddr { ", " } "));
+    for (Link port : ports) {
+      if (port.name().matches("[\\w.-]+")) {
+        boolean outside = port.name().equals(OverlayNames.device(network.vxlan()));
+        text.append("chain port").append(port.index());
+        text.append(" { type filter hook ingress device \"" + port.name() + "\" priority 0;\n");
+        text.append(port.name().equals(Gateways.port(network)) ? "" : MAYBE_EARLY);
+        text.append(outside ? local : "meta pkttype other ").append(FORWARD).append("}\n");
+      }
+    }
+    return text.toString();
+  }
+}
