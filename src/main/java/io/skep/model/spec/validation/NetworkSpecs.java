@@ -62,7 +62,11 @@ public final class NetworkSpecs {
             SpecFaults.invalidIf(
                 !SpecFaults.isEmpty(spec.ipamDriver()) && !"default".equals(spec.ipamDriver()),
                 "error during lookup of plugin " + spec.ipamDriver()),
-        () -> pools(spec).flatMap(NetworkSpecs::badAddress).findFirst());
+        () -> pools(spec).flatMap(NetworkSpecs::badAddress).findFirst(),
+        () ->
+            spec.spans()
+                ? pools(spec).flatMap(NetworkSpecs::unusable).findFirst()
+                : Optional.empty());
   }
 
   private static boolean configures(NetworkSpec spec) {
@@ -110,6 +114,18 @@ public final class NetworkSpecs {
                 !gateway.isEmpty() && isAddress(gateway) && !contains(subnet, gateway),
                 outside + "gateway " + gateway))
         .flatMap(Optional::stream);
+  }
+
+  /** The kernel would send no packet of such a subnet to another container. */
+  private static Stream<SpecFault> unusable(NetworkSpec.IpamPool pool) {
+    String subnet = SpecFaults.orEmpty(pool.subnet());
+    InetAddress first = InetAddress.ofLiteral(subnet.substring(0, subnet.indexOf('/')));
+    return SpecFaults.invalidIf(
+        first.isLoopbackAddress() || first.isMulticastAddress(),
+        "ipam configuration: subnet "
+            + subnet
+            + " has loopback or multicast addresses; expected unicast ones, as in 10.1.0.0/24")
+        .stream();
   }
 
   private static boolean isBlock(String text) {

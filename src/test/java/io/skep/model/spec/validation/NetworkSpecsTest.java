@@ -31,6 +31,12 @@ final class NetworkSpecsTest {
         .hasValue("Invalid subnet " + subnet + " : invalid CIDR address: " + subnet);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.0/24", "224.0.0.0/24", "ff05::/64"})
+  void aSubnetThatCarriesNothing(String subnet) {
+    assertThat(fault(subnet, null, null).orElseThrow()).contains(subnet, "expected unicast");
+  }
+
   @Test
   void aRangeOrAGatewayThatIsNone() {
     assertThat(fault("10.0.0.0/24", "10.0.0", null))
