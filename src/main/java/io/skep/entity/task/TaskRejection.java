@@ -45,7 +45,7 @@ public sealed interface TaskRejection extends Rejection {
 
     @Override
     public String message() {
-      return BEGINNING + network + ", " + subnets;
+      return BEGINNING + network + (subnets.isEmpty() ? "" : ", " + subnets);
     }
   }
 }
