@@ -230,6 +230,21 @@ final class OffTheHostTest {
   }
 
   @Test
+  void aRemovedNetworkOfPlainContainersIsGone() {
+    docker(0, "network create -d overlay --attachable gone");
+    docker(0, "run --name brief --network gone busybox true");
+    docker(0, "rm brief");
+
+    docker(0, "network rm gone");
+
+    assertThat(swarm.docker(0).run("network", "inspect", "gone").err()).contains("not found");
+    eventually(
+        () ->
+            assertThat(swarm.host(0).docker().lines("network", "ls", "--format", "{{.Name}}"))
+                .doesNotContain("gone"));
+  }
+
+  @Test
   void theGatewaysComeBack() {
     String inside = "nsenter -t $(cat /run/skep-namespace.pid) -n ";
     String bridge = swarm.run(1, inside + "ip -o route get 10.202.0.9").out().split(" ")[2];

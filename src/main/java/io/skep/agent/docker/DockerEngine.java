@@ -205,6 +205,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public void release(String network) {
+    made.alone(() -> made.release(network));
+  }
+
+  @Override
   public boolean alignGateway(String container) {
     return made.alone(() -> gateways.align(container));
   }

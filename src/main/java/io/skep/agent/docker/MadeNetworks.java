@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,6 +143,17 @@ final class MadeNetworks {
   boolean removeAll() {
     reserved.clear();
     return keep(Set.of());
+  }
+
+  /** Removes one network, unless a container needs it; returns whether it is gone. */
+  boolean release(String id) {
+    reserved.remove(id);
+    return find(id).isEmpty()
+        || keep(
+            networks.labelled(TaskLabels.NETWORK_ID).stream()
+                .map(EngineNetworks::swarmId)
+                .filter(other -> !other.equals(id))
+                .collect(Collectors.toSet()));
   }
 
   /** Creates the bridge for the routing mesh if it does not exist. */

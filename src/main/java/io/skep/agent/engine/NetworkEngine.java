@@ -28,6 +28,9 @@ public interface NetworkEngine {
   /** Makes this node's part of an overlay network for a plain container, unless it exists. */
   EngineOverlay ensure(OverlayNetwork network);
 
+  /** Removes this node's part of a network that the swarm has removed, unless it is in use. */
+  void release(String network);
+
   /**
    * Connects a container to the gateway network or disconnects it, as its other networks require.
    * Does nothing if the container is gone.

@@ -149,6 +149,11 @@ public final class NodeNetworks implements ContainerNetworks {
       told = -1; // It may come from a new leader, who does not know what this node has applied.
     }
     if (!update.more()) {
+      for (String network : state.networks().keySet()) {
+        if (!arriving.networks().containsKey(network)) {
+          Thread.ofVirtual().name("network-removal").start(() -> release(network));
+        }
+      }
       state = arriving;
       if (!onlyServices) {
         ask();
@@ -156,6 +161,15 @@ public final class NodeNetworks implements ContainerNetworks {
         gathering = true;
         notifyAll();
       }
+    }
+  }
+
+  /** A network of plain containers alone has no task whose end would remove it. */
+  private void release(String network) {
+    try {
+      engine.release(network);
+    } catch (EngineException e) {
+      LOG.debug("network {} stays on the engine for now", network, e);
     }
   }
 

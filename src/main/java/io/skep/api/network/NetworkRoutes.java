@@ -132,13 +132,14 @@ public final class NetworkRoutes {
       return twins.unlessTwo(
           request, exact.get().id().value(), words, () -> here(request, exact.get(), view.get()));
     }
+    // What the engine has left of a removed network does not count.
     return local
-        .inspect(request)
+        .find(request, asked)
         .thenCompose(
             engines ->
                 engines.status() == 404
                     ? here(request, find(view.get(), asked), view.get())
-                    : CompletableFuture.completedFuture(engines));
+                    : local.inspect(request));
   }
 
   /**
