@@ -70,7 +70,7 @@ final class PortTrace {
             .map(Peer::name)
             .collect(Collectors.toCollection(TreeSet::new));
     Ways ways = Ways.check(check, node, others);
-    if (isTakenByAll(port, ready)) {
+    if (isTakenByAll(port, scope, ready)) {
       ways.tell(trace);
     }
   }
@@ -80,7 +80,7 @@ final class PortTrace {
   }
 
   /** Whether the kernel of each node sends connections to the nodes with ready tasks. */
-  private boolean isTakenByAll(TraceEnd.OfPort port, List<TaskEndpoint> ready) {
+  private boolean isTakenByAll(TraceEnd.OfPort port, PublishScope scope, List<TaskEndpoint> ready) {
     Set<Integer> expected =
         ready.stream()
             .flatMap(task -> known.node(task.node()).stream())
@@ -89,15 +89,26 @@ final class PortTrace {
     Map<Peer, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
     for (Peer node : known.nodes()) {
       if (!node.down()) {
-        ReadPort question = new ReadPort(port.protocol(), port.number());
+        ReadPort question =
+            new ReadPort(
+                port.protocol(),
+                port.number(),
+                scope.equals(PublishScope.ANY) ? List.of() : scope.blocks());
         asked.put(node, agents.ask(new NodeId(node.id()), question, LIMIT).toCompletableFuture());
       }
     }
     boolean all = true;
+    boolean any = false;
     for (Map.Entry<Peer, CompletableFuture<Optional<AgentAnswer>>> each : asked.entrySet()) {
-      all &= takes(each.getKey(), each.getValue().join(), expected);
+      Optional<AgentAnswer> answer = each.getValue().join();
+      if (answer.orElse(null) instanceof PortRoutes routes && routes.withoutAddress()) {
+        trace.passes(each.getKey().name(), "takes no clients, as it has no such address");
+      } else {
+        any = true;
+        all &= takes(each.getKey(), answer, expected);
+      }
     }
-    return all;
+    return any ? all : trace.stops("", "no node has an address within " + scope);
   }
 
   private boolean takes(Peer node, Optional<AgentAnswer> answer, Set<Integer> expected) {

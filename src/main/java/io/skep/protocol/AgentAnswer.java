@@ -1,5 +1,6 @@
 package io.skep.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.Immutable;
@@ -80,8 +81,18 @@ public sealed interface AgentAnswer
    *
    * @param here the addresses of tasks on this node
    * @param nodes the numbers of other nodes that run tasks
+   * @param withoutAddress whether the node has none of the addresses on which the port is published
    */
-  record PortRoutes(List<String> here, List<Integer> nodes) implements AgentAnswer {
+  record PortRoutes(
+      List<String> here,
+      List<Integer> nodes,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean withoutAddress)
+      implements AgentAnswer {
+    /** Those of a node that has such an address. */
+    public PortRoutes(List<String> here, List<Integer> nodes) {
+      this(here, nodes, false);
+    }
+
     /** Copies the lists. */
     public PortRoutes {
       here = List.copyOf(here);

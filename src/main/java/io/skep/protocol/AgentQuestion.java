@@ -1,5 +1,6 @@
 package io.skep.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -68,8 +69,24 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Where does the kernel send connections to a port that is published in the routing mesh? */
-  record ReadPort(String protocol, long port) implements AgentQuestion {}
+  /**
+   * Where does the kernel send connections to a port that is published in the routing mesh?
+   *
+   * @param blocks the subnets on which it is published; empty for all addresses
+   */
+  record ReadPort(
+      String protocol, long port, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> blocks)
+      implements AgentQuestion {
+    /** Takes an absent list as empty. */
+    public ReadPort {
+      blocks = blocks == null ? List.of() : List.copyOf(blocks);
+    }
+
+    /** A port on all addresses. */
+    public ReadPort(String protocol, long port) {
+      this(protocol, port, List.of());
+    }
+  }
 
   /**
    * What on the host is in the way of the swarm's networks? Nodes before format 3 are not asked.

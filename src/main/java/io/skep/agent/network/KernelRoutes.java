@@ -1,9 +1,11 @@
 package io.skep.agent.network;
 
+import io.skep.agent.engine.HostAddresses;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.KernelReading.Section;
 import io.skep.agent.network.KernelReading.TablePlace;
+import io.skep.model.spec.PublishScope;
 import io.skep.protocol.AgentAnswer.PortRoutes;
 import io.skep.protocol.AgentAnswer.Routes;
 import io.skep.protocol.AgentQuestion.ReadPort;
@@ -99,7 +101,12 @@ final class KernelRoutes {
         MeshAddresses.node(target).ifPresentOrElse(nodes::add, () -> here.add(target));
       }
     }
-    return new PortRoutes(here, nodes);
+    boolean withoutAddress =
+        !wanted.blocks().isEmpty()
+            && HostAddresses.within(
+                    new PublishScope(wanted.blocks()), HostAddresses.of(device -> true))
+                .isEmpty();
+    return new PortRoutes(here, nodes, withoutAddress);
   }
 
   private static boolean leadsFrom(MatchResult lead, ReadPort port) {

@@ -207,6 +207,8 @@ final class MeshPacketsTest {
     assertThat(heard(client, A, 10_500, other)).isEqualTo(CLIENT);
     assertThat(a.host.call(() -> new KernelRoutes().read(new ReadPort("udp", 10_777))))
         .isEqualTo(new PortRoutes(List.of(), List.of(2)));
+    ReadPort elsewhere = new ReadPort("udp", 10_777, List.of("198.18.0.0/24"));
+    assertThat(a.host.call(() -> new KernelRoutes().read(elsewhere)).withoutAddress()).isTrue();
     assertThat(a.host.call(() -> new KernelRoutes().read(new ReadPort("udp", 10_500))))
         .isEqualTo(new PortRoutes(List.of(), List.of()));
 
