@@ -12,12 +12,6 @@ import java.util.stream.Stream;
 
 /** Writes the chains of the {@link Shortcuts}. Every frame meets one, so they are short. */
 final class ShortcutRules {
-  /** The index is there so that the rules are written again for a new bridge of the same name. */
-  private static final String GUARD =
-      """
-      chain bridge%d { type filter hook ingress device "%s" priority 0; policy drop; }
-      """;
-
   /**
    * Looks for the early ports at the places of the destination port and of the identifier of a
    * ping. The kernel has a fast way to compare four bytes under a mask.
@@ -47,7 +41,11 @@ final class ShortcutRules {
   static String guards(Gateways gateways, Links host) {
     return gateways.networks().stream()
         .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
-        .map(bridge -> GUARD.formatted(bridge.index(), bridge.name()))
+        .map(
+            bridge -> // With the index, the rules are written again for a new bridge of the same
+                      // name.
+            "chain bridge%d { type filter hook ingress device \"%s\" priority 0; policy drop; }\n"
+                    .formatted(bridge.index(), bridge.name()))
         .collect(Collectors.joining());
   }
 
