@@ -205,6 +205,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public boolean forwardsForSwarm() {
+    return made.alone(made::forwardsForSwarm);
+  }
+
+  @Override
   public void release(String network) {
     made.alone(() -> made.release(network));
   }

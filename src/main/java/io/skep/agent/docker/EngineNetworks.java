@@ -52,6 +52,9 @@ final class EngineNetworks {
   void create(JsonNode body) {
     if (body.path("EnableIPv6").asBoolean()) {
       HostIpv6.keepRouters();
+      if (HostIpv6.wasNoRouter() && body.get("Labels") instanceof ObjectNode labels) {
+        labels.put(TaskLabels.NETWORK_NO_ROUTER, "true");
+      }
     }
     api.post("/networks/create", QueryString.NONE, body);
   }

@@ -145,6 +145,11 @@ final class MadeNetworks {
     return keep(Set.of());
   }
 
+  /** See {@link NetworkEngine#forwardsForSwarm}. */
+  boolean forwardsForSwarm() {
+    return !networks.labelled(TaskLabels.NETWORK_NO_ROUTER).isEmpty();
+  }
+
   /** Removes one network, unless a container needs it; returns whether it is gone. */
   boolean release(String id) {
     reserved.remove(id);

@@ -64,6 +64,26 @@ public final class HostIpv6 {
     }
   }
 
+  /**
+   * Does the same after a reboot, at which the engine has turned forwarding on for the swarm before
+   * the daemon ran. Returns the uplinks that have lost their advertised routes by that.
+   */
+  public static synchronized List<String> regainRouters() throws IOException {
+    if (!OverlayNames.hasIpv6() || wasNoRouter() || !forwards()) {
+      return List.of();
+    }
+    List<String> deaf =
+        uplinks().stream()
+            .filter(device -> HostParameters.value(parameter(device, "accept_ra")).equals("1"))
+            .toList();
+    HostParameters.remember(parameter("all", FORWARDING), "0");
+    for (String device : uplinks()) {
+      HostParameters.remember(parameter(device, FORWARDING), "0");
+    }
+    keepRouters();
+    return deaf;
+  }
+
   /** For a mesh bridge that it created with IPv6, an engine turns forwarding on when it starts. */
   private static boolean forwardsForMeshBridge() {
     String first = IpBlock.text(IpBlock.plus(IpBlock.first(OverlayNames.MESH_SUBNET6), 1));

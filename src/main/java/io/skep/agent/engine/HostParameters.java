@@ -38,8 +38,13 @@ public final class HostParameters {
 
   /** Notes the present value, unless an earlier one is known. */
   static void remember(String file) throws IOException {
+    remember(file, value(file));
+  }
+
+  /** Notes the value that a parameter has without the swarm, unless one is known. */
+  static void remember(String file, String value) throws IOException {
     if (remembered().stream().noneMatch(line -> line.startsWith(file + " "))) {
-      String line = file + " " + value(file) + "\n";
+      String line = file + " " + value + "\n";
       Files.writeString(record(), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
   }

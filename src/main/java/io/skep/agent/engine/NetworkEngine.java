@@ -28,6 +28,12 @@ public interface NetworkEngine {
   /** Makes this node's part of an overlay network for a plain container, unless it exists. */
   EngineOverlay ensure(OverlayNetwork network);
 
+  /**
+   * Whether the engine turns IPv6 forwarding on at each start for a network of the swarm, although
+   * the host is no router.
+   */
+  boolean forwardsForSwarm();
+
   /** Removes this node's part of a network that the swarm has removed, unless it is in use. */
   void release(String network);
 

@@ -37,6 +37,9 @@ public final class TaskLabels {
    */
   public static final String NETWORK_INTERNAL = "io.skep.network.internal";
 
+  /** On a network with IPv6: the host forwarded no IPv6 packets before the swarm needed that. */
+  public static final String NETWORK_NO_ROUTER = "io.skep.network.no-router";
+
   /** On an overlay whose name another network of the engine has: its name in the swarm. */
   public static final String NETWORK_NAME = "io.skep.network.name";
 

@@ -254,6 +254,9 @@ public final class NodeNetworks implements ContainerNetworks {
   private void watch() {
     while (!isClosed()) {
       try {
+        if (engine.forwardsForSwarm()) {
+          RouterSolicitations.regain();
+        }
         engine.watchNetworks(
             () -> {
               containers.changed();

@@ -46,6 +46,7 @@ public final class MadeNetwork {
       made.path("IPAM").path("Config").forEach(pool -> ((ObjectNode) pool).remove("IPRange"));
     }
     if (made.get("Labels") instanceof ObjectNode labels) {
+      labels.remove(TaskLabels.NETWORK_NO_ROUTER);
       if (labels.has(TaskLabels.NETWORK_INTERNAL)) {
         made.put("Internal", labels.remove(TaskLabels.NETWORK_INTERNAL).asBoolean());
       }

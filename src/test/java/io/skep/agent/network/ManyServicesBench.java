@@ -158,6 +158,7 @@ public final class ManyServicesBench {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "isLocal" -> true;
+                  case "forwardsForSwarm" -> false;
                   case "networked" -> containers;
                   case "containers" -> Set.of();
                   case "watchNetworks" -> {

@@ -1,0 +1,75 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.HostIpv6;
+import io.skep.agent.network.Links.Link;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gets the host's IPv6 routes back at once; routers advertise them only every few minutes. */
+final class RouterSolicitations {
+  private static final Logger LOG = LoggerFactory.getLogger(RouterSolicitations.class);
+  private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
+  private static final ValueLayout LONG = ValueLayout.JAVA_LONG;
+  private static final ValueLayout POINTER = ValueLayout.ADDRESS;
+  private static final MethodHandle SOCKET = Netlink.function("socket", INT, INT, INT, INT);
+  private static final MethodHandle OPTION =
+      Netlink.function("setsockopt", INT, INT, INT, INT, POINTER, INT);
+  private static final MethodHandle SEND =
+      Netlink.function("sendto", LONG, INT, POINTER, LONG, INT, POINTER, INT);
+
+  // Constants of the kernel's interface.
+  private static final int FAMILY = 10;
+  private static final int RAW = 3 | 0x80000;
+  private static final int ICMPV6 = 58;
+  private static final int IPV6 = 41;
+  private static final int MULTICAST_HOPS = 18;
+  private static final int ADDRESS_SIZE = 28;
+
+  private RouterSolicitations() {}
+
+  /** Lets the uplinks listen to routers again, and asks these. */
+  static void regain() {
+    try {
+      Links host = Links.read(0);
+      for (String device : HostIpv6.regainRouters()) {
+        if (host.named(device).filter(RouterSolicitations::send).isEmpty()) {
+          LOG.debug("no router solicitation on {}", device);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot keep the IPv6 routes that routers advertise: {}", e.toString());
+    }
+  }
+
+  private static boolean send(Link device) {
+    ByteBuffer routers = ByteBuffer.allocate(ADDRESS_SIZE).order(ByteOrder.nativeOrder());
+    routers.putShort((short) FAMILY).put(8, InetAddress.ofLiteral("ff02::2").getAddress());
+    routers.putInt(24, device.index());
+    try (Arena arena = Arena.ofConfined()) {
+      int socket = (int) SOCKET.invokeExact(FAMILY, RAW, ICMPV6);
+      if (socket < 0) {
+        return false;
+      }
+      // Routers accept it only with the highest hop limit. The kernel adds the checksum.
+      MemorySegment hops = arena.allocateFrom(INT, 255);
+      MemorySegment message =
+          arena.allocateFrom(ValueLayout.JAVA_BYTE, new byte[] {(byte) 133, 0, 0, 0, 0, 0, 0, 0});
+      MemorySegment to = arena.allocateFrom(ValueLayout.JAVA_BYTE, routers.array());
+      boolean sent =
+          (int) OPTION.invokeExact(socket, IPV6, MULTICAST_HOPS, hops, Integer.BYTES) == 0
+              && (long) SEND.invokeExact(socket, message, message.byteSize(), 0, to, ADDRESS_SIZE)
+                  > 0;
+      return Netlink.closeFile(socket) && sent;
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+  }
+}
