@@ -22,16 +22,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /**
  * The overlay networks of Skep and Docker Swarm in one run: {@code skep bench-network [ROUNDS]}.
- * Each has two hosts, and a client on one reaches a server on the other. Needs root. The two are
- * measured in turn; the first round warms up, and the medians of the others are printed.
+ * Each has two hosts, and a client on one reaches a server on the other. Needs root. The machine's
+ * speed drifts, so each measure is taken on both sides right after one another, in alternating
+ * order, and the ratio is the median of those pairs. The first round warms up.
  *
  * <p>The virtual IPs of Docker Swarm need IPVS in the kernel, and are left out where it is missing.
  */
 public final class NetworkBench {
   private static final int PORT = 7000;
+  private static final int STARTS = 3;
+  private static final String TASK = "the task";
+  private static final String VIRTUAL_IP = "the virtual IP";
+
+  /** Lets the daemons finish what their start has left to do. */
+  private static final Duration REST = Duration.ofSeconds(10);
+
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -49,13 +58,19 @@ public final class NetworkBench {
     this.far = far;
   }
 
+  private enum Measure {
+    THROUGHPUT,
+    CONNECTIONS,
+    LATENCY
+  }
+
   private interface Measurement {
     double take() throws IOException;
   }
 
-  /** Runs all of it, some minutes with five rounds. */
-  public static void main(String[] arguments) {
-    int rounds = arguments.length == 0 ? 5 : Integer.parseInt(arguments[0]);
+  /** Runs all of it, some minutes with 15 rounds. */
+  public static void main(String[] arguments) throws InterruptedException {
+    int rounds = arguments.length == 0 ? 15 : Integer.parseInt(arguments[0]);
     Lan lan = Lan.start();
     List<EngineHost> hosts = new ArrayList<>();
     for (String host : List.of("skep1", "skep2", "swarm1", "swarm2")) {
@@ -72,13 +87,21 @@ public final class NetworkBench {
     for (NetworkBench side : sides) {
       side.prepare();
     }
+    Thread.sleep(REST);
     for (int round = 0; round <= rounds; round++) {
-      for (NetworkBench side : sides) {
-        side.measure();
-        if (round == 0) {
-          side.seen.clear();
+      for (Measure measure : Measure.values()) {
+        for (String way : List.of(TASK, VIRTUAL_IP)) {
+          for (NetworkBench side : round % 2 == 0 ? sides : sides.reversed()) {
+            side.measure(measure, way);
+          }
         }
       }
+      if (round == 0) {
+        sides.forEach(side -> side.seen.clear());
+      }
+    }
+    for (int start = 0; start < STARTS; start++) {
+      sides.forEach(NetworkBench::firstAnswer);
     }
     table(sides.get(0).seen, sides.get(1).seen);
     hosts.forEach(EngineHost::close);
@@ -103,8 +126,7 @@ public final class NetworkBench {
     await(near, "client");
     String task = inside(() -> firstOf("tasks.server"));
     String virtual = inside(() -> firstOf("server"));
-    for (Map.Entry<String, String> way :
-        Map.of("the task", task, "the virtual IP", virtual).entrySet()) {
+    for (Map.Entry<String, String> way : Map.of(TASK, task, VIRTUAL_IP, virtual).entrySet()) {
       Exchange exchange = new Exchange(new InetSocketAddress(way.getValue(), PORT));
       try {
         inside(exchange::connectionsPerSecond);
@@ -164,14 +186,15 @@ public final class NetworkBench {
     throw new IllegalStateException("no task of " + service + " runs on " + host.name());
   }
 
-  private void measure() {
-    ways.forEach(
-        (way, exchange) -> {
-          note("MB/s to " + way, () -> exchange.bytesPerSecond() / 1e6);
-          note("new connections/s to " + way, exchange::connectionsPerSecond);
-          note("µs for an answer of " + way, exchange::latencyMicros);
-        });
-    firstAnswer();
+  private void measure(Measure measure, String way) {
+    Exchange exchange = ways.get(way);
+    if (exchange != null) {
+      switch (measure) {
+        case THROUGHPUT -> note("MB/s to " + way, () -> exchange.bytesPerSecond() / 1e6);
+        case CONNECTIONS -> note("new connections/s to " + way, exchange::connectionsPerSecond);
+        case LATENCY -> note("µs for an answer of " + way, exchange::latencyMicros);
+      }
+    }
   }
 
   /** Creates a service whose name a client asks for, and connects to, until it answers. */
@@ -222,9 +245,15 @@ public final class NetworkBench {
           String beside =
               Double.isNaN(theirs)
                   ? "not measured | -"
-                  : String.format(Locale.ROOT, "%.2f | %.2f", theirs, ours / theirs);
+                  : String.format(
+                      Locale.ROOT, "%.2f | %.2f", theirs, ratio(values, swarm.get(what)));
           System.out.printf(Locale.ROOT, "| %s | %.2f | %s |%n", what, ours, beside);
         });
+  }
+
+  private static double ratio(List<Double> ours, List<Double> theirs) {
+    return median(
+        IntStream.range(0, ours.size()).mapToObj(i -> ours.get(i) / theirs.get(i)).toList());
   }
 
   private static double median(List<Double> values) {
