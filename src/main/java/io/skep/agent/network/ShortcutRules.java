@@ -37,14 +37,13 @@ final class ShortcutRules {
 
   private ShortcutRules() {}
 
-  /** Returns only the chains that keep frames from the host. */
+  /** Returns only the chains that keep frames from the host. A new bridge gives another text. */
   static String guards(Gateways gateways, Links host) {
     return gateways.networks().stream()
         .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
         .map(
-            bridge -> // With the index, the rules are written again for a new bridge of the same
-                      // name.
-            "chain bridge%d { type filter hook ingress device \"%s\" priority 0; policy drop; }\n"
+            bridge ->
+                "chain bridge%d { type filter hook ingress device \"%s\" priority 0; policy drop; }\n"
                     .formatted(bridge.index(), bridge.name()))
         .collect(Collectors.joining());
   }
