@@ -51,7 +51,7 @@ final class EngineNetworks {
 
   void create(JsonNode body) {
     if (body.path("EnableIPv6").asBoolean()) {
-      HostIpv6.keepRouters();
+      HostIpv6.forward();
       if (HostIpv6.wasNoRouter() && body.get("Labels") instanceof ObjectNode labels) {
         labels.put(TaskLabels.NETWORK_NO_ROUTER, "true");
       }

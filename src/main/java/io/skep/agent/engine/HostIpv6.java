@@ -65,8 +65,24 @@ public final class HostIpv6 {
   }
 
   /**
-   * Does the same after a reboot, at which the engine has turned forwarding on for the swarm before
-   * the daemon ran. Returns the uplinks that have lost their advertised routes by that.
+   * Turns forwarding on before the engine creates a network with IPv6. If the engine did that, it
+   * would also set the firewall's policy for forwarded packets to DROP, and never set it back.
+   */
+  public static synchronized void forward() {
+    keepRouters();
+    try {
+      if (wasNoRouter() && !forwards()) {
+        Files.writeString(Path.of(parameter("all", FORWARDING)), "1", StandardOpenOption.WRITE);
+      }
+    } catch (IOException e) {
+      LOG.debug("the engine will turn IPv6 forwarding on", e);
+    }
+  }
+
+  /**
+   * Does what {@link #keepRouters} does after a reboot, at which the engine has turned forwarding
+   * on for the swarm before the daemon ran. Returns the uplinks that have lost their advertised
+   * routes by that.
    */
   public static synchronized List<String> regainRouters() throws IOException {
     if (!OverlayNames.hasIpv6() || wasNoRouter() || !forwards()) {
