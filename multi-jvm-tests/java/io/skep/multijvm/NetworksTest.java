@@ -130,9 +130,18 @@ final class NetworksTest {
 
   private static Set<String> servers(int host, String client, String url) {
     Set<String> seen = new HashSet<>();
-    String repeated = "for i in 1 2 3 4 5 6 7 8 9 10 11 12; do wget -q -O - " + url + "; done";
+    String repeated = "for i in $(seq 16); do wget -q -O - " + url + "; done";
     in(host, client, repeated).lines().forEach(line -> seen.add(line.split(" ")[0]));
     return seen;
+  }
+
+  /** Tasks are chosen at random, and a node hears of a ready one a moment after the managers. */
+  private static void awaitAllServers(int host, String service) {
+    await()
+        .atMost(LIMIT)
+        .until(
+            () ->
+                servers(host, service, "http://" + service + "/cgi-bin/who").size() == HOST_COUNT);
   }
 
   @Test
@@ -203,7 +212,7 @@ final class NetworksTest {
     docker(0).ok("network", "create", "-d", "overlay", "--opt", "encrypted", "sealed");
     serve("open", HOST_COUNT, "--network", "plain-text");
     serve("closed", HOST_COUNT, "--network", "sealed");
-    assertThat(servers(0, "open", "http://open/cgi-bin/who")).hasSize(HOST_COUNT);
+    awaitAllServers(0, "open");
     swarm
         .run(
             0,
@@ -352,7 +361,7 @@ final class NetworksTest {
   void containersReachEachOtherByNameWithoutADaemon() {
     docker(0).ok("network", "create", "-d", "overlay", "back");
     serve("web", HOST_COUNT, "--network", "back", "--publish", "8080:80");
-    assertThat(servers(2, "web", "http://web/cgi-bin/who")).hasSize(HOST_COUNT);
+    awaitAllServers(2, "web");
     // Within a second after a change, a daemon may not have left the last names yet.
     List<String> names =
         addresses(2, "web", "tasks.web").stream().map(a -> a.split(" ")[1]).toList();
@@ -375,7 +384,7 @@ final class NetworksTest {
     } finally {
       swarm.daemon(2).restart();
     }
-    assertThat(servers(2, "web", "http://web/cgi-bin/who")).hasSize(HOST_COUNT);
+    awaitAllServers(2, "web");
   }
 
   /** A second stand-in would outlive the next start, and answer old names beside the daemon. */
