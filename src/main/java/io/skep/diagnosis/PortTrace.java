@@ -1,9 +1,9 @@
 package io.skep.diagnosis;
 
 import io.skep.model.NodeId;
+import io.skep.model.PublishLabels;
+import io.skep.model.PublishScope;
 import io.skep.model.spec.PortConfig;
-import io.skep.model.spec.PublishLabels;
-import io.skep.model.spec.PublishScope;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.PortRoutes;
 import io.skep.protocol.AgentQuestion.ReadPort;

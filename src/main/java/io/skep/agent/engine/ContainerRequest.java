@@ -1,12 +1,12 @@
 package io.skep.agent.engine;
 
 import io.skep.model.Immutable;
+import io.skep.model.PublishLabels;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NodeNetwork;
 import io.skep.model.spec.PortConfig;
-import io.skep.model.spec.PublishLabels;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.container.ContainerSpec;

@@ -1,7 +1,7 @@
 package io.skep.agent.engine;
 
+import io.skep.model.PublishScope;
 import io.skep.model.spec.IpBlock;
-import io.skep.model.spec.PublishScope;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

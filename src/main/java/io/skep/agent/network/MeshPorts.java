@@ -1,9 +1,9 @@
 package io.skep.agent.network;
 
 import io.skep.agent.network.Mesh.PublishedPort;
+import io.skep.model.PublishLabels;
+import io.skep.model.PublishScope;
 import io.skep.model.spec.PortConfig;
-import io.skep.model.spec.PublishLabels;
-import io.skep.model.spec.PublishScope;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import java.util.ArrayList;
 import java.util.Collections;

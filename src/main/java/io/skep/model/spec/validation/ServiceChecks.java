@@ -1,11 +1,11 @@
 package io.skep.model.spec.validation;
 
+import io.skep.model.PublishLabels;
 import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
-import io.skep.model.spec.PublishLabels;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ResolutionMode;
 import io.skep.model.spec.RestartPolicy;

@@ -1,6 +1,9 @@
-package io.skep.model.spec;
+package io.skep.model;
 
-import io.skep.model.Immutable;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishMode;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.SpecFault;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,10 @@
-package io.skep.model.spec;
+package io.skep.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.OwnLabels;
 import io.skep.model.spec.validation.SpecFault;
 import java.util.List;

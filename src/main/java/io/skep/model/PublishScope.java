@@ -1,5 +1,6 @@
-package io.skep.model.spec;
+package io.skep.model;
 
+import io.skep.model.spec.IpBlock;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
