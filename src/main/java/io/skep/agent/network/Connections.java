@@ -164,28 +164,21 @@ record Connections(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
    *
    * @param namespaces the overlay networks of each namespace, by a process in it
    */
-  void forgetSince(Connections before, Map<Long, Set<String>> namespaces) {
+  void forgetSince(Connections before, Map<Long, Set<String>> namespaces, StaleConnections later) {
     BitSet opened = (BitSet) udpPorts.clone();
     opened.andNot(before.udpPorts);
-    forget(0, endingSince(before, Set.of(NetworkEngine.MESH)), opened);
+    Map<InetAddress, Ending> onHost = endingSince(before, Set.of(NetworkEngine.MESH));
+    // At once, as the engine gives the address of an ended container to the next one.
+    if (!onHost.isEmpty() || !opened.isEmpty()) {
+      TrackedConnections.forget(
+          0,
+          each ->
+              StaleConnections.ends(each, onHost)
+                  || (opened.get(each.port()) && Ending.EARLY_DATAGRAMS.covers(each)));
+    }
     Map<Set<String>, Map<InetAddress, Ending>> known = new HashMap<>();
     namespaces.forEach(
         (pid, networks) ->
-            forget(
-                pid,
-                known.computeIfAbsent(networks, key -> endingSince(before, key)),
-                new BitSet()));
-  }
-
-  private static void forget(long pid, Map<InetAddress, Ending> ending, BitSet opened) {
-    if (!ending.isEmpty() || !opened.isEmpty()) {
-      TrackedConnections.forget(
-          pid,
-          each -> {
-            Ending which = ending.get(each.server());
-            return (which != null && which.covers(each))
-                || (opened.get(each.port()) && Ending.EARLY_DATAGRAMS.covers(each));
-          });
-    }
+            later.add(pid, known.computeIfAbsent(networks, key -> endingSince(before, key))));
   }
 }

@@ -22,6 +22,7 @@ final class HostNetworks implements Closeable {
   private final PublishedPorts ports;
   private final Runnable touched;
   private final KernelSettings kernel = new KernelSettings();
+  private final StaleConnections stale = new StaleConnections();
   private final ContainerNames names = new ContainerNames();
   private @Nullable WantedNetworks before;
   private Connections connections = Connections.NONE;
@@ -75,7 +76,7 @@ final class HostNetworks implements Closeable {
     Map<Long, Set<String>> namespaces = new HashMap<>();
     here.forEach(each -> namespaces.put(each.pid(), Overlays.of(each)));
     namespaces.put(wanted.gateways().pid(), wanted.gateways().ids());
-    reachable.forgetSince(connections, namespaces);
+    reachable.forgetSince(connections, namespaces, stale);
     connections = reachable;
     names.answer(endpoints, layout, here);
     return repaired ? differences : List.of();

@@ -1,0 +1,50 @@
+package io.skep.agent.network;
+
+import io.skep.agent.network.Connections.Ending;
+import io.skep.agent.network.TrackedConnections.Connection;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+
+/**
+ * Makes the kernel forget connections in containers, behind the rounds. To list those of one
+ * namespace it walks the table of all, which takes milliseconds for each container. No new
+ * connection has to wait for that, and what ends in the meantime shares the next walk. Thread-safe.
+ */
+final class StaleConnections {
+  private static final Executor WALKER =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("stale-connections").factory());
+
+  private final Map<Long, List<Map<InetAddress, Ending>>> waiting = new HashMap<>();
+
+  /** Forgets connections beside a process soon. */
+  synchronized void add(long pid, Map<InetAddress, Ending> ending) {
+    if (ending.isEmpty()) {
+      return;
+    }
+    if (!waiting.containsKey(pid)) {
+      WALKER.execute(() -> forget(pid));
+    }
+    waiting.computeIfAbsent(pid, key -> new ArrayList<>()).add(ending);
+  }
+
+  private synchronized List<Map<InetAddress, Ending>> take(long pid) {
+    return Objects.requireNonNullElse(waiting.remove(pid), List.of());
+  }
+
+  private void forget(long pid) {
+    List<Map<InetAddress, Ending>> all = take(pid);
+    TrackedConnections.forget(pid, each -> all.stream().anyMatch(ending -> ends(each, ending)));
+  }
+
+  static boolean ends(Connection connection, Map<InetAddress, Ending> ending) {
+    Ending which = ending.get(connection.server());
+    return which != null && which.covers(connection);
+  }
+}
