@@ -2,7 +2,7 @@ package io.skep.agent.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.model.spec.Prefix;
+import io.skep.model.Prefix;
 import io.skep.model.spec.node.HostRoute;
 import java.util.ArrayList;
 import java.util.List;

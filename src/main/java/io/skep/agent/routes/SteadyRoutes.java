@@ -1,6 +1,6 @@
 package io.skep.agent.routes;
 
-import io.skep.model.spec.Prefix;
+import io.skep.model.Prefix;
 import io.skep.model.spec.node.HostRoute;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.skep.model.spec;
+package io.skep.model;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
