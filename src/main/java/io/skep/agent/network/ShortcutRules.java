@@ -32,6 +32,26 @@ final class ShortcutRules {
       }
       """;
 
+  /**
+   * The senders of the last moment, on this node and on others. Frames between them need no bridge.
+   * The kernel fills these, so they hold for a container that restarts while no daemon runs.
+   */
+  private static final String SENDERS =
+      """
+      map here_BRIDGE { type ether_addr : iface_index; flags dynamic, timeout; timeout 250ms; }
+      set there_BRIDGE { type ether_addr; flags dynamic, timeout; timeout 250ms; }
+      """;
+
+  private static final String OUTWARD =
+      "ether daddr @there_BRIDGE add @here_BRIDGE { ether saddr : iif } fwd to \"%s\"\n";
+
+  /** The gateways of all nodes have one address. */
+  private static final String INWARD =
+      """
+      ether saddr != %s add @there_BRIDGE { ether saddr }
+      fwd to ether daddr map @here_BRIDGE
+      """;
+
   /** The bridge learns where containers are from their ARP, and from their multicast. */
   private static final String FORWARD = "meta protocol != arp fwd to \"BRIDGE\"\n";
 
@@ -75,20 +95,30 @@ final class ShortcutRules {
       text.append(pool.ofIpv4() ? "ip frag-off & 0x3fff == 0 ip" : "exthdr frag missing ip6");
       text.append(" daddr %s ether daddr set %s\n".formatted(pool.subnet(), Gateways.mac(network)));
     }
-    text.append("}\n").append(EARLY);
-    // A frame for another node must not leave again: two with old entries would pass it to and fro.
-    String local =
-        Stream.concat(Stream.of(Gateways.mac(network)), here.stream().map(OverlayNames::mac))
-            .collect(Collectors.joining(", ", "ether daddr { ", " } "));
+    text.append("}\n").append(EARLY).append(SENDERS);
     for (Link port : ports) {
       if (port.name().matches("[\\w.-]+")) {
-        boolean outside = port.name().equals(OverlayNames.device(network.vxlan()));
         text.append("chain port").append(port.index());
         text.append(" { type filter hook ingress device \"" + port.name() + "\" priority 0;\n");
-        text.append(port.name().equals(Gateways.port(network)) ? "" : MAYBE_EARLY);
-        text.append(outside ? local : "meta pkttype other ").append(FORWARD).append("}\n");
+        text.append(rules(network, here, port.name(), ports)).append("}\n");
       }
     }
     return text.toString();
+  }
+
+  private static String rules(
+      OverlayNetwork network, Set<String> here, String port, List<Link> ports) {
+    String device = OverlayNames.device(network.vxlan());
+    if (port.equals(device)) {
+      // A frame for another node must not leave again: two with old entries would pass it to and
+      // fro.
+      String local =
+          Stream.concat(Stream.of(Gateways.mac(network)), here.stream().map(OverlayNames::mac))
+              .collect(Collectors.joining(", ", "ether daddr { ", " } "));
+      return MAYBE_EARLY + INWARD.formatted(Gateways.mac(network)) + local + FORWARD;
+    }
+    boolean connected = ports.stream().map(Link::name).anyMatch(device::equals);
+    String own = (connected ? OUTWARD.formatted(device) : "") + MAYBE_EARLY;
+    return (port.equals(Gateways.port(network)) ? "" : own) + "meta pkttype other " + FORWARD;
   }
 }

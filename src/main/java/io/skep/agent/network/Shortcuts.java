@@ -10,8 +10,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes the packets of overlay networks past the host's firewall. The engine makes every bridge
  * show the frames that arrive at its ports to that firewall, which slows them. Frames that are sent
- * through the bridge's own device are not shown, so a rule on each port puts them there. A port
- * without a rule, as that of a container that has just started, works all the same.
+ * through the bridge's own device are not shown, so a rule on each port puts them there, or
+ * straight to the port that has just been heard from their receiver. A port without a rule, as that
+ * of a container that has just started, works all the same.
  *
  * <p>The same table drops whatever a bridge would hand to the host itself. Not thread-safe.
  */
@@ -19,6 +20,9 @@ final class Shortcuts {
   private static final Logger LOG = LoggerFactory.getLogger(Shortcuts.class);
 
   private static final String TABLE = "table netdev skep_overlays";
+
+  /** Without the elements of sets, which change with the traffic. */
+  private static final String LIST = "nft --terse list " + TABLE;
 
   /** A port may vanish between the look at the bridges and the rules for them. */
   private static final int TRIES = 3;
@@ -51,7 +55,7 @@ final class Shortcuts {
     String wanted = ShortcutRules.all(gateways, addresses, host(gateways));
     boolean changed = false;
     if (read && suspect && wanted.equals(written) && !listed.isEmpty()) {
-      changed = !shell.run("nft list " + TABLE).text().equals(listed);
+      changed = !shell.run(LIST).text().equals(listed);
       suspect = false;
     }
     for (int tried = 1; changed || !wanted.equals(written); tried++) {
@@ -77,7 +81,7 @@ final class Shortcuts {
   /** Replaces the table in one step, and returns the errors. */
   private String write(String chains) throws InterruptedException {
     String table = chains.isEmpty() ? "" : TABLE + " {\n" + chains + "}\n";
-    String list = chains.isEmpty() ? "" : " && nft list " + TABLE;
+    String list = chains.isEmpty() ? "" : " && " + LIST;
     Shell.Output output =
         shell.run("nft -f - <<'END'%s\n%s\ndelete %2$s\n%sEND\n".formatted(list, TABLE, table));
     listed = output.text();
