@@ -27,14 +27,15 @@ import java.util.stream.IntStream;
 /**
  * The overlay networks of Skep and Docker Swarm in one run: {@code skep bench-network [ROUNDS]}.
  * Each has two hosts, and a client on one reaches a server on the other. Needs root. The machine's
- * speed drifts, so each measure is taken on both sides right after one another, in alternating
- * order, and the ratio is the median of those pairs. The first round warms up.
+ * speed drifts, so each measure is taken briefly on both sides right after one another, in
+ * alternating order, and the ratio is the median of those pairs. The first rounds warm up.
  *
  * <p>The virtual IPs of Docker Swarm need IPVS in the kernel, and are left out where it is missing.
  */
 public final class NetworkBench {
   private static final int PORT = 7000;
   private static final int STARTS = 3;
+  private static final int WARM_UP = 20;
   private static final String TASK = "the task";
   private static final String VIRTUAL_IP = "the virtual IP";
 
@@ -50,6 +51,8 @@ public final class NetworkBench {
   private final EngineHost far;
   private final Map<String, List<Double>> seen = new LinkedHashMap<>();
   private final Map<String, Exchange> ways = new LinkedHashMap<>();
+
+  private NetworkNamespace client;
 
   private NetworkBench(String name, DockerCli api, EngineHost near, EngineHost far) {
     this.name = name;
@@ -68,9 +71,9 @@ public final class NetworkBench {
     double take() throws IOException;
   }
 
-  /** Runs all of it, some minutes with 15 rounds. */
+  /** Runs all of it, some minutes with 200 rounds. */
   public static void main(String[] arguments) throws InterruptedException {
-    int rounds = arguments.length == 0 ? 15 : Integer.parseInt(arguments[0]);
+    int rounds = arguments.length == 0 ? 200 : Integer.parseInt(arguments[0]);
     Lan lan = Lan.start();
     List<EngineHost> hosts = new ArrayList<>();
     for (String host : List.of("skep1", "skep2", "swarm1", "swarm2")) {
@@ -88,7 +91,7 @@ public final class NetworkBench {
       side.prepare();
     }
     Thread.sleep(REST);
-    for (int round = 0; round <= rounds; round++) {
+    for (int round = -WARM_UP; round <= rounds; round++) {
       for (Measure measure : Measure.values()) {
         for (String way : List.of(TASK, VIRTUAL_IP)) {
           for (NetworkBench side : round % 2 == 0 ? sides : sides.reversed()) {
@@ -123,8 +126,8 @@ public final class NetworkBench {
     NetworkNamespace.ofContainer(far, await(far, "server"))
         .thread("server", () -> Exchange.serve(PORT))
         .start();
-    await(near, "client");
-    String task = inside(() -> firstOf("tasks.server"));
+    client = NetworkNamespace.ofContainer(near, await(near, "client"));
+    String task = inside(() -> reached("tasks.server", PORT));
     String virtual = inside(() -> firstOf("server"));
     for (Map.Entry<String, String> way : Map.of(TASK, task, VIRTUAL_IP, virtual).entrySet()) {
       Exchange exchange = new Exchange(new InetSocketAddress(way.getValue(), PORT));
@@ -148,7 +151,7 @@ public final class NetworkBench {
   /** Asks in the client's network. */
   private <T> T inside(Question<T> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    NetworkNamespace.ofContainer(near, await(near, "client"))
+    client
         .thread(
             "client",
             () -> {
@@ -201,7 +204,8 @@ public final class NetworkBench {
   private void firstAnswer() {
     long created = System.nanoTime();
     serve("fresh", "worker", "exec httpd -f -p 80");
-    Instant answered = inside(NetworkBench::answerOfFresh);
+    inside(() -> reached("tasks.fresh", 80));
+    Instant answered = Instant.now();
     double seconds = (System.nanoTime() - created) / 1e9;
     String started =
         far.docker().ok("inspect", "-f", "{{.State.StartedAt}}", await(far, "fresh")).strip();
@@ -215,12 +219,14 @@ public final class NetworkBench {
     }
   }
 
-  private static Instant answerOfFresh() throws IOException {
+  /** Returns the address of a name as soon as it takes a connection. */
+  private static String reached(String host, int port) throws IOException {
     long end = System.nanoTime() + LIMIT.toNanos();
     while (true) {
       try (Socket socket = new Socket()) {
-        socket.connect(new InetSocketAddress(firstOf("tasks.fresh"), 80), 100);
-        return Instant.now();
+        String address = firstOf(host);
+        socket.connect(new InetSocketAddress(address, port), 100);
+        return address;
       } catch (IOException e) {
         if (System.nanoTime() > end) {
           throw e;
@@ -233,11 +239,10 @@ public final class NetworkBench {
   private void note(String what, Measurement measurement) {
     double value = inside(measurement::take);
     seen.computeIfAbsent(what, key -> new ArrayList<>()).add(value);
-    System.out.printf(Locale.ROOT, "%-6s %-45s %.2f%n", name, what, value);
   }
 
   private static void table(Map<String, List<Double>> skep, Map<String, List<Double>> swarm) {
-    System.out.println("\n| median | Skep | Docker Swarm | ratio |\n|---|---|---|---|");
+    System.out.println("\n| median | Skep | Docker Swarm | ratio (95%) |\n|---|---|---|---|");
     skep.forEach(
         (what, values) -> {
           double ours = median(values);
@@ -245,15 +250,25 @@ public final class NetworkBench {
           String beside =
               Double.isNaN(theirs)
                   ? "not measured | -"
-                  : String.format(
-                      Locale.ROOT, "%.2f | %.2f", theirs, ratio(values, swarm.get(what)));
+                  : String.format(Locale.ROOT, "%.2f | %s", theirs, ratio(values, swarm.get(what)));
           System.out.printf(Locale.ROOT, "| %s | %.2f | %s |%n", what, ours, beside);
         });
   }
 
-  private static double ratio(List<Double> ours, List<Double> theirs) {
-    return median(
-        IntStream.range(0, ours.size()).mapToObj(i -> ours.get(i) / theirs.get(i)).toList());
+  /** The median of the pairs' ratios, and the ranks that hold the true one with 95 percent. */
+  private static String ratio(List<Double> ours, List<Double> theirs) {
+    List<Double> pairs =
+        IntStream.range(0, ours.size())
+            .mapToObj(i -> ours.get(i) / theirs.get(i))
+            .sorted()
+            .toList();
+    int outside = Math.max(0, (int) (pairs.size() / 2.0 - 0.98 * Math.sqrt(pairs.size())) - 1);
+    return String.format(
+        Locale.ROOT,
+        "%.3f (%.3f to %.3f)",
+        median(pairs),
+        pairs.get(outside),
+        pairs.reversed().get(outside));
   }
 
   private static double median(List<Double> values) {

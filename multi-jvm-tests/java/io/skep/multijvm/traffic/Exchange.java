@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 public record Exchange(InetSocketAddress address) {
   private static final int HELLO = 1;
   private static final int FLOOD = 2;
-  private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int LIMIT_MILLIS = 5_000;
   private static final int BLOCK = 1 << 16;
 
@@ -99,7 +99,7 @@ public record Exchange(InetSocketAddress address) {
 
   /** The median time in which an open connection gives an answer, in microseconds. */
   public double latencyMicros() throws IOException {
-    long[] nanos = new long[5_000];
+    long[] nanos = new long[501];
     try (Socket socket = connect()) {
       for (int i = 0; i < nanos.length; i++) {
         long began = System.nanoTime();
