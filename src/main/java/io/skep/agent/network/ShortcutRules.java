@@ -43,12 +43,12 @@ final class ShortcutRules {
       """;
 
   private static final String OUTWARD =
-      "ether daddr @there_BRIDGE add @here_BRIDGE { ether saddr : iif } fwd to \"%s\"\n";
+      "ether daddr @there_BRIDGE add @here_BRIDGE { ether saddr : iif } fwd to \"VXLAN\"\n";
 
   /** The gateways of all nodes have one address. */
   private static final String INWARD =
       """
-      ether saddr != %s add @there_BRIDGE { ether saddr }
+      ether saddr != GATEWAY add @there_BRIDGE { ether saddr }
       fwd to ether daddr map @here_BRIDGE
       """;
 
@@ -83,6 +83,8 @@ final class ShortcutRules {
                   text.append(
                       chains(network, here, host.ports(bridge))
                           .replace("EARLY", VirtualIps.EARLY_PORTS)
+                          .replace("VXLAN", OverlayNames.device(network.vxlan()))
+                          .replace("GATEWAY", Gateways.mac(network))
                           .replace("BRIDGE", bridge.name())));
     }
     return text.toString();
@@ -115,10 +117,10 @@ final class ShortcutRules {
       String local =
           Stream.concat(Stream.of(Gateways.mac(network)), here.stream().map(OverlayNames::mac))
               .collect(Collectors.joining(", ", "ether daddr { ", " } "));
-      return MAYBE_EARLY + INWARD.formatted(Gateways.mac(network)) + local + FORWARD;
+      return MAYBE_EARLY + INWARD + local + FORWARD;
     }
     boolean connected = ports.stream().map(Link::name).anyMatch(device::equals);
-    String own = (connected ? OUTWARD.formatted(device) : "") + MAYBE_EARLY;
+    String own = (connected ? OUTWARD : "") + MAYBE_EARLY;
     return (port.equals(Gateways.port(network)) ? "" : own) + "meta pkttype other " + FORWARD;
   }
 }
