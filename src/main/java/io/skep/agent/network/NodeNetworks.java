@@ -7,7 +7,6 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.model.NodeId;
-import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.NetworkUpdate;
@@ -19,35 +18,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the kernel's network settings in line with what the managers have said. One thread compares
- * them in rounds: after each message, after each event of a container, and every few seconds, as
- * others may change the settings too.
+ * them in {@link NetworkRounds}.
  */
 public final class NodeNetworks implements ContainerNetworks {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
-
-  /** The interval at which the kernel's settings are checked if changes may go unnoticed. */
-  private static final Duration CHECK = Duration.ofSeconds(3);
-
-  /** The same if changes are told, as a few settings have no messages. */
-  private static final Duration RARE_CHECK = Duration.ofSeconds(15);
-
-  /**
-   * The least pause between rounds if only services change, as during the deployment of a stack.
-   */
-  private static final Duration GATHER = Duration.ofMillis(500);
-
-  /** The pause after a round that failed. */
-  private static final Duration RETRY = Duration.ofSeconds(1);
-
-  /** How long a container may wait for its connections. */
-  private static final Duration LIMIT = Duration.ofSeconds(15);
 
   /** How many repairs of one round the managers are told. */
   private static final int MOST_NAMED = 20;
@@ -62,31 +42,10 @@ public final class NodeNetworks implements ContainerNetworks {
 
   private final FaultFinder faults;
   private final LocalContainers containers;
-  private final Thread rounds;
+  private final NetworkRounds rounds;
+  private final Thread thread;
   private final Thread events;
   private final AtomicLong repaired = new AtomicLong();
-
-  // Guarded by this.
-  private NetworkState state = NetworkState.NONE;
-
-  /** The same with the parts of an update of which others are still to come. */
-  private NetworkState arriving = NetworkState.NONE;
-
-  private Consumer<InLine> listener = done -> {};
-  private long told = -1;
-  private long asked;
-  private long done;
-  private String problem = "";
-  private boolean closed;
-
-  /** Whether the kernel's settings have changed since they were last read. */
-  private boolean touched;
-
-  /** Whether services have changed since the last round began. */
-  private boolean gathering;
-
-  /** When they were last read. */
-  private long looked;
 
   private NodeNetworks(NodeId self, NetworkEngine engine, HostClaim claim, TunnelKeys keys) {
     this.keys = keys;
@@ -95,10 +54,11 @@ public final class NodeNetworks implements ContainerNetworks {
     this.engine = engine;
     this.containers = new LocalContainers(self, engine);
     PublishedPorts ports = new PublishedPorts();
-    this.host = new HostNetworks(self.value(), keys, ports, this::touch);
+    this.rounds = new NetworkRounds(new OwnRound());
+    this.host = new HostNetworks(self.value(), keys, ports, rounds::touch);
     this.faults = new FaultFinder(self, containers, keys);
-    faults.watch(this::problem, this::state, ports::heldByOthers);
-    this.rounds = Thread.ofPlatform().daemon().name("networks").unstarted(this::run);
+    faults.watch(rounds::problem, rounds::state, ports::heldByOthers);
+    this.thread = Thread.ofPlatform().daemon().name("networks").unstarted(rounds::run);
     this.events = Thread.ofVirtual().name("network-events").unstarted(this::watch);
   }
 
@@ -121,14 +81,14 @@ public final class NodeNetworks implements ContainerNetworks {
       return ContainerNetworks.none("another Skep daemon carries the networks of this host");
     }
     NodeNetworks networks = new NodeNetworks(self, engine, claim.get(), TunnelKeys.find());
-    networks.rounds.start();
+    networks.thread.start();
     networks.events.start();
     return networks;
   }
 
   @Override
-  public synchronized void listen(Consumer<InLine> next) {
-    listener = next;
+  public void listen(Consumer<InLine> next) {
+    rounds.listen(next);
   }
 
   @Override
@@ -137,30 +97,9 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public synchronized void update(NetworkUpdate update) {
-    boolean onlyServices =
-        !update.complete()
-            && update.tasks().isEmpty()
-            && update.nodes().isEmpty()
-            && update.networks().isEmpty()
-            && arriving.services().keySet().containsAll(update.removed());
-    arriving = arriving.with(update);
-    if (update.complete()) {
-      told = -1; // It may come from a new leader, who does not know what this node has applied.
-    }
-    if (!update.more()) {
-      for (String network : state.networks().keySet()) {
-        if (!arriving.networks().containsKey(network)) {
-          Thread.ofVirtual().name("network-removal").start(() -> release(network));
-        }
-      }
-      state = arriving;
-      if (!onlyServices) {
-        ask();
-      } else if (!gathering) {
-        gathering = true;
-        notifyAll();
-      }
+  public void update(NetworkUpdate update) {
+    for (String removed : rounds.update(update)) {
+      Thread.ofVirtual().name("network-removal").start(() -> release(removed));
     }
   }
 
@@ -173,56 +112,24 @@ public final class NodeNetworks implements ContainerNetworks {
     }
   }
 
-  private synchronized NetworkState state() {
-    return state;
-  }
-
-  private synchronized String problem() {
-    return problem;
-  }
-
-  private synchronized void ask() {
-    asked++;
-    notifyAll();
-  }
-
   @Override
-  public synchronized void settle() {
+  public void settle() {
     containers.changed();
-    ask();
-    long mine = asked;
-    await(() -> done >= mine);
+    rounds.awaitNext();
   }
 
   @Override
   public void settle(OverlayAttachment attachment) {
     String network = attachment.network().id();
     String address = OverlayNames.ip(attachment);
-    await(() -> state.hasAddress(network, address));
+    rounds.awaitState(state -> state.hasAddress(network, address));
     settle();
-  }
-
-  private synchronized void await(BooleanSupplier reached) {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!reached.getAsBoolean()) {
-      long left = (end - System.nanoTime()) / 1_000_000;
-      if (left <= 0 || closed) {
-        throw EngineException.unavailable(
-            TaskStatus.AWAITS_NETWORKS + (problem.isEmpty() ? "too busy" : problem));
-      }
-      try {
-        wait(left);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw EngineException.unavailable("given up while networks are prepared", e);
-      }
-    }
   }
 
   @Override
   public void drain(String task, long pid, Duration limit) {
     try {
-      Drain.run(this::state, task, pid, limit);
+      Drain.run(rounds::state, task, pid, limit);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable("given up while a container's requests end", e);
@@ -252,7 +159,7 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   private void watch() {
-    while (!isClosed()) {
+    while (!rounds.isClosed()) {
       try {
         if (engine.forwardsForSwarm()) {
           RouterSolicitations.regain();
@@ -260,120 +167,48 @@ public final class NodeNetworks implements ContainerNetworks {
         engine.watchNetworks(
             () -> {
               containers.changed();
-              ask();
+              rounds.ask();
             });
       } catch (EngineException e) {
         LOG.debug("no events of networks", e);
-        pause(RETRY, Long.MAX_VALUE);
+        rounds.pauseAfterFailure();
       }
     }
   }
 
-  private synchronized boolean isClosed() {
-    return closed;
-  }
-
-  private synchronized void touch() {
-    touched = true;
-    notifyAll();
-  }
-
-  /**
-   * Waits for some time, but only as long as nobody asks for more than so many rounds. If somebody
-   * changes the kernel's settings, it ends soon. Not at once: it may have been the last round.
-   */
-  private synchronized void pause(Duration most, long rounds) {
-    long begin = System.nanoTime();
-    try {
-      while (!closed && asked <= rounds) {
-        Duration limit = gathering ? GATHER : touched && most.compareTo(RETRY) > 0 ? RETRY : most;
-        long left = (begin + limit.toNanos() - System.nanoTime()) / 1_000_000;
-        if (left <= 0) {
-          break;
-        }
-        wait(left);
+  private final class OwnRound implements NetworkRounds.Work {
+    @Override
+    public List<String> compare(NetworkState all, boolean look)
+        throws InterruptedException, IOException {
+      if (!all.nodes().containsKey(self.value())) {
+        return List.of();
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      closed = true;
-    }
-  }
-
-  private void run() {
-    while (!isClosed()) {
-      long number;
-      NetworkState now;
-      boolean look;
-      synchronized (this) {
-        number = gathering ? ++asked : asked;
-        gathering = false;
-        now = state;
-        // News are passed on at once. What others have changed is looked for afterwards.
-        Duration due = touched || !host.isTold() ? CHECK : RARE_CHECK;
-        look = number == done || System.nanoTime() - looked > due.toNanos();
-        if (look) {
-          touched = false;
-          looked = System.nanoTime();
-        }
+      Optional<EngineException> lost = containers.refresh(all);
+      List<String> repairs = host.align(all, containers.last(), look);
+      if (!repairs.isEmpty()) {
+        LOG.warn("repaired network settings that somebody had changed: {}", repairs);
+        repaired.addAndGet(repairs.size());
       }
-      try {
-        List<String> repairs = now.nodes().containsKey(self.value()) ? round(now, look) : List.of();
-        finished(number, now, repairs);
-      } catch (InterruptedException e) {
-        return;
-      } catch (RuntimeException | IOException e) {
-        failed(e);
-        pause(RETRY, Long.MAX_VALUE);
+      if (lost.isPresent()) {
+        throw lost.get();
       }
+      return repairs.stream().limit(MOST_NAMED).toList();
     }
-  }
 
-  private void failed(Exception e) {
-    String words = String.valueOf(e.getMessage());
-    containers.changed();
-    synchronized (this) {
-      if (!problem.equals(words)) {
-        LOG.warn("networks: {}; will retry", words, e instanceof EngineException ? null : e);
-      }
-      problem = words;
+    @Override
+    public void failed() {
+      containers.changed();
     }
-  }
 
-  private void finished(long number, NetworkState now, List<String> repairs) {
-    Consumer<InLine> to;
-    boolean fresh;
-    synchronized (this) {
-      problem = "";
-      done = number;
-      to = listener;
-      fresh = now.version() != told;
-      told = now.version();
-      notifyAll();
+    @Override
+    public boolean isUnfinished() {
+      return containers.haveChanged();
     }
-    if (fresh || !repairs.isEmpty()) {
-      to.accept(new InLine(now.version(), repairs));
-    }
-    Duration quiet = host.isTold() ? RARE_CHECK : CHECK;
-    pause(containers.haveChanged() ? RETRY : quiet, number);
-  }
 
-  /**
-   * Compares everything once, and returns what somebody else had changed.
-   *
-   * @param look whether to read the kernel's settings, too
-   */
-  private List<String> round(NetworkState all, boolean look)
-      throws InterruptedException, IOException {
-    Optional<EngineException> lost = containers.refresh(all);
-    List<String> repairs = host.align(all, containers.last(), look);
-    if (!repairs.isEmpty()) {
-      LOG.warn("repaired network settings that somebody had changed: {}", repairs);
-      repaired.addAndGet(repairs.size());
+    @Override
+    public boolean isTold() {
+      return host.isTold();
     }
-    if (lost.isPresent()) {
-      throw lost.get();
-    }
-    return repairs.stream().limit(MOST_NAMED).toList();
   }
 
   @Override
@@ -395,14 +230,11 @@ public final class NodeNetworks implements ContainerNetworks {
 
   @Override
   public void close() {
-    synchronized (this) {
-      closed = true;
-      notifyAll();
-    }
+    rounds.close();
     events.interrupt();
     faults.close();
     try {
-      rounds.join(LIMIT);
+      thread.join(NetworkRounds.LIMIT);
       host.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
