@@ -17,10 +17,9 @@ final class ElementChangesTest {
         .ofContainer(Set.of("back", "front"), List.of());
   }
 
-  private static List<String> words(BareNamespace in, String commands) throws InterruptedException {
-    Shell.Output output = in.run("nft -f - <<'END'\n" + commands + "END\nnft list ruleset");
-    assertThat(output.errors()).isEmpty();
-    return Stream.of(output.text().split("[,{}\n]")).map(String::strip).sorted().toList();
+  private static List<String> words(BareHost in, String commands) throws Exception {
+    String listed = in.run("nft -f - <<'END'\n" + commands + "END\nnft list ruleset");
+    return Stream.of(listed.split("[,{}\n]")).map(String::strip).sorted().toList();
   }
 
   @Test
@@ -33,8 +32,8 @@ final class ElementChangesTest {
             () -> swarm.service("more", "10.0.1.20").ready("more.1", 1, "10.0.1.21"),
             () -> swarm.silent(3),
             () -> swarm.unready("web.1", 2, "10.0.2.9").unready("web.2", 3, "10.0.2.3"));
-    try (BareNamespace changed = BareNamespace.start();
-        BareNamespace whole = BareNamespace.start()) {
+    try (BareHost changed = new BareHost();
+        BareHost whole = new BareHost()) {
       Ruleset before = table(swarm);
       words(changed, before.whole());
       for (Runnable step : steps) {
@@ -54,7 +53,7 @@ final class ElementChangesTest {
     ToldSwarm swarm = new ToldSwarm().service("db", "10.0.1.2");
     Ruleset before = table(swarm);
     Ruleset now = table(swarm.ready("db.1", 2, "10.0.1.9"));
-    try (BareNamespace empty = BareNamespace.start()) {
+    try (BareHost empty = new BareHost()) {
       assertThat(ElementChanges.between(before, now).orElseThrow().write(empty.pid())).isFalse();
     }
   }

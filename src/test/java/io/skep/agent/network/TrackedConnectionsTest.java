@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class TrackedConnectionsTest {
   @Test
   void onlyTheChosenOnesAreForgottenInAnyZoneAndIpVersion() throws Exception {
-    try (BareNamespace other = BareNamespace.start()) {
+    try (BareHost other = new BareHost()) {
       for (String entry :
           List.of(
               "-p udp -s 10.0.1.5 -d 10.0.1.7 --sport 1",
@@ -24,7 +24,7 @@ final class TrackedConnectionsTest {
               "-p tcp -s 10.0.1.5 -d 10.0.1.7 --sport 5 --state SYN_SENT",
               "-p tcp -s 10.0.1.5 -d 10.0.1.7 --sport 6 --state ESTABLISHED -u SEEN_REPLY",
               "-p udp -s 10.0.1.5 -d 10.0.1.8 --sport 7")) {
-        String said = other.run("conntrack -I -t 600 " + entry + " --dport 80").errors();
+        String said = other.run("conntrack -I -t 600 " + entry + " --dport 80 2>&1");
         assertThat(said).contains("1 flow entries have been created");
       }
       Set<InetAddress> silent =
@@ -34,7 +34,9 @@ final class TrackedConnectionsTest {
           other.pid(),
           each -> silent.contains(each.server()) && Ending.DATAGRAMS_AND_ATTEMPTS.covers(each));
 
-      assertThat(other.run("conntrack -L").text()).hasLineCount(2).contains("sport=6 ", "sport=7 ");
+      assertThat(other.run("conntrack -L 2>/dev/null"))
+          .hasLineCount(2)
+          .contains("sport=6 ", "sport=7 ");
     }
   }
 }
