@@ -1,5 +1,6 @@
 package io.skep.diagnosis;
 
+import io.skep.dispatcher.NetworkFeed;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -149,7 +150,9 @@ public final class NetworkCheck {
     round.result.complete(new Result(view.nodes().size(), faults));
     if (round.withHosts) {
       NetworkReport hosts = HostCheck.of(view, faults, closed, agents);
-      round.report.complete(hosts.with(TaskFaults.of(live.current())));
+      List<NetworkFault> ports =
+          PublishFaults.of(NetworkFeed.all(view).services(), each.able(), agents);
+      round.report.complete(hosts.with(ports).with(TaskFaults.of(live.current())));
     }
   }
 }
