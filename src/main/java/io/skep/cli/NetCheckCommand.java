@@ -32,7 +32,11 @@ final class NetCheckCommand implements Callable<Integer> {
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());
       } else if (faults.isEmpty() && unchecked.isEmpty()) {
-        out.printf("All is well between %d nodes.%n", answer.path("nodes").asInt());
+        int nodes = answer.path("nodes").asInt();
+        out.println(
+            nodes == 1
+                ? "All is well on the only node."
+                : "All is well between " + nodes + " nodes.");
       } else {
         if (faults.isEmpty()) {
           out.println("No fault was found, but not everything was checked.");
