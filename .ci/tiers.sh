@@ -33,6 +33,7 @@ run_tests() {
   if [ "$tier" = fast ]; then want_build; else want_tests; fi
   if is_root; then
     [ "$tier" != all ] || want sshd openssh-server
+    [ "$tier" != all ] || want dnsmasq dnsmasq-base
     want shellcheck shellcheck
     want npm npm
   fi
