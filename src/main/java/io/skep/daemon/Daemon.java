@@ -268,6 +268,7 @@ public final class Daemon implements AutoCloseable {
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
     ids.addTo(routes);
     AttachableContainers attachable = new AttachableContainers(engineProxy, host);
+    attachable.addTo(routes);
     DowngradedRoutes.add(
         routes,
         engineProxy,

@@ -74,7 +74,12 @@ final class ContainerNetworking {
         ways.add(WayOut.of(overlay));
       }
       if (request.mesh() || WayOut.gatewayPriority(ways).isPresent()) {
-        ObjectNode endpoint = gateways.endpoint("eth" + joined.size(), request.mesh() ? 1 : 0);
+        ObjectNode endpoint =
+            gateways.endpointOfTask(
+                request.name(),
+                body.path("Hostname").asText(""),
+                "eth" + joined.size(),
+                request.mesh() ? 1 : 0);
         joined.add(new Joined(gateways.ensureFor(request.name()), DEFAULT, endpoint));
       }
     }

@@ -220,6 +220,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
+  public void beforeStart(String container) {
+    gateways.beforeStart(container);
+  }
+
+  @Override
   public Map<String, NetworkEngine.Listed> containers() {
     return networked.all();
   }

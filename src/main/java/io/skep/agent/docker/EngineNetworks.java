@@ -69,11 +69,13 @@ final class EngineNetworks {
    * containers have been created but not started.
    */
   private boolean isNeeded(JsonNode network) {
-    return members(network).stream()
-        .anyMatch(
-            container ->
-                !container.path("Labels").has(TaskLabels.TASK_ID)
-                    || !ENDED.contains(container.path("State").asText()));
+    return !members(network).stream().allMatch(EngineNetworks::isEndedTask);
+  }
+
+  /** Whether a listed container is that of a task which will not run again. */
+  static boolean isEndedTask(JsonNode container) {
+    return container.path("Labels").has(TaskLabels.TASK_ID)
+        && ENDED.contains(container.path("State").asText());
   }
 
   /** The containers in a network, running or not. */

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 
 /**
  * Connects containers of overlay networks to the gateway network, and disconnects them. Called
- * within {@link MadeNetworks#alone}.
+ * within {@link MadeNetworks#alone}, but for {@link #beforeStart}.
  */
 final class GatewayEndpoints {
   /**
@@ -32,11 +32,13 @@ final class GatewayEndpoints {
   private final EngineApi api;
   private final EngineNetworks networks;
   private final MadeNetworks made;
+  private final GatewayMasks masks;
 
   GatewayEndpoints(EngineApi api, EngineNetworks networks, MadeNetworks made) {
     this.api = api;
     this.networks = networks;
     this.made = made;
+    this.masks = new GatewayMasks(api);
   }
 
   /** Makes sure that the gateway network for a container of this name exists; returns its name. */
@@ -50,12 +52,18 @@ final class GatewayEndpoints {
   }
 
   /**
-   * The settings of a container's endpoint in the gateway network.
+   * The settings of a task's endpoint in the gateway network.
    *
    * @param device the name of its interface, where the engine lets clients choose it
    */
-  ObjectNode endpoint(String device, int priority) {
+  ObjectNode endpointOfTask(String name, String hostname, String device, int priority) {
+    masks.expect(name, hostname);
+    return endpoint(device, priority);
+  }
+
+  private ObjectNode endpoint(String device, int priority) {
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
+    masks.put(endpoint);
     ObjectNode options = endpoint.putObject("DriverOpts").put(TaskLabels.GATEWAY_ENDPOINT, "true");
     if (networks.isRecent()) {
       endpoint.put("GwPriority", priority);
@@ -79,7 +87,7 @@ final class GatewayEndpoints {
     boolean ours = container.at("/Config/Labels").has(TaskLabels.RESOLVER);
     for (Map.Entry<String, JsonNode> each :
         container.at("/NetworkSettings/Networks").properties()) {
-      if (each.getValue().path("DriverOpts").has(TaskLabels.GATEWAY_ENDPOINT)) {
+      if (isOne(each.getValue())) {
         gateway = each.getKey();
       } else {
         int priority = each.getValue().path("GwPriority").asInt();
@@ -93,14 +101,54 @@ final class GatewayEndpoints {
     // A task may need the gateway network for its published ports.
     boolean task = container.at("/Config/Labels").has(TaskLabels.TASK_ID);
     if (priority.isPresent() && gateway.isEmpty()) {
+      masks.note(container);
       networks.connect(
           ensureFor(container.path("Name").asText().replaceFirst("^/", "")),
           id,
-          endpoint(PLAIN_DEVICE, priority.getAsInt()));
+          endpoint(PLAIN_DEVICE, WayOut.behindOverlays(priority.getAsInt(), ways)));
     } else if (priority.isEmpty() && !gateway.isEmpty() && !task) {
       networks.disconnect(gateway, id);
     }
     return ours || !gateway.isEmpty();
+  }
+
+  /** Whether an endpoint that the engine describes is one of these. */
+  static boolean isOne(JsonNode endpoint) {
+    return endpoint.path("DriverOpts").has(TaskLabels.GATEWAY_ENDPOINT);
+  }
+
+  /** See {@link io.skep.agent.engine.NetworkEngine#beforeStart}. */
+  void beforeStart(String container) {
+    String path = "/containers/" + QueryString.encode(container) + "/json";
+    if (api.find(path).filter(GatewayEndpoints::waitsWithOne).isPresent()) {
+      made.alone(() -> api.find(path).filter(GatewayEndpoints::waitsWithOne).map(this::renewMasks));
+    }
+  }
+
+  private static boolean waitsWithOne(JsonNode container) {
+    return !container.at("/State/Running").asBoolean()
+        && container
+            .at("/NetworkSettings/Networks")
+            .valueStream()
+            .anyMatch(GatewayEndpoints::isOne);
+  }
+
+  /** The engine cannot change the links of an endpoint. Returns whether it was made anew. */
+  private boolean renewMasks(JsonNode container) {
+    masks.note(container);
+    String id = container.path("Id").asText();
+    for (Map.Entry<String, JsonNode> each :
+        container.at("/NetworkSettings/Networks").properties()) {
+      if (isOne(each.getValue()) && masks.isOutdated(each.getValue())) {
+        ObjectNode endpoint =
+            each.getValue().<ObjectNode>deepCopy().retain("DriverOpts", "GwPriority");
+        masks.put(endpoint);
+        networks.disconnect(each.getKey(), id);
+        networks.connect(each.getKey(), id, endpoint);
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Takes plain containers out of the networks of the swarm, and out of the gateway network. */

@@ -64,6 +64,9 @@ final class NetworkedReader {
   static Details details(JsonNode json) {
     Map<String, String> links = new TreeMap<>();
     for (Map.Entry<String, JsonNode> network : json.at(NETWORKS).properties()) {
+      if (GatewayEndpoints.isOne(network.getValue())) {
+        continue; // Its links are masks.
+      }
       for (JsonNode link : network.getValue().path("Links")) {
         // NAME, NAME:ALIAS, or /NAME:/CONTAINER/ALIAS
         String text = link.asText().replaceFirst("^/", "");

@@ -38,6 +38,14 @@ record WayOut(Kind kind, int priority) {
         : OptionalInt.empty();
   }
 
+  /**
+   * Lowers a {@link #gatewayPriority} where that changes no route. The engine's resolver tries
+   * networks in the same order, and should try the gateway network last.
+   */
+  static int behindOverlays(int priority, List<WayOut> ways) {
+    return priority == 0 && highest(ways, Kind.OWN).isEmpty() ? -1 : priority;
+  }
+
   private static OptionalInt highest(List<WayOut> ways, Kind kind) {
     return ways.stream().filter(way -> way.kind() == kind).mapToInt(WayOut::priority).max();
   }

@@ -45,6 +45,12 @@ public interface NetworkEngine {
    */
   boolean alignGateway(String container);
 
+  /**
+   * Tells a container's endpoint in the gateway network of the containers that have come since it
+   * was connected. Does nothing if it has none, runs, or is gone.
+   */
+  void beforeStart(String container);
+
   /** A container on the engine. */
   record Listed(String id, String name, boolean running) {}
 

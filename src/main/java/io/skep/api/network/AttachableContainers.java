@@ -12,6 +12,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
+import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.MadeNetwork;
@@ -50,6 +51,18 @@ public final class AttachableContainers {
     this.local = new LocalNetworks(engineProxy);
     this.lifecycle = lifecycle;
     this.gate = new Gate(lifecycle);
+  }
+
+  /** Adds the route that starts a container. */
+  public void addTo(Router.Builder routes) {
+    routes.post(
+        "/containers/{id}/start",
+        request ->
+            lifecycle
+                .attachments()
+                .map(ours -> ours.starting(request.variable("id")))
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenCompose(prepared -> local.answer(request)));
   }
 
   /** Wraps the handler of {@code POST /containers/create}. */

@@ -29,8 +29,8 @@ public final class EngineClient {
   /** Timeout for a complete response that is not streamed. */
   private static final long DEADLINE_SECONDS = 60;
 
-  /** The same where the engine adds up the sizes of files. */
-  private static final long SIZES_SECONDS = 600;
+  /** The same where the engine adds up the sizes of files, or mounts a container's volumes. */
+  private static final long SLOW_SECONDS = 600;
 
   /** In bytes; no worker may fill the memory of a manager. */
   private static final int LARGEST_CALL = 4 << 20;
@@ -73,7 +73,8 @@ public final class EngineClient {
         answer,
         () -> {
           Duplex engine = open();
-          long limit = path.contains("size=") ? SIZES_SECONDS : DEADLINE_SECONDS;
+          long limit =
+              path.contains("size=") || path.contains("/start") ? SLOW_SECONDS : DEADLINE_SECONDS;
           CompletionStage<Answer> bounded = answer.orTimeout(limit, TimeUnit.SECONDS);
           bounded.whenComplete((done, failure) -> engine.close());
           answer.complete(exchange(engine, method, path, headers, body, Integer.MAX_VALUE));

@@ -37,6 +37,9 @@ public interface ContainerAttachments {
    */
   CompletionStage<Void> rewired(String container);
 
+  /** Prepares the networks of any container for its start. */
+  CompletionStage<Void> starting(String container);
+
   /** Gives the address back. Does nothing if the container has none in this network. */
   CompletionStage<Void> detach(String container, String networkId);
 }

@@ -113,6 +113,18 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
         .thenAccept(done -> {});
   }
 
+  @Override
+  public CompletionStage<Void> starting(String container) {
+    return async(
+            () -> {
+              if (engine instanceof NetworkEngine here) {
+                here.beforeStart(container);
+              }
+              return true;
+            })
+        .thenAccept(done -> {});
+  }
+
   /** The change has been made, so a client must not take it for failed. */
   private void settle(String container) {
     try {

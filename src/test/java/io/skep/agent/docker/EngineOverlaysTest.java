@@ -131,6 +131,28 @@ final class EngineOverlaysTest {
     assertThat(docker("network ls -q -f type=custom")).isEmpty();
   }
 
+  /** No node answers first here, as in a container's first moment. */
+  @Test
+  void theEngineGivesNoAddressInTheGatewayNetworkForAName() throws IOException {
+    task("early", web, 5, true);
+    engine.start(task("peer", web, 6, false));
+    OverlayNetwork other = overlay("other", 2, false);
+    engine.ensure(other);
+    docker("create --name plain --hostname Broker --network other --ip 10.0.2.7 busybox sleep 1d");
+    engine.alignGateway("plain");
+    engine.start("plain");
+
+    engine.beforeStart("early");
+    engine.start("early");
+
+    String ask = "for name in %s; do nslookup -timeout=1 -type=a $name.; done; :";
+    assertThat(inside("early", ask.formatted("peer"))).contains("10.0.1.6");
+    assertThat(inside("early", ask.formatted("peer plain broker Broker")))
+        .doesNotContain("Address: 172.");
+    assertThat(inside("early", "ip route")).contains("default via 172.");
+    assertThat(engine.networked()).allSatisfy(each -> assertThat(each.links()).isEmpty());
+  }
+
   @Test
   void anInternalNetworkHasAWayOutOnlyForPublishedPorts() throws IOException {
     OverlayNetwork closed = overlay("closed", 2, true);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,5 +31,14 @@ final class WayOutTest {
             .toList();
     assertThat(WayOut.gatewayPriority(ways))
         .isEqualTo(wanted == null ? OptionalInt.empty() : OptionalInt.of(wanted));
+  }
+
+  @Test
+  void itComesBehindOverlaysOnlyWhereNoOtherNetworkHasADefaultRoute() {
+    WayOut overlay = new WayOut(WayOut.Kind.GATEWAY, 0);
+    assertThat(WayOut.behindOverlays(0, List.of(overlay))).isEqualTo(-1);
+    assertThat(WayOut.behindOverlays(0, List.of(overlay, new WayOut(WayOut.Kind.OWN, -1))))
+        .isZero();
+    assertThat(WayOut.behindOverlays(1, List.of(new WayOut(WayOut.Kind.GATEWAY, 1)))).isOne();
   }
 }

@@ -1,0 +1,138 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.OverlayNames;
+import io.skep.agent.engine.TaskLabels;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the engine's resolver from answering with addresses in the gateway network. It knows the
+ * name, short id and host name of every container there, whatever their overlays, and prefers that
+ * network to internal ones. It skips a network for a name that is a link of the asking endpoint, so
+ * each container gets links that lead nowhere. They serve until the node answers first.
+ *
+ * <p>Called within {@link MadeNetworks#alone}.
+ */
+final class GatewayMasks {
+  private static final String NOWHERE = "skep-masked:";
+  private static final Pattern NAME = Pattern.compile("[\\w.-]+");
+
+  /** How long the list of containers counts. Those that this node connects are added at once. */
+  private static final Duration FRESH = Duration.ofSeconds(2);
+
+  /** Few programs know such names when they start, and each makes all later containers larger. */
+  private static final int MOST_GENERATED = 200;
+
+  private static final String MEMBERS =
+      "{\"network\":[\"" + OverlayNames.GATEWAY_BRIDGE + "\",\"" + OverlayJson.MESH_NAME + "\"]}";
+
+  /**
+   * A container in the gateway network.
+   *
+   * @param id empty before it has been created
+   */
+  private record Member(String name, String id, String hostname, boolean task) {
+    String shortId() {
+      return id.substring(0, Math.min(12, id.length()));
+    }
+
+    Stream<String> chosen() {
+      return Stream.of(task ? "" : name, hostname.equals(shortId()) ? "" : hostname);
+    }
+
+    Stream<String> generated() {
+      return Stream.of(task ? name : "", shortId());
+    }
+  }
+
+  private final EngineApi api;
+
+  /** By name, the newest first. */
+  private SequencedMap<String, Member> members = new LinkedHashMap<>();
+
+  private long listed = System.nanoTime() - FRESH.toNanos();
+
+  GatewayMasks(EngineApi api) {
+    this.api = api;
+  }
+
+  /** Takes note of a task whose container is about to be created. */
+  void expect(String name, String hostname) {
+    refresh();
+    members.putFirst(name, new Member(name, "", hostname, true));
+  }
+
+  /** Takes note of a container, as the engine describes it alone. */
+  void note(JsonNode container) {
+    refresh();
+    Member member = inspected(container);
+    members.putFirst(member.name(), member);
+  }
+
+  private static Member inspected(JsonNode container) {
+    return new Member(
+        container.path("Name").asText().replaceFirst("^/", ""),
+        container.path("Id").asText(),
+        container.at("/Config/Hostname").asText(),
+        container.at("/Config/Labels").has(TaskLabels.TASK_ID));
+  }
+
+  private void refresh() {
+    if (System.nanoTime() - listed < FRESH.toNanos()) {
+      return;
+    }
+    SequencedMap<String, Member> now = new LinkedHashMap<>();
+    for (JsonNode each :
+        api.get("/containers/json", QueryString.of("all", 1).and("filters", MEMBERS))) {
+      if (!EngineNetworks.isEndedTask(each)) {
+        NetworkEngine.Listed container = ContainerReader.named(each);
+        Optional.ofNullable(members.get(container.name()))
+            .filter(known -> known.id().equals(container.id()))
+            .or(
+                () ->
+                    api.find("/containers/" + container.id() + "/json")
+                        .map(GatewayMasks::inspected))
+            .ifPresent(member -> now.put(member.name(), member));
+      }
+    }
+    members = now;
+    listed = System.nanoTime();
+  }
+
+  /** Gives the settings of an endpoint the links for all containers that are known. */
+  void put(ObjectNode endpoint) {
+    Stream<String> generated = members.values().stream().flatMap(Member::generated);
+    links(Stream.concat(chosen(), generated.limit(MOST_GENERATED)))
+        .forEach(endpoint.putArray("Links")::add);
+  }
+
+  /** Whether an endpoint lacks a link for a name that a user has chosen. */
+  boolean isOutdated(JsonNode endpoint) {
+    Set<String> has =
+        endpoint.path("Links").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+    return !links(chosen()).allMatch(has::contains);
+  }
+
+  private Stream<String> chosen() {
+    return members.values().stream().flatMap(Member::chosen);
+  }
+
+  /** The engine minds the case of a link, but not that of a name. */
+  private static Stream<String> links(Stream<String> names) {
+    return names
+        .filter(name -> NAME.matcher(name).matches())
+        .flatMap(name -> Stream.of(name, name.toLowerCase(Locale.ROOT)))
+        .distinct()
+        .map(name -> NOWHERE + name);
+  }
+}
