@@ -229,6 +229,34 @@ final class OffTheHostTest {
     }
   }
 
+  /** The engine knows all of these containers in the gateway network. */
+  @Test
+  void namesLeadOnlyIntoAContainersOwnNetworks() {
+    docker(0, "network create -d overlay --attachable --subnet 10.9.1.0/24 other");
+    docker(1, "network create --internal --subnet 10.9.2.0/24 local");
+    String idle = " --stop-signal KILL busybox sleep 999";
+    String first = " busybox nslookup -timeout=1 -type=a ";
+    try {
+      docker(1, "run -d --name app --network back" + idle);
+      docker(1, "network connect local app");
+      docker(1, "create --name job --network back" + first + "peer.");
+      docker(1, "run -d --name store --network local --network-alias db --ip 10.9.2.5" + idle);
+      docker(1, "run -d --name peer --network back --ip 10.202.0.150" + idle);
+      docker(1, "run -d --name stranger --hostname db --network other" + idle);
+
+      assertThat(docker(1, "start -a job")).contains("10.202.0.150");
+      assertThat(docker(1, "run --rm --network back" + first + "peer.")).contains("10.202.0.150");
+      eventually(
+          () -> {
+            assertThat(in("app", "nslookup -type=a db.")).contains("Address: 10.9.2.5");
+            assertThat(in("app", "nslookup -timeout=1 -type=a stranger.")).doesNotContain("Name:");
+          });
+    } finally {
+      swarm.docker(1).run("rm", "-f", "app", "job", "store", "peer", "stranger");
+      docker(1, "network rm local");
+    }
+  }
+
   @Test
   void aRemovedNetworkOfPlainContainersIsGone() {
     docker(0, "network create -d overlay --attachable gone");

@@ -50,13 +50,19 @@ final class NamesLikeSwarmTest {
         .isEmpty();
     assertThat(skep.keySet())
         .as("questions whose answer depends on the node")
+        .filteredOn(asked -> !asked.matches("dots.* (broker1|id:far\\.1)"))
         .filteredOn(
             asked -> !skep.get(asked).equals(skep.get(asked.replaceFirst("^(\\S+)0 ", "$11 "))))
         .isEmpty();
   }
 
   private static boolean isAlike(String question, String swarm, String skep) {
+    // With ndots the engine says that any name without a dot has no address. Skep asks outside for
+    // those of the gateway network.
+    boolean unknown =
+        question.startsWith("dots") && swarm.equals("NOERROR") && skep.equals("NXDOMAIN");
     return swarm.replace("id:unnamed", "unnamed").equals(skep)
+        || (unknown && question.matches(".* (broker1|id:far\\.1)"))
         || (swarm.matches("NXDOMAIN|NOERROR") && ONLY_SKEP.stream().anyMatch(question::matches));
   }
 

@@ -29,6 +29,7 @@ final class NetworkedReader {
   /** The names of the engine's own internal networks. */
   private final Set<String> closed = new HashSet<>();
 
+  private final Set<String> overlays = new HashSet<>();
   private final Set<String> gateways = new HashSet<>();
   private final boolean ipv6;
 
@@ -47,6 +48,9 @@ final class NetworkedReader {
       } else if (network.path("Internal").asBoolean()) {
         closed.add(EngineNetworks.name(network));
       }
+      if (OverlayJson.isOverlay(network)) {
+        overlays.add(EngineNetworks.name(network));
+      }
       gateways.addAll(NodeResolver.oldAddresses(network));
     }
   }
@@ -55,16 +59,20 @@ final class NetworkedReader {
    * What the list of containers does not tell about one; see {@link NetworkedContainer}.
    *
    * @param dns the name servers that the engine has for it
+   * @param gateway the network that this node has connected it to as its way out; empty for none
    */
-  record Details(long pid, Map<String, String> links, List<String> dns) {
-    static final Details GONE = new Details(0, Map.of(), List.of());
+  record Details(
+      long pid, Map<String, String> links, List<String> dns, String hostname, String gateway) {
+    static final Details GONE = new Details(0, Map.of(), List.of(), "", "");
   }
 
   /** Parses the response of {@code /containers/ID/json}. */
   static Details details(JsonNode json) {
     Map<String, String> links = new TreeMap<>();
+    String gateway = "";
     for (Map.Entry<String, JsonNode> network : json.at(NETWORKS).properties()) {
       if (GatewayEndpoints.isOne(network.getValue())) {
+        gateway = network.getKey();
         continue; // Its links are masks.
       }
       for (JsonNode link : network.getValue().path("Links")) {
@@ -80,7 +88,9 @@ final class NetworkedReader {
     return new Details(
         json.at("/State/Pid").asLong(),
         links,
-        json.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList());
+        json.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList(),
+        json.at("/Config/Hostname").asText(),
+        gateway);
   }
 
   /** Whether an element of {@code /containers/json} is worth reading with its details. */
@@ -142,6 +152,25 @@ final class NetworkedReader {
             labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER),
             NodeResolver.usersServers(labels),
             details.links(),
-            resolver));
+            resolver,
+            details.gateway().isEmpty() ? List.of() : gatewayNames(json, details),
+            details.gateway().isEmpty() ? List.of() : localNetworks(json, details)));
+  }
+
+  private static List<String> gatewayNames(JsonNode json, Details details) {
+    NetworkEngine.Listed container = ContainerReader.named(json);
+    return Stream.of(
+            container.name(), container.id().replaceFirst("(.{12}).*", "$1"), details.hostname())
+        .distinct()
+        .flatMap(name -> Stream.of(name, name + "." + details.gateway()))
+        .toList();
+  }
+
+  private List<String> localNetworks(JsonNode json, Details details) {
+    return json.at(NETWORKS)
+        .propertyStream()
+        .map(Map.Entry::getKey)
+        .filter(name -> !name.equals(details.gateway()) && !overlays.contains(name))
+        .toList();
   }
 }

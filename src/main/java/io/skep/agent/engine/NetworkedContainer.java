@@ -18,6 +18,9 @@ import java.util.Set;
  * @param nameservers those that its user asked for; empty for the host's
  * @param links the names that its {@code --link} options stand for, by their aliases in lower case
  * @param resolver the address at which it was created to ask this node for names; empty for none
+ * @param gatewayNames those by which the engine knows it in the gateway network; empty outside
+ * @param localNetworks the names of its networks that are no overlays, if it is in the gateway
+ *     network
  */
 public record NetworkedContainer(
     String id,
@@ -31,7 +34,9 @@ public record NetworkedContainer(
     boolean resolved,
     List<String> nameservers,
     Map<String, String> links,
-    String resolver) {
+    String resolver,
+    List<String> gatewayNames,
+    List<String> localNetworks) {
   /** Copies the collections. */
   public NetworkedContainer {
     addresses = Map.copyOf(addresses);
@@ -40,11 +45,26 @@ public record NetworkedContainer(
     all = Set.copyOf(all);
     nameservers = List.copyOf(nameservers);
     links = Map.copyOf(links);
+    gatewayNames = List.copyOf(gatewayNames);
+    localNetworks = List.copyOf(localNetworks);
   }
 
   /** Returns the container with another {@link #resolver}. */
   public NetworkedContainer withResolver(String other) {
     return new NetworkedContainer(
-        id, name, task, pid, addresses, addresses6, macs, all, resolved, nameservers, links, other);
+        id,
+        name,
+        task,
+        pid,
+        addresses,
+        addresses6,
+        macs,
+        all,
+        resolved,
+        nameservers,
+        links,
+        other,
+        gatewayNames,
+        localNetworks);
   }
 }

@@ -21,8 +21,9 @@ import org.xbill.DNS.Rcode;
  * <p>The engine knows the host names of its own node's containers, and would answer with these
  * alone where tasks on other nodes or a service have the same name. With the option {@code ndots}
  * it passes on no name without a dot. So the swarm's names are answered here. The rest goes to the
- * engine, which knows its local networks and asks the {@link NameServer} for all else. If the
- * container has lost the network in which it did so, a second port here takes those questions.
+ * engine, which knows its local networks and asks the {@link NameServer} for all else, but for the
+ * {@link GatewayNames}. If the container has lost the network in which it did so, a second port
+ * here takes those questions.
  */
 final class InnerResolver implements Closeable {
   private static final String ENGINE = "127.0.0.11";
@@ -49,7 +50,10 @@ final class InnerResolver implements Closeable {
   /** The engine tries three servers for 4 s each. */
   private static final int ENGINE_MILLIS = 12_000;
 
-  private record Known(NameTable names, NetworkedContainer container) {}
+  /** How long the engine may take for a name of its own networks. */
+  private static final int LOCAL_MILLIS = 1_000;
+
+  private record Known(NameTable names, NetworkedContainer container, GatewayNames hidden) {}
 
   private final Semaphore passing;
   private final NameServerPorts ports;
@@ -63,11 +67,16 @@ final class InnerResolver implements Closeable {
    * @param passing limits the questions that wait for the engine
    * @throws IOException if the container has ended, or uses the port itself
    */
-  InnerResolver(NameTable names, NetworkedContainer container, Executor threads, Semaphore passing)
+  InnerResolver(
+      NameTable names,
+      NetworkedContainer container,
+      GatewayNames hidden,
+      Executor threads,
+      Semaphore passing)
       throws IOException {
     this.passing = passing;
     this.threads = threads;
-    this.known = new Known(names, container);
+    this.known = new Known(names, container, hidden);
     InetSocketAddress at = new InetSocketAddress(ENGINE, PORT);
     this.ports =
         ContainerSockets.open(
@@ -108,8 +117,8 @@ final class InnerResolver implements Closeable {
     return OutsideNames.answer(new Message(query), query, now.container(), now.names(), overTcp);
   }
 
-  void know(NameTable names, NetworkedContainer container) {
-    known = new Known(names, container);
+  void know(NameTable names, NetworkedContainer container, GatewayNames hidden) {
+    known = new Known(names, container, hidden);
   }
 
   private byte[] answer(byte[] query, boolean overTcp) throws IOException, InterruptedException {
@@ -127,6 +136,9 @@ final class InnerResolver implements Closeable {
     }
     passing.acquire();
     try {
+      if (now.hidden().hide(asked, now.container())) {
+        return pastGatewayNetwork(asked, query, now, overTcp);
+      }
       long pid = now.container().pid();
       byte[] answer = ask(pid, PASSED_ON, ENGINE, query, overTcp, ENGINE_MILLIS);
       List<String> servers = now.container().nameservers();
@@ -140,6 +152,28 @@ final class InnerResolver implements Closeable {
     } finally {
       passing.release();
     }
+  }
+
+  /** Does what the engine would if the gateway network had no names. */
+  private static byte[] pastGatewayNetwork(
+      Message asked, byte[] query, Known now, boolean overTcp) {
+    NetworkedContainer client = now.container();
+    Optional<byte[]> local =
+        GatewayNames.inLocalNetworks(
+            asked,
+            client,
+            other -> ask(client.pid(), PASSED_ON, ENGINE, other, overTcp, LOCAL_MILLIS));
+    if (local.isPresent()) {
+      return local.get();
+    }
+    for (String server : client.nameservers()) {
+      try {
+        return ask(client.pid(), "", server, query, overTcp, Upstream.LIMIT_MILLIS);
+      } catch (IOException e) {
+        // The next may answer.
+      }
+    }
+    return OutsideNames.answer(asked, query, client, now.names(), overTcp);
   }
 
   /** Asks a server from inside the container; {@code own} is empty for any address. */

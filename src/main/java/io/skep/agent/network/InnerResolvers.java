@@ -34,13 +34,14 @@ final class InnerResolvers implements Closeable {
   Map<Long, List<String>> open(
       NameTable names, List<NetworkedContainer> containers, Set<String> onHost) {
     Map<Long, List<String>> rules = new HashMap<>();
+    GatewayNames hidden = GatewayNames.of(containers);
     clients(names, containers)
         .forEach(
             (pid, container) -> {
               try {
                 InnerResolver resolver = byPid.get(pid);
                 if (resolver == null) {
-                  resolver = new InnerResolver(names, container, THREADS, passing);
+                  resolver = new InnerResolver(names, container, hidden, THREADS, passing);
                   byPid.put(pid, resolver);
                 }
                 boolean stray = hasResolver(container) && !names.serves(container, onHost);
@@ -63,12 +64,13 @@ final class InnerResolvers implements Closeable {
   /** Replaces what they know, and closes those of other containers. */
   void know(NameTable names, List<NetworkedContainer> containers) throws IOException {
     Map<Long, NetworkedContainer> clients = clients(names, containers);
+    GatewayNames hidden = GatewayNames.of(containers);
     for (Map.Entry<Long, InnerResolver> each : byPid.entrySet()) {
       NetworkedContainer container = clients.get(each.getKey());
       if (container == null) {
         each.getValue().close();
       } else {
-        each.getValue().know(names, container);
+        each.getValue().know(names, container, hidden);
       }
     }
     byPid.keySet().retainAll(clients.keySet());

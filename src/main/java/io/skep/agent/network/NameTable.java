@@ -87,7 +87,9 @@ final class NameTable {
                   true,
                   List.of(),
                   Map.of(),
-                  "");
+                  "",
+                  List.of(),
+                  List.of());
             });
   }
 

@@ -37,7 +37,7 @@ final class NetworkedReaderTest {
                     + "}, 'NetworkSettings': {'Networks': {"
                     + networks
                     + "}}}"),
-            new Details(7, Map.of(), List.of(dns)));
+            new Details(7, Map.of(), List.of(dns), "", ""));
   }
 
   @ParameterizedTest

@@ -114,7 +114,9 @@ final class GatewaysTest {
         true,
         List.of(),
         Map.of(),
-        "");
+        "",
+        List.of(),
+        List.of());
   }
 
   private Socket connect(String address) throws Exception {

@@ -112,7 +112,9 @@ final class KernelSettingsTest {
             true,
             List.of(),
             Map.of(),
-            "");
+            "",
+            List.of(),
+            List.of());
     return WantedNetworks.of(
         new Endpoints(state),
         SELF,

@@ -63,7 +63,9 @@ public final class ManyServicesBench {
               true,
               List.of(),
               Map.of(),
-              ""));
+              "",
+              List.of(),
+              List.of()));
     }
     networks = NodeNetworks.start(new NodeId("n0"), engine());
     networks.listen(done -> inLine.release());

@@ -64,6 +64,8 @@ final class MeshSwarm {
         true,
         List.of(),
         Map.of(),
-        "");
+        "",
+        List.of(),
+        List.of());
   }
 }

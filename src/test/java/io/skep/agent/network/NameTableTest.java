@@ -97,14 +97,16 @@ final class NameTableTest {
             true,
             List.of(),
             Map.of(),
-            "169.254.53.53");
+            "169.254.53.53",
+            List.of(),
+            List.of());
     List<OverlayNetwork> present = List.of(network("back", "10.0.1.0/24"));
     NameRecords records = NameRecords.of(STATE, present, List.of(client), Set.of("169.254.53.53"));
     Path file = folder.resolve("names.json");
     records.write(file);
     assertThat(NameRecords.read(file)).isEqualTo(records);
     // The stand-in of 0.2.0 reads it after a way back, and refuses fields that it does not know.
-    assertThat(file).content().doesNotContain("links", "resolver");
+    assertThat(file).content().doesNotContain("links", "resolver", "gatewayNames", "localNetworks");
     Knowledge read = NameRecords.read(file).knowledge();
     assertThat(read.clients()).containsOnlyKeys("10.0.1.3", "172.17.0.2");
     assertThat(read.names().find(List.of("back"), "tasks.db").getFirst().addresses())

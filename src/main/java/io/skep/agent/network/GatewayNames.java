@@ -1,0 +1,79 @@
+package io.skep.agent.network;
+
+import io.skep.agent.engine.NetworkEngine;
+import io.skep.agent.engine.NetworkedContainer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.ReverseMap;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/**
+ * The names that the engine would answer with addresses in the gateway network. All containers of a
+ * node share that network, whatever their overlays, and cannot reach each other in it.
+ *
+ * @param names in lower case, with the reverse names of the addresses
+ */
+record GatewayNames(Set<String> names) {
+  /** The engine's resolver, as a container asks it. */
+  interface Resolver {
+    byte[] ask(byte[] query) throws IOException;
+  }
+
+  static GatewayNames of(List<NetworkedContainer> containers) {
+    Set<String> names = new HashSet<>();
+    for (NetworkedContainer container : containers) {
+      container.gatewayNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
+      String address = container.addresses().get(NetworkEngine.MESH);
+      if (address != null && !container.gatewayNames().isEmpty()) {
+        names.add(ReverseMap.fromAddress(InetAddress.ofLiteral(address)).toString(true));
+      }
+    }
+    return new GatewayNames(names);
+  }
+
+  /** Whether the engine must not get a container's question as it is. */
+  boolean hide(Message asked, NetworkedContainer client) {
+    Record question = asked.getQuestion();
+    String name =
+        question == null ? "" : question.getName().toString(true).toLowerCase(Locale.ROOT);
+    return !client.gatewayNames().isEmpty()
+        && names.contains(name)
+        && !client.links().containsKey(name);
+  }
+
+  /** Asks for the name in each local network of a container; empty if none has it. */
+  static Optional<byte[]> inLocalNetworks(
+      Message asked, NetworkedContainer client, Resolver engine) {
+    Record question = asked.getQuestion();
+    if (!List.of(Type.A, Type.AAAA, Type.MX).contains(question.getType())) {
+      return Optional.empty();
+    }
+    for (String network : client.localNetworks()) {
+      try {
+        Name full = Name.fromString(question.getName() + network + ".");
+        Message answer =
+            new Message(engine.ask(Message.newQuery(question.withName(full)).toWire()));
+        if (answer.getRcode() == Rcode.NOERROR) {
+          Message own = new Message(NameAnswers.error(asked, Rcode.NOERROR));
+          for (Record each : answer.getSection(Section.ANSWER)) {
+            own.addRecord(each.withName(question.getName()), Section.ANSWER);
+          }
+          return Optional.of(own.toWire());
+        }
+      } catch (IOException e) {
+        // The engine does not know it there, and waits for other servers.
+      }
+    }
+    return Optional.empty();
+  }
+}
