@@ -118,11 +118,23 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
     return async(
             () -> {
               if (engine instanceof NetworkEngine here) {
-                here.beforeStart(container);
+                beforeStart(here, container);
               }
               return true;
             })
         .thenAccept(done -> {});
+  }
+
+  /** If the engine does not answer, the start itself tells the client. */
+  private static void beforeStart(NetworkEngine here, String container) {
+    try {
+      here.beforeStart(container);
+    } catch (EngineException e) {
+      if (!e.isTemporary()) {
+        throw e;
+      }
+      LOG.debug("container {} starts with the links that it has", container, e);
+    }
   }
 
   /** The change has been made, so a client must not take it for failed. */
