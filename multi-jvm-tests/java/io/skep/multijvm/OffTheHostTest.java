@@ -258,6 +258,25 @@ final class OffTheHostTest {
   }
 
   @Test
+  void tasksThatStartTogetherKnowEachOthersHostNamesInTheirFirstMoment() {
+    docker(
+        0,
+        "service create -qd --no-resolve-image --name group --replicas 3 --network back"
+            + " --hostname n{{.Task.Slot}} --constraint node.role==worker --stop-signal KILL busybox sleep 999");
+    try {
+      DockerCli engine = swarm.host(1).docker();
+      await().atMost(SOON).until(() -> engine.lines("ps", "-q", "-f", "name=group").size() == 3);
+
+      String links = "{{json .NetworkSettings.Networks.docker_gwbridge.Links}}";
+      assertThat(engine.lines("ps", "-q", "-f", "name=group"))
+          .map(container -> engine.ok("inspect", "-f", links, container))
+          .allSatisfy(each -> assertThat(each).contains(":n1\"", ":n2\"", ":n3\""));
+    } finally {
+      docker(0, "service rm group");
+    }
+  }
+
+  @Test
   void aRemovedNetworkOfPlainContainersIsGone() {
     docker(0, "network create -d overlay --attachable gone");
     docker(0, "run --name brief --network gone busybox true");

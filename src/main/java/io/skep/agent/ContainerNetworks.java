@@ -65,6 +65,12 @@ public interface ContainerNetworks extends AutoCloseable {
   void settle(OverlayAttachment attachment);
 
   /**
+   * Prepares any container of the engine for its start, so that its first questions for names get
+   * the right answers.
+   */
+  void beforeStart(String container);
+
+  /**
    * Waits until a container has answered the requests that it has received, but not longer than the
    * limit. Called before it is stopped, when it gets no new connections any more.
    *

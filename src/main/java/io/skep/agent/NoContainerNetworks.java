@@ -43,6 +43,11 @@ final class NoContainerNetworks implements ContainerNetworks {
   }
 
   @Override
+  public void beforeStart(String container) {
+    // No container has a network of the swarm.
+  }
+
+  @Override
   public void settle(OverlayAttachment attachment) {
     // There is nothing to wait for.
   }

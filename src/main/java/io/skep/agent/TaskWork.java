@@ -7,7 +7,6 @@ import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
-import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.TaskId;
 import io.skep.model.spec.PortConfig;
@@ -161,8 +160,8 @@ final class TaskWork {
           throw EngineException.refused(
               "its secrets and configs were lost when the host restarted");
         }
-        if (connected && engine instanceof NetworkEngine here) {
-          here.beforeStart(task.name());
+        if (connected) {
+          networks.beforeStart(task.name());
         }
         engine.start(task.name());
       } catch (EngineException e) {

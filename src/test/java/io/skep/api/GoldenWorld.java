@@ -154,6 +154,11 @@ final class GoldenWorld implements SwarmLifecycle {
   private static ContainerAttachments attachments(ActiveSwarm swarm) {
     return new ContainerAttachments() {
       @Override
+      public CompletionStage<Void> starting(String container) {
+        return CompletableFuture.completedFuture(null);
+      }
+
+      @Override
       public CompletionStage<Place> attach(
           String container,
           String name,

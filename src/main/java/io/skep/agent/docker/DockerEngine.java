@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -220,8 +221,8 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public void beforeStart(String container) {
-    gateways.beforeStart(container);
+  public void beforeStart(String container, Supplier<List<String>> coming) {
+    gateways.beforeStart(container, coming);
   }
 
   @Override

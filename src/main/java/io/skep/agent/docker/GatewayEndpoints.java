@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Connects containers of overlay networks to the gateway network, and disconnects them. Called
@@ -118,10 +119,14 @@ final class GatewayEndpoints {
   }
 
   /** See {@link io.skep.agent.engine.NetworkEngine#beforeStart}. */
-  void beforeStart(String container) {
+  void beforeStart(String container, Supplier<List<String>> coming) {
     String path = "/containers/" + QueryString.encode(container) + "/json";
     if (api.find(path).filter(GatewayEndpoints::waitsWithOne).isPresent()) {
-      made.alone(() -> api.find(path).filter(GatewayEndpoints::waitsWithOne).map(this::renewMasks));
+      made.alone(
+          () ->
+              api.find(path)
+                  .filter(GatewayEndpoints::waitsWithOne)
+                  .map(found -> renewMasks(found, coming.get())));
     }
   }
 
@@ -134,8 +139,9 @@ final class GatewayEndpoints {
   }
 
   /** The engine cannot change the links of an endpoint. Returns whether it was made anew. */
-  private boolean renewMasks(JsonNode container) {
+  private boolean renewMasks(JsonNode container, List<String> coming) {
     masks.note(container);
+    masks.await(coming);
     String id = container.path("Id").asText();
     for (Map.Entry<String, JsonNode> each :
         container.at("/NetworkSettings/Networks").properties()) {

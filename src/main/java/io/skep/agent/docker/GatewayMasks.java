@@ -7,6 +7,7 @@ import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -60,6 +61,7 @@ final class GatewayMasks {
   /** By name, the newest first. */
   private SequencedMap<String, Member> members = new LinkedHashMap<>();
 
+  private List<String> awaited = List.of();
   private long listed = System.nanoTime() - FRESH.toNanos();
 
   GatewayMasks(EngineApi api) {
@@ -70,6 +72,11 @@ final class GatewayMasks {
   void expect(String name, String hostname) {
     refresh();
     members.putFirst(name, new Member(name, "", hostname, true));
+  }
+
+  /** Replaces the host names of the tasks that this node has got, with or without a container. */
+  void await(List<String> hostnames) {
+    awaited = List.copyOf(hostnames);
   }
 
   /** Takes note of a container, as the engine describes it alone. */
@@ -123,15 +130,16 @@ final class GatewayMasks {
     return !links(chosen()).allMatch(has::contains);
   }
 
+  /** The engine minds the case of a link, but not that of a name. */
   private Stream<String> chosen() {
-    return members.values().stream().flatMap(Member::chosen);
+    return Stream.concat(members.values().stream().flatMap(Member::chosen), awaited.stream())
+        .flatMap(
+            name -> Stream.of(name, name.toLowerCase(Locale.ROOT), name.toUpperCase(Locale.ROOT)));
   }
 
-  /** The engine minds the case of a link, but not that of a name. */
   private static Stream<String> links(Stream<String> names) {
     return names
         .filter(name -> NAME.matcher(name).matches())
-        .flatMap(name -> Stream.of(name, name.toLowerCase(Locale.ROOT)))
         .distinct()
         .map(name -> NOWHERE + name);
   }

@@ -4,6 +4,7 @@ import io.skep.protocol.OverlayNetwork;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * What the node's networking needs of an engine that runs containers on this host. All methods
@@ -48,8 +49,10 @@ public interface NetworkEngine {
   /**
    * Tells a container's endpoint in the gateway network of the containers that have come since it
    * was connected. Does nothing if it has none, runs, or is gone.
+   *
+   * @param coming the host names of tasks that may start at the same time
    */
-  void beforeStart(String container);
+  void beforeStart(String container, Supplier<List<String>> coming);
 
   /** A container on the engine. */
   record Listed(String id, String name, boolean running) {}

@@ -8,6 +8,7 @@ import io.skep.protocol.OverlayNetwork;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -24,6 +25,7 @@ record NetworkState(
     PMap<String, OverlayNetwork> networks,
     PMap<String, ServiceEndpoint> services,
     PMap<String, TaskEndpoint> tasks) {
+  private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}");
 
   /** The state before the first message. */
   static final NetworkState NONE =
@@ -88,5 +90,14 @@ record NetworkState(
   boolean isReady(TaskEndpoint task) {
     return task.ready()
         && node(task.node()).filter(node -> !node.down() && !node.silent()).isPresent();
+  }
+
+  /** The host names that users have chosen for the tasks of a node. */
+  List<String> hostnamesOn(String node) {
+    return tasks.values().stream()
+        .filter(task -> task.node().equals(node) && !task.service().isEmpty())
+        .flatMap(task -> task.aliases().stream())
+        .filter(alias -> !SHORT_ID.matcher(alias).matches())
+        .toList();
   }
 }

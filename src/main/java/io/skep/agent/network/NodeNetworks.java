@@ -127,6 +127,11 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
+  public void beforeStart(String container) {
+    engine.beforeStart(container, () -> rounds.state().hostnamesOn(self.value()));
+  }
+
+  @Override
   public void drain(String task, long pid, Duration limit) {
     try {
       Drain.run(rounds::state, task, pid, limit);

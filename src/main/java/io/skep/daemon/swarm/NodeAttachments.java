@@ -117,18 +117,16 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
   public CompletionStage<Void> starting(String container) {
     return async(
             () -> {
-              if (engine instanceof NetworkEngine here) {
-                beforeStart(here, container);
-              }
+              beforeStart(container);
               return true;
             })
         .thenAccept(done -> {});
   }
 
   /** If the engine does not answer, the start itself tells the client. */
-  private static void beforeStart(NetworkEngine here, String container) {
+  private void beforeStart(String container) {
     try {
-      here.beforeStart(container);
+      networks.beforeStart(container);
     } catch (EngineException e) {
       if (!e.isTemporary()) {
         throw e;

@@ -142,12 +142,13 @@ final class EngineOverlaysTest {
     engine.alignGateway("plain");
     engine.start("plain");
 
-    engine.beforeStart("early");
+    engine.beforeStart("early", () -> List.of("later"));
     engine.start("early");
+    engine.start(task("later", other, 8, false));
 
     String ask = "for name in %s; do nslookup -timeout=1 -type=a $name.; done; :";
     assertThat(inside("early", ask.formatted("peer"))).contains("10.0.1.6");
-    assertThat(inside("early", ask.formatted("peer plain broker Broker")))
+    assertThat(inside("early", ask.formatted("peer plain broker Broker BROKER later")))
         .doesNotContain("Address: 172.");
     assertThat(inside("early", "ip route")).contains("default via 172.");
     assertThat(engine.networked()).allSatisfy(each -> assertThat(each.links()).isEmpty());
