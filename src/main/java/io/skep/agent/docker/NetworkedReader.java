@@ -111,7 +111,9 @@ final class NetworkedReader {
   Optional<NetworkedContainer> read(JsonNode json, Details details) {
     JsonNode labels = json.path("Labels");
     String resolver = NodeResolver.of(labels, details.dns(), gateways);
-    if (details.pid() == 0 || (resolver.isEmpty() && !isMember(json))) {
+    // The details may be those of its next run already, while it is listed without addresses.
+    boolean restarting = json.path("State").asText().equals("restarting");
+    if (details.pid() == 0 || restarting || (resolver.isEmpty() && !isMember(json))) {
       return Optional.empty();
     }
     Map<String, String> addresses = new TreeMap<>();

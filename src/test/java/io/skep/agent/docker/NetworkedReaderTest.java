@@ -71,4 +71,15 @@ final class NetworkedReaderTest {
     assertThat(both.addresses()).isEqualTo(Map.of("mesh", "172.19.0.2"));
     assertThat(both.addresses6()).isEqualTo(Map.of("mesh", "fd00::2"));
   }
+
+  /** As a container without networks, it was answered SERVFAIL until the next list. */
+  @Test
+  void aContainerThatIsListedAsRestartingDoesNotCountThoughItHasAProcessAgain() throws IOException {
+    NetworkedReader reader = new NetworkedReader(List.of(), true);
+    Details next = new Details(7, Map.of(), List.of("10.0.1.1"), "", "");
+    String listed = "{'State': '%s', 'Labels': {'io.skep.resolver': '10.0.1.1'}}";
+
+    assertThat(reader.read(json(listed.formatted("restarting")), next)).isEmpty();
+    assertThat(reader.read(json(listed.formatted("running")), next)).isPresent();
+  }
 }
