@@ -24,11 +24,13 @@ final class GatewayAlignment {
    */
   private static final long AGEING = 30L * 24 * 3600 * 100;
 
+  /** The redirects that a gateway drops would use up the rate of its refusals. */
   private static final String ROUTER =
       """
-      sh -c 'cd /proc/sys/net; echo 1 > ipv4/ip_forward
+      sh -c 'cd /proc/sys/net; echo 1 > ipv4/ip_forward; echo 0 > ipv4/icmp_ratelimit
       echo 0 > ipv4/conf/all/rp_filter; echo 0 > ipv4/conf/default/rp_filter
-      [ ! -e ipv6 ] || echo 1 > ipv6/conf/all/forwarding; ip link set lo up'""";
+      [ ! -e ipv6 ] || { echo 1 > ipv6/conf/all/forwarding; echo 0 > ipv6/icmp/ratelimit; }
+      ip link set lo up'""";
 
   private final Links host;
   private final Links inside;

@@ -49,10 +49,13 @@ final class VirtualIps {
       ip daddr vmap @vips
       ip6 daddr vmap @vips6
       }
-      chain unserved {
+      chain reset_unserved {
       ip daddr @idle meta l4proto tcp reject with tcp reset
-      ip daddr @idle reject
       ip6 daddr @idle6 meta l4proto tcp reject with tcp reset
+      }
+      chain unserved {
+      jump reset_unserved
+      ip daddr @idle reject
       ip6 daddr @idle6 reject
       }
       chain choose_forwarded { type nat hook prerouting priority -101;
@@ -60,13 +63,14 @@ final class VirtualIps {
       }
       """;
 
+  /** The gateway refuses datagrams. If the container did, each {@code sendto} would fail. */
   private static final String OF_CONTAINER =
       COMMON
           + """
           chain choose { type nat hook output priority -101;
           jump names
           jump translate
-          jump unserved
+          jump reset_unserved
           }
           chain quiet { type filter hook ingress device "lo" priority 0;
           %s

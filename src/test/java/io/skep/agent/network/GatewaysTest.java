@@ -14,8 +14,11 @@ import io.skep.protocol.OverlayNetwork;
 import io.skep.testbed.EngineTest;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
@@ -170,6 +173,24 @@ final class GatewaysTest {
       align(containers);
 
       assertThatThrownBy(() -> connect("10.0.1.3")).isInstanceOf(ConnectException.class);
+    }
+  }
+
+  @Test
+  void datagramsToAServiceWithoutTasksFailOnlyOnAConnectedSocket() throws Exception {
+    align(List.of(listed()));
+    InetSocketAddress idle = new InetSocketAddress(InetAddress.ofLiteral("10.0.1.3"), 8125);
+    try (DatagramSocket socket = client.call(DatagramSocket::new)) {
+      socket.send(new DatagramPacket(new byte[1], 1, idle));
+
+      socket.connect(idle);
+      socket.setSoTimeout(30_000);
+      assertThatThrownBy(
+              () -> {
+                socket.send(new DatagramPacket(new byte[1], 1));
+                socket.receive(new DatagramPacket(new byte[1], 1));
+              })
+          .isInstanceOf(PortUnreachableException.class);
     }
   }
 
