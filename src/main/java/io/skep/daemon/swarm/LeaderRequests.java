@@ -26,6 +26,8 @@ record LeaderRequests(ControlClient client) {
   /** How long one manager may take to answer. */
   static final Duration ASKING = Duration.ofSeconds(30);
 
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
   /** Sorts the addresses, starting with the leader's, if the managers know it. */
   List<String> leadersFirst(List<String> managers) throws InterruptedException {
     Set<String> all = new LinkedHashSet<>();
@@ -86,6 +88,26 @@ record LeaderRequests(ControlClient client) {
       }
     }
     throw last;
+  }
+
+  /** One round of asking all managers. */
+  interface Attempt<T> {
+    T make() throws InterruptedException;
+  }
+
+  /** Repeats an attempt that finds no leader, for some time. */
+  static <T> T duringElection(Attempt<T> attempt, Duration limit) throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    while (true) {
+      try {
+        return attempt.make();
+      } catch (ControlException e) {
+        if (e.status() != ForwardedRequest.NOT_HERE || System.nanoTime() - end >= 0) {
+          throw e;
+        }
+        Thread.sleep(PAUSE);
+      }
+    }
   }
 
   private static boolean isFinal(int status) {

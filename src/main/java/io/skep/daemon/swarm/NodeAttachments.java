@@ -16,6 +16,7 @@ import io.skep.daemon.ContainerAttachmentRoute.Observe;
 import io.skep.daemon.ContainerAttachmentRoute.Observed;
 import io.skep.model.ObservedContainer;
 import io.skep.protocol.OverlayAttachment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class NodeAttachments implements ContainerAttachments, ContainerNetworks.PlainContainers {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAttachments.class);
   private static final Executor THREADS = task -> Thread.ofVirtual().name("attachment").start(task);
+
+  /** How long a new container waits for a new leader. */
+  private static final Duration ELECTION = Duration.ofSeconds(10);
 
   private final LeaderRequests requests;
   private final Supplier<SwarmState> state;
@@ -84,7 +88,9 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.P
                 501, "network " + network + " cannot be reached from this node: " + trouble);
           }
           OverlayAttachment attachment =
-              ask(ContainerAttachmentRoute.ATTACH, wanted, OverlayAttachment.class);
+              LeaderRequests.duringElection(
+                  () -> ask(ContainerAttachmentRoute.ATTACH, wanted, OverlayAttachment.class),
+                  ELECTION);
           try {
             Optional<String> obstacle = networks.obstacle(attachment.network());
             if (obstacle.isPresent()) {
