@@ -3,6 +3,7 @@ package io.skep.agent.network;
 import io.skep.agent.network.FirewallProbe.End;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ProtocolFamily;
 import java.net.SocketAddress;
 import java.net.SocketException;
@@ -20,11 +21,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /** One try of some probes in a {@link ProbeHost}: their clients and their servers. */
 final class ProbeConnections implements Closeable {
   private static final int BACKLOG = 1024;
+  private static final int BIND_TRIES = 100;
+  private static final Duration BIND_PAUSE = Duration.ofMillis(20);
 
   private final Function<End, ProbeNamespace> namespaces;
   private final Selector selector = Selector.open();
@@ -73,11 +77,25 @@ final class ProbeConnections implements Closeable {
       return;
     }
     if (probe.protocol().equals("tcp")) {
-      open(at, () -> ServerSocketChannel.open(family(at))).bind(at.socket(at.port()), BACKLOG);
+      ServerSocketChannel server = open(at, () -> ServerSocketChannel.open(family(at)));
+      whenFree(() -> server.bind(at.socket(at.port()), BACKLOG));
     } else {
-      open(at, () -> DatagramChannel.open(family(at)))
-          .bind(at.socket(at.port()))
-          .register(selector, SelectionKey.OP_READ);
+      DatagramChannel server = open(at, () -> DatagramChannel.open(family(at)));
+      whenFree(() -> server.bind(at.socket(at.port()))).register(selector, SelectionKey.OP_READ);
+    }
+  }
+
+  /** A program that is being started holds copies of the last try's sockets for a moment. */
+  static <T> T whenFree(ProbeNamespace.Opening<T> binding) throws IOException {
+    for (int tried = 1; ; tried++) {
+      try {
+        return binding.open();
+      } catch (BindException e) {
+        if (tried == BIND_TRIES) {
+          throw e;
+        }
+        LockSupport.parkNanos(BIND_PAUSE.toNanos());
+      }
     }
   }
 
