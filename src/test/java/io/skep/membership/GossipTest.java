@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
 import io.skep.model.NodeId;
+import io.skep.testbed.FreePorts;
 import io.skep.testdata.TestPki;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -72,7 +73,7 @@ final class GossipTest {
   }
 
   private Gossip start(String node) {
-    return start(pki.worker(node), 0);
+    return start(pki.worker(node), FreePorts.next());
   }
 
   private static Liveness seen(Gossip by, String node) {
