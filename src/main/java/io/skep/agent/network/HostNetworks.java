@@ -1,6 +1,7 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.engine.OverlayNames;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.io.Closeable;
 import java.io.IOException;
@@ -104,6 +105,24 @@ final class HostNetworks implements Closeable {
   /** Whether the kernel tells of changes at present. */
   boolean isTold() {
     return monitor != null && monitor.isListening();
+  }
+
+  /**
+   * Removes the gateways and their rules if the last bridge has gone since the last round. The next
+   * daemon may be of release 0.2.0, whose bridges of the same names those rules would cut off.
+   */
+  void dropUnused() throws InterruptedException, IOException {
+    Gateways last = before == null ? Gateways.NONE : before.gateways();
+    if (last.networks().isEmpty()) {
+      return;
+    }
+    Links host = Links.read(0);
+    if (last.networks().stream()
+        .noneMatch(each -> host.named(OverlayNames.bridge(each.vxlan())).isPresent())) {
+      new Shortcuts().align(Gateways.NONE, Map.of(), false);
+      GatewayAlignment.align(Gateways.NONE, host);
+      GatewayNamespace.end();
+    }
   }
 
   /**

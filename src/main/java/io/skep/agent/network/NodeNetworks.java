@@ -241,12 +241,21 @@ public final class NodeNetworks implements ContainerNetworks {
     try {
       thread.join(NetworkRounds.LIMIT);
       host.close();
+      dropUnused();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
       claim.close();
+    }
+  }
+
+  private void dropUnused() throws InterruptedException {
+    try {
+      host.dropUnused();
+    } catch (RuntimeException | IOException e) {
+      LOG.warn("could not remove the gateways of networks that are gone: {}", e.getMessage());
     }
   }
 }
