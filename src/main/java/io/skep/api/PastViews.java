@@ -4,8 +4,8 @@ import io.skep.api.event.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.AsOf;
+import io.skep.audit.history.EventTimes;
 import io.skep.state.SwarmView;
-import io.skep.state.history.EventTimes;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 

@@ -1,9 +1,9 @@
 package io.skep.cli;
 
 import com.github.dockerjava.transport.DockerHttpClient.Response;
-import io.skep.proof.ExportVerifier;
-import io.skep.proof.ExportVerifier.Verified;
-import io.skep.proof.ForgedException;
+import io.skep.audit.proof.ExportVerifier;
+import io.skep.audit.proof.ExportVerifier.Verified;
+import io.skep.audit.proof.ForgedException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

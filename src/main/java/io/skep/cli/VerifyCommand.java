@@ -1,13 +1,13 @@
 package io.skep.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.proof.Checkpoint;
-import io.skep.proof.ExportVerifier;
-import io.skep.proof.ExportVerifier.Earlier;
-import io.skep.proof.ExportVerifier.Verified;
-import io.skep.proof.ForgedException;
-import io.skep.proof.SignedNote;
-import io.skep.proof.VerifierKey;
+import io.skep.audit.proof.Checkpoint;
+import io.skep.audit.proof.ExportVerifier;
+import io.skep.audit.proof.ExportVerifier.Earlier;
+import io.skep.audit.proof.ExportVerifier.Verified;
+import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.SignedNote;
+import io.skep.audit.proof.VerifierKey;
 import io.skep.text.TextFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.skep.daemon;
 
 import io.skep.api.skep.MetricsSource;
+import io.skep.audit.history.DisplayNames;
 import io.skep.ca.Credentials;
 import io.skep.daemon.manager.ComponentHealth;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.state.SwarmView;
-import io.skep.state.history.DisplayNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

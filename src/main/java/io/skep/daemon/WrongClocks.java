@@ -1,8 +1,8 @@
 package io.skep.daemon;
 
+import io.skep.audit.history.DisplayNames;
 import io.skep.model.NodeId;
 import io.skep.protocol.Frame;
-import io.skep.state.history.DisplayNames;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.skep.whatif;
 
+import io.skep.audit.history.DisplayNames;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
-import io.skep.state.history.DisplayNames;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,16 +1,16 @@
 package io.skep.bench;
 
 import com.typesafe.config.ConfigFactory;
+import io.skep.audit.history.CauseChain;
+import io.skep.audit.history.CauseReport;
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.history.HistoryReader;
 import io.skep.journal.EventLog;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.raft.LongLog;
 import io.skep.model.TaskId;
 import io.skep.state.LiveView;
 import io.skep.state.checkpoint.ViewCheckpoints;
-import io.skep.state.history.CauseChain;
-import io.skep.state.history.CauseReport;
-import io.skep.state.history.EventHistory;
-import io.skep.state.history.HistoryReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

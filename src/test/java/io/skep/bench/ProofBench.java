@@ -1,12 +1,12 @@
 package io.skep.bench;
 
-import io.skep.eventtree.EventTree;
-import io.skep.eventtree.Export;
+import io.skep.audit.eventtree.EventTree;
+import io.skep.audit.eventtree.Export;
+import io.skep.audit.proof.ExportVerifier;
+import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.SignerKey;
 import io.skep.journal.raft.LongLog;
 import io.skep.journal.raft.RaftJournal;
-import io.skep.proof.ExportVerifier;
-import io.skep.proof.ForgedException;
-import io.skep.proof.SignerKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

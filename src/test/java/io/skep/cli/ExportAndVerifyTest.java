@@ -3,9 +3,9 @@ package io.skep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.skep.eventtree.EventTree;
+import io.skep.audit.eventtree.EventTree;
+import io.skep.audit.proof.SignerKey;
 import io.skep.journal.raft.TestJournal;
-import io.skep.proof.SignerKey;
 import io.skep.testbed.SavedAs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.skep.daemon.manager.RetentionSettings;
+import io.skep.audit.retention.RetentionSettings;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.audit.webhook.Receiver;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.SavedAs;
-import io.skep.webhook.Receiver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package io.skep.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.history.DisplayNames;
 import io.skep.model.NodeId;
 import io.skep.protocol.Frame;
 import io.skep.state.SwarmView;
-import io.skep.state.history.DisplayNames;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

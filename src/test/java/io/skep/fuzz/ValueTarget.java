@@ -5,6 +5,7 @@ import static io.skep.fuzz.Laws.requireEqual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skep.access.Rule;
+import io.skep.audit.proof.TilePath;
 import io.skep.ca.JoinToken;
 import io.skep.ca.UnlockKey;
 import io.skep.cli.CommandFailed;
@@ -12,7 +13,6 @@ import io.skep.cli.Since;
 import io.skep.model.spec.GoDuration;
 import io.skep.model.spec.Ipv4Block;
 import io.skep.model.spec.node.GenericResources;
-import io.skep.proof.TilePath;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

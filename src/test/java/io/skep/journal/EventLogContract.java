@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.eventtree.EventTree;
+import io.skep.audit.eventtree.EventTree;
+import io.skep.audit.proof.EventRecord;
+import io.skep.audit.proof.SignerKey;
+import io.skep.audit.proof.TilePath;
 import io.skep.model.EmptiedEvent;
-import io.skep.proof.EventRecord;
-import io.skep.proof.SignerKey;
-import io.skep.proof.TilePath;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;

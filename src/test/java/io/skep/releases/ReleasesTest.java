@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.audit.proof.ExportedEvent;
+import io.skep.audit.proof.ForgedException;
 import io.skep.journal.EventNames;
 import io.skep.journal.TermOpened;
 import io.skep.model.Release;
-import io.skep.proof.ExportedEvent;
-import io.skep.proof.ForgedException;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,8 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.stats.Period;
+import io.skep.audit.stats.ServiceStatistics;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
@@ -15,8 +17,6 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import io.skep.state.history.stats.Period;
-import io.skep.state.history.stats.ServiceStatistics;
 import io.skep.testdata.Seeds;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,6 +2,10 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.history.CauseChain;
+import io.skep.audit.history.CauseReport;
+import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.EventHistory;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.model.NodeId;
@@ -11,10 +15,6 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
-import io.skep.state.history.CauseChain;
-import io.skep.state.history.CauseReport;
-import io.skep.state.history.DisplayNames;
-import io.skep.state.history.EventHistory;
 import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Seeds;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.skep.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.discovery.Discovery;
+import io.skep.membership.discovery.Discovery;
 import io.skep.testbed.SavedAs;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.skep.api.access;
 
-import io.skep.proof.EventRecord;
+import io.skep.audit.proof.EventRecord;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;

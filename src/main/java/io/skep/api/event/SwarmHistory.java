@@ -1,9 +1,9 @@
 package io.skep.api.event;
 
 import io.skep.api.http.ApiRequest;
+import io.skep.audit.history.EventHistory;
 import io.skep.journal.Pages;
 import io.skep.state.LoggedEvent;
-import io.skep.state.history.EventHistory;
 import java.util.List;
 import java.util.stream.Stream;
 

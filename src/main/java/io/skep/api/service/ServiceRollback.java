@@ -7,13 +7,13 @@ import io.skep.api.ObjectLookup.Found;
 import io.skep.api.Versions;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.audit.history.Revision;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.RevertService;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.SwarmView;
-import io.skep.state.history.Revision;
 import java.util.concurrent.CompletionStage;
 
 /** Returns a service to any of its revisions, with the same checks as for an update. */

@@ -1,8 +1,8 @@
 package io.skep.api.skep;
 
 import io.skep.api.http.ApiRequest;
+import io.skep.audit.history.EventHistory;
 import io.skep.state.LiveView;
-import io.skep.state.history.EventHistory;
 import java.util.function.LongSupplier;
 
 /**

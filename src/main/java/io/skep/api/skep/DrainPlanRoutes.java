@@ -12,11 +12,11 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.service.DryRun;
+import io.skep.audit.history.DisplayNames;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.orchestrator.Forecast;
 import io.skep.state.SwarmView;
-import io.skep.state.history.DisplayNames;
 
 /** {@code GET /skep/v1/nodes/{id}/drain-plan}; see {@link Forecast#ofDrain}. */
 record DrainPlanRoutes(Gate gate) {

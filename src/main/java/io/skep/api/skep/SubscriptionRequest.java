@@ -2,11 +2,11 @@ package io.skep.api.skep;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
+import io.skep.audit.history.EventTypes;
+import io.skep.audit.webhook.SigningKey;
 import io.skep.entity.subscription.EventSelection;
 import io.skep.entity.subscription.SubscriptionSpec;
 import io.skep.entity.subscription.SubscriptionSpec.Webhook;
-import io.skep.state.history.EventTypes;
-import io.skep.webhook.SigningKey;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.skep.api.skep;
 
 import io.skep.api.ObjectLookup;
 import io.skep.api.http.ApiException;
+import io.skep.audit.history.DisplayNames;
 import io.skep.diagnosis.TraceEnd;
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.entity.task.Task;
@@ -11,7 +12,6 @@ import io.skep.model.spec.TaskState;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import io.skep.state.history.DisplayNames;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.skep.api.swarm;
 
 import io.skep.api.ErrorResponses;
 import io.skep.api.http.ApiException;
-import io.skep.discovery.Discovery;
+import io.skep.membership.discovery.Discovery;
 import io.skep.model.spec.ApiString;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.swarm.SwarmSpec;

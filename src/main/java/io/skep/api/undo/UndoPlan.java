@@ -2,10 +2,10 @@ package io.skep.api.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.audit.history.SpecDiff;
 import io.skep.model.EntityKind;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
-import io.skep.state.history.SpecDiff;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

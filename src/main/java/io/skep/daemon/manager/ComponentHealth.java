@@ -1,6 +1,7 @@
 package io.skep.daemon.manager;
 
 import io.skep.api.skep.Health;
+import io.skep.audit.history.DisplayNames;
 import io.skep.ca.Credentials;
 import io.skep.ca.Pem;
 import io.skep.ca.control.RenewalPlan;
@@ -10,7 +11,6 @@ import io.skep.diagnosis.health.Troubles;
 import io.skep.entity.node.Node;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.state.SwarmView;
-import io.skep.state.history.DisplayNames;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package io.skep.daemon.manager;
 
 import io.skep.agent.session.AgentLink;
+import io.skep.audit.history.DisplayNames;
 import io.skep.ca.control.ManagerAddress;
 import io.skep.daemon.WrongClocks;
 import io.skep.daemon.swarm.ManagerConnections;
@@ -10,7 +11,6 @@ import io.skep.dispatcher.SessionServer;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.raft.Leadership;
-import io.skep.state.history.DisplayNames;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.Cancellable;

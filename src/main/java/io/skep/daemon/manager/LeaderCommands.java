@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Passes commands to the leader's entities on this node. They fail as unavailable while another
  * node is the leader.
  */
-final class LeaderCommands implements Commands {
+public final class LeaderCommands implements Commands {
   /** Swarm's message when there is no leader. */
   private static final CommandResult NO_LEADER =
       new CommandResult.Unavailable(
@@ -50,7 +50,7 @@ final class LeaderCommands implements Commands {
   }
 
   /** Whether this node is the leader and its entities accept commands. */
-  boolean hasLeader() {
+  public boolean hasLeader() {
     return leader != null;
   }
 

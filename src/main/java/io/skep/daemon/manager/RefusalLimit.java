@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Records refused commands in the log, but repeated ones only once a minute with their number. So a
  * client in a loop cannot fill the disk. Thread-safe.
  */
-final class RefusalLimit implements RefusalLog {
+public final class RefusalLimit implements RefusalLog {
   /** How long equal refusals are counted before their number is recorded. */
   static final Duration PERIOD = Duration.ofMinutes(1);
 
@@ -75,7 +75,7 @@ final class RefusalLimit implements RefusalLog {
   }
 
   /** Records the numbers of repeated refusals, if the period has ended. Called regularly. */
-  synchronized void recordRepeated(Instant now) {
+  public synchronized void recordRepeated(Instant now) {
     if (now.isBefore(begun.plus(PERIOD))) {
       return;
     }

@@ -1,6 +1,7 @@
 package io.skep.daemon.manager;
 
 import io.skep.access.Access;
+import io.skep.audit.history.EventHistory;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlException;
 import io.skep.ca.control.ControlJson;
@@ -9,7 +10,6 @@ import io.skep.ca.control.ControlRoutes;
 import io.skep.journal.EventLog;
 import io.skep.state.LiveView;
 import io.skep.state.checkpoint.ViewDigest;
-import io.skep.state.history.EventHistory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.skep.daemon.manager;
 
+import io.skep.audit.history.HistoryReader;
 import io.skep.diagnosis.health.Elections;
 import io.skep.journal.EventListener;
 import io.skep.journal.EventLog;
@@ -8,7 +9,6 @@ import io.skep.journal.StoredEvent;
 import io.skep.journal.TermOpened;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
-import io.skep.state.history.HistoryReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,6 +1,10 @@
 package io.skep.daemon.swarm;
 
 import com.typesafe.config.Config;
+import io.skep.audit.proof.EventRecord;
+import io.skep.audit.proof.ExportVerifier;
+import io.skep.audit.proof.ExportedEvent;
+import io.skep.audit.proof.ForgedException;
 import io.skep.daemon.StartupException;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EmptiedPayload;
@@ -9,10 +13,6 @@ import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
-import io.skep.proof.EventRecord;
-import io.skep.proof.ExportVerifier;
-import io.skep.proof.ExportedEvent;
-import io.skep.proof.ForgedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

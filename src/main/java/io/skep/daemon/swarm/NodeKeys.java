@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import io.skep.audit.proof.SignerKey;
 import io.skep.ca.CertificateFiles;
 import io.skep.ca.Credentials;
 import io.skep.ca.KeyStoreFile;
@@ -11,7 +12,6 @@ import io.skep.daemon.StartupException;
 import io.skep.daemon.manager.SwarmSecretBox;
 import io.skep.journal.PayloadKey;
 import io.skep.model.Sealed;
-import io.skep.proof.SignerKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

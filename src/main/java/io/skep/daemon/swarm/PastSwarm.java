@@ -1,5 +1,8 @@
 package io.skep.daemon.swarm;
 
+import io.skep.audit.history.EventTimes;
+import io.skep.audit.history.HistoryReader;
+import io.skep.audit.history.LoggedEvents;
 import io.skep.daemon.StartupException;
 import io.skep.entity.cluster.Cluster;
 import io.skep.journal.EmptiedPayload;
@@ -13,9 +16,6 @@ import io.skep.journal.copy.EventSource;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import io.skep.state.history.EventTimes;
-import io.skep.state.history.HistoryReader;
-import io.skep.state.history.LoggedEvents;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package io.skep.journal.copy;
 
+import io.skep.audit.proof.EventRecord;
+import io.skep.audit.proof.Hash;
 import io.skep.journal.EmptiedPayload;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
-import io.skep.proof.EventRecord;
-import io.skep.proof.Hash;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;

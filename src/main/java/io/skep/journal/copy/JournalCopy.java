@@ -1,8 +1,8 @@
 package io.skep.journal.copy;
 
+import io.skep.audit.proof.CompactRange;
+import io.skep.audit.proof.Hash;
 import io.skep.journal.PayloadCipher;
-import io.skep.proof.CompactRange;
-import io.skep.proof.Hash;
 import java.util.List;
 
 /**

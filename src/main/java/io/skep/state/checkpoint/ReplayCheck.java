@@ -1,10 +1,10 @@
 package io.skep.state.checkpoint;
 
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.history.ViewDiff;
 import io.skep.journal.EventLog;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
-import io.skep.state.history.EventHistory;
-import io.skep.state.history.ViewDiff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,10 +3,10 @@ package io.skep.api.skep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.skep.audit.history.EventFilter;
+import io.skep.audit.history.EventHistory;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.model.Cause;
-import io.skep.state.history.EventFilter;
-import io.skep.state.history.EventHistory;
 import io.skep.testdata.MemoryLog;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package io.skep.daemon.manager;
 
+import io.skep.audit.history.HistoryReader;
+import io.skep.audit.retention.HistoryRetention;
+import io.skep.audit.retention.RetentionSettings;
 import io.skep.bench.CrashLoops;
 import io.skep.entity.CommandResult;
 import io.skep.journal.EventLog;
@@ -7,7 +10,6 @@ import io.skep.journal.raft.LongLog;
 import io.skep.journal.raft.RaftJournal;
 import io.skep.model.Recorded;
 import io.skep.state.LiveView;
-import io.skep.state.history.HistoryReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

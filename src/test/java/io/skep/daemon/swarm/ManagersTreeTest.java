@@ -2,12 +2,12 @@ package io.skep.daemon.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.eventtree.SignedTree;
+import io.skep.audit.proof.Checkpoint;
+import io.skep.audit.proof.Hash;
+import io.skep.audit.proof.MerkleProof;
+import io.skep.audit.proof.SignedNote;
 import io.skep.daemon.manager.SessionPeers;
-import io.skep.eventtree.SignedTree;
-import io.skep.proof.Checkpoint;
-import io.skep.proof.Hash;
-import io.skep.proof.MerkleProof;
-import io.skep.proof.SignedNote;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,12 +2,12 @@ package io.skep.daemon.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.proof.SignerKey;
 import io.skep.ca.Credentials;
 import io.skep.ca.NodeCertificate;
 import io.skep.ca.UnlockKey;
 import io.skep.model.Sealed;
 import io.skep.model.spec.node.NodeRole;
-import io.skep.proof.SignerKey;
 import io.skep.testdata.TestPki;
 import java.io.IOException;
 import java.nio.file.Files;

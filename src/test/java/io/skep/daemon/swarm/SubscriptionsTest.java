@@ -3,9 +3,9 @@ package io.skep.daemon.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.audit.webhook.Receiver;
 import io.skep.daemon.manager.SessionPeers;
 import io.skep.entity.subscription.SubscriptionEvent;
-import io.skep.webhook.Receiver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.audit.eventtree.Export;
 import io.skep.daemon.Settings;
 import io.skep.daemon.StartupException;
 import io.skep.daemon.swarm.SwarmRestore.Restored;
-import io.skep.eventtree.Export;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;

@@ -3,7 +3,7 @@ package io.skep.journal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.eventtree.EventTree;
+import io.skep.audit.eventtree.EventTree;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadKey;
 import io.skep.journal.StoredEvent;

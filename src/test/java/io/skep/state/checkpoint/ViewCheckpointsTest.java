@@ -2,6 +2,7 @@ package io.skep.state.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.history.EventHistory;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EventLog;
 import io.skep.journal.PayloadCipher;
@@ -11,7 +12,6 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.RandomWorld;
 import io.skep.state.SwarmView;
 import io.skep.state.checkpoint.ViewCheckpoints.Limits;
-import io.skep.state.history.EventHistory;
 import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Seeds;
 import java.io.IOException;

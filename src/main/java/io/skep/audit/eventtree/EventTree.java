@@ -1,0 +1,231 @@
+package io.skep.audit.eventtree;
+
+import io.skep.audit.proof.Checkpoint;
+import io.skep.audit.proof.CompactRange;
+import io.skep.audit.proof.Hash;
+import io.skep.audit.proof.SignerKey;
+import io.skep.audit.proof.TilePath;
+import io.skep.audit.proof.VerifierKey;
+import io.skep.journal.EventLog;
+import io.skep.journal.StoredEvent;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Merkle tree over the events of this manager's log, which it follows. Thread-safe.
+ *
+ * <p>The hashes are a cache: their directory can be deleted while the daemon is stopped. While it
+ * exists, it binds this manager to the events that it has seen: if the log does not continue them,
+ * no more checkpoints are signed.
+ */
+public final class EventTree implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EventTree.class);
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  /** How long events gather before they are hashed, unless somebody waits for them. */
+  private static final long GATHER_MILLIS = 100;
+
+  private final EventLog log;
+  private final TreeFiles files;
+  private final SignerKey signer;
+  private final EventLog.Subscription subscription;
+  private String trouble = "";
+  private long wanted;
+  private volatile boolean closed;
+
+  private EventTree(EventLog log, TreeFiles files, SignerKey signer) {
+    this.log = log;
+    this.files = files;
+    this.signer = signer;
+    // The last known event is read again, to see that the log still has it.
+    this.subscription = log.subscribe(Math.max(0, files.range().size() - 1), this::follow);
+  }
+
+  /**
+   * Starts to follow the log.
+   *
+   * @param folder for the hashes
+   * @param signer signs the checkpoints; its name is that of the log, the same on all managers
+   */
+  public static EventTree of(EventLog log, Path folder, SignerKey signer) throws IOException {
+    return new EventTree(log, TreeFiles.open(folder), signer);
+  }
+
+  /**
+   * Computes the root over all events that a log has now, without storing anything. Two logs have
+   * the same root if and only if they have the same events, also if their journals differ.
+   */
+  public static Hash rootOf(EventLog log) {
+    CompactRange tree = CompactRange.empty();
+    for (long last = log.lastIndex(); tree.size() < last; ) {
+      int count = (int) Math.min(TilePath.WIDTH, last - tree.size());
+      new LogPages(log).read(tree.size() + 1, count, event -> tree.append(event.leaf()));
+    }
+    return tree.root();
+  }
+
+  private void follow(List<StoredEvent> events) {
+    try {
+      List<Hash> leaves = events.stream().map(EventTree::leaf).toList();
+      long known = files.range().size() - events.getFirst().index() + 1;
+      if (known < 0) {
+        throw new IllegalStateException(
+            "event " + (files.range().size() + 1) + " is not in the log any more");
+      }
+      if (known > 0) {
+        requireSame(events.getFirst().index(), leaves.getFirst());
+      }
+      add(leaves.subList((int) known, leaves.size()));
+      gather();
+    } catch (RuntimeException e) {
+      report(String.valueOf(e.getMessage()));
+      throw e;
+    }
+  }
+
+  /** Pauses, as waking this thread and writing a file for each commit would slow down writes. */
+  private synchronized void gather() {
+    long size = files.range().size();
+    if (!closed && wanted <= size && log.lastIndex() - size < TilePath.WIDTH) {
+      try {
+        TimeUnit.MILLISECONDS.timedWait(this, GATHER_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private static Hash leaf(StoredEvent event) {
+    return LoggedRecord.of(event).leaf();
+  }
+
+  private void requireSame(long index, Hash leaf) {
+    if (!leaf.equals(files.hash(0, index - 1))) {
+      throw new IllegalStateException(
+          "event "
+              + index
+              + " is not the one that this manager had in its log before: the log was"
+              + " changed, or replaced by another");
+    }
+  }
+
+  /** Adds leaves; if the disk is full, as soon as it is not any more. */
+  private void add(List<Hash> leaves) {
+    for (boolean isRetried = false; !closed; isRetried = true) {
+      try {
+        append(leaves);
+        return;
+      } catch (IOException e) {
+        if (!isRetried) {
+          LOG.warn("the tree of events cannot be written, will retry", e);
+        }
+        report(e.toString());
+        LockSupport.parkNanos(this, RETRY_NANOS);
+      }
+    }
+  }
+
+  private synchronized void append(List<Hash> leaves) throws IOException {
+    files.append(leaves);
+    trouble = "";
+    notifyAll();
+  }
+
+  private synchronized void report(String why) {
+    trouble = why;
+    notifyAll();
+  }
+
+  /** Why the tree does not follow the log; empty if it does. */
+  public synchronized Optional<String> trouble() {
+    return Optional.of(trouble).filter(why -> !why.isEmpty());
+  }
+
+  /** The key that signs the checkpoints of this manager. */
+  public VerifierKey key() {
+    return signer.verifier();
+  }
+
+  /**
+   * Waits until the tree has all events that the log has now.
+   *
+   * @throws TreeUnavailableException with the reason if it does not have them in time
+   */
+  public synchronized SignedTree signed(Duration limit) throws InterruptedException {
+    long expected = log.lastIndex();
+    wanted = expected;
+    notifyAll();
+    long deadline = System.nanoTime() + limit.toNanos();
+    while (files.range().size() < expected || !trouble.isEmpty()) {
+      long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+      if (left <= 0 || !trouble.isEmpty()) {
+        throw new TreeUnavailableException(
+            "the tree has %d of %d events%s"
+                .formatted(
+                    files.range().size(), expected, trouble.isEmpty() ? "" : ": " + trouble));
+      }
+      wait(left);
+    }
+    CompactRange range = files.range();
+    if (range.size() > log.lastIndex()) {
+      throw new TreeUnavailableException(
+          "the log ends at event %d, but this manager had %d events before: the end was removed"
+              .formatted(log.lastIndex(), range.size()));
+    }
+    String checkpoint = new Checkpoint(key().name(), range.size(), range.root()).signed(signer);
+    return new SignedTree(range.size(), checkpoint, key(), files, new LogPages(log));
+  }
+
+  /** The hashes of a tile; empty if the tree does not have all of them yet. */
+  public Optional<byte[]> tile(int level, TilePath tile) {
+    long end = tile.index() * TilePath.WIDTH + tile.width();
+    return end <= TreeFiles.count(files.range().size(), level)
+        ? Optional.of(files.tile(level, tile))
+        : Optional.empty();
+  }
+
+  /**
+   * The leaves of a tile, each after its length in two bytes, as in C2SP {@code tlog-tiles}; empty
+   * if the tree does not have all of them yet.
+   */
+  public Optional<byte[]> entries(TilePath tile) {
+    long first = tile.index() * TilePath.WIDTH + 1;
+    if (first + tile.width() - 1 > files.range().size()) {
+      return Optional.empty();
+    }
+    ByteArrayOutputStream entries = new ByteArrayOutputStream();
+    new LogPages(log)
+        .read(
+            first,
+            tile.width(),
+            event -> {
+              byte[] leaf = event.event().toBytes();
+              entries.write(leaf.length >> Byte.SIZE);
+              entries.write(leaf.length);
+              entries.writeBytes(leaf);
+            });
+    return Optional.of(entries.toByteArray());
+  }
+
+  /**
+   * Ends the subscription. What was not yet saved is hashed again at the next start if that fails.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    subscription.close();
+    try {
+      files.save();
+    } catch (IOException e) {
+      LOG.warn("the tree of events was not saved", e);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.skep.audit.eventtree;
+
+import io.skep.journal.EventLog;
+import io.skep.journal.StoredEvent;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Reads a number of events that the log is known to have. */
+record LogPages(EventLog log) {
+  /** Reads events from disk; throws {@link TreeUnavailableException} if one is missing. */
+  void read(long first, int count, Consumer<LoggedRecord> reader) {
+    long next = first;
+    while (next < first + count) {
+      List<StoredEvent> page = log.read(next - 1, (int) (first + count - next));
+      if (page.isEmpty() || page.getFirst().index() != next) {
+        throw new TreeUnavailableException("event " + next + " is not in the log any more");
+      }
+      page.forEach(event -> reader.accept(LoggedRecord.of(event)));
+      next += page.size();
+    }
+  }
+}

@@ -1,0 +1,12 @@
+package io.skep.audit.eventtree;
+
+import java.io.Serial;
+
+/** The tree does not have all events. The message says why, for the client. */
+public final class TreeUnavailableException extends RuntimeException {
+  @Serial private static final long serialVersionUID = 1;
+
+  TreeUnavailableException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,261 @@
+package io.skep.audit.history;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.Recorded;
+import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.state.DataHomes;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the causes of an object's present state: the chain of events from its last one back to a
+ * command.
+ */
+public final class CauseChain {
+  /**
+   * How many tasks in a row that replaced another one are followed. A task that fails every few
+   * seconds has thousands before it, all for the same revision of the service.
+   */
+  static final int MOST_REPLACED = 100;
+
+  /** Real chains are much shorter; a longer one means that the log is broken. */
+  private static final int LONGEST = 1000;
+
+  private final EventHistory eventHistory;
+  private final CauseOfEvent causes;
+
+  /** Creates it for this history. */
+  public CauseChain(EventHistory eventHistory) {
+    this.eventHistory = eventHistory;
+    this.causes = new CauseOfEvent(eventHistory);
+  }
+
+  /**
+   * Returns the chain of events for an object, starting with its last one and ending with a
+   * command. That of a task has the revision of the service for which it exists, even if it is
+   * where it is because a node failed or was drained.
+   *
+   * @param kind task, service, node, swarm, refusal, container, or any
+   * @param name an id, a unique prefix of one, the name of a service, or the slot of a task such as
+   *     {@code web.1}; removed objects need their full id
+   * @return empty if there is no such object, or if the prefix is ambiguous
+   */
+  public List<LoggedEvent> chain(SwarmView view, String kind, String name) {
+    Optional<NodeId> node = kind.equals("node") ? node(view, name) : Optional.empty();
+    if (node.isPresent()) {
+      Node known = view.node(node.get()).orElseThrow().value();
+      return merged(causes.ofNode(node.get(), known).stream().map(this::back));
+    }
+    return last(view, kind, name)
+        .map(this::back)
+        .map(this::withRevision)
+        .map(chain -> withMoves(view, chain, kind.equals("service")))
+        .orElse(List.of());
+  }
+
+  /**
+   * Adds the assignments by which the task, its slot or any slot of the service left data behind.
+   */
+  private List<LoggedEvent> withMoves(SwarmView view, List<LoggedEvent> chain, boolean ofService) {
+    LoggedEvent last = chain.getFirst();
+    Optional<Task> task = view.task(new TaskId(last.id())).map(Versioned::value);
+    DataHomes homes = view.shared().homes();
+    Stream<SlotData> slots =
+        ofService || last.kind() == EntityKind.SERVICE
+            ? view.service(task.map(Task::serviceId).orElse(new ServiceId(last.id()))).stream()
+                .flatMap(service -> homes.of(service.value().name()).values().stream())
+            : task.filter(Task::isRunnable).map(homes::of).stream();
+    List<LoggedEvent> moves =
+        Stream.concat(
+                slots
+                    .flatMap(slot -> Stream.ofNullable(slot.move()))
+                    .flatMap(move -> eventHistory.get(move.index()).stream()),
+                last.kind() == EntityKind.TASK
+                    ? eventHistory.of(last.persistenceId())
+                    : Stream.empty())
+            .filter(CauseChain::isMove)
+            .toList();
+    return Stream.concat(
+            Stream.of(last),
+            merged(Stream.of(chain, moves)).stream().filter(each -> each.index() != last.index()))
+        .toList();
+  }
+
+  /** Whether the event places a task away from its data. */
+  static boolean isMove(LoggedEvent event) {
+    return event.recorded().event() instanceof TaskEvent.TaskAssigned assigned
+        && assigned.leftBehind() != null;
+  }
+
+  /**
+   * Adds the chain of the revision for which the task exists, if no event of the service is there.
+   */
+  private List<LoggedEvent> withRevision(List<LoggedEvent> chain) {
+    if (chain.stream().anyMatch(event -> event.kind() == EntityKind.SERVICE)) {
+      return chain;
+    }
+    return causes
+        .first(chain.getFirst())
+        .flatMap(causes::revisionOf)
+        .map(revision -> merged(Stream.of(chain, back(revision))))
+        .orElse(chain);
+  }
+
+  /** Merges chains, the latest event first. */
+  private static List<LoggedEvent> merged(Stream<List<LoggedEvent>> chains) {
+    Map<Long, LoggedEvent> events = new TreeMap<>(Comparator.reverseOrder());
+    chains.flatMap(List::stream).forEach(event -> events.put(event.index(), event));
+    return List.copyOf(events.values());
+  }
+
+  private static Optional<NodeId> node(SwarmView view, String name) {
+    return new DisplayNames(view).nodeNamed(name).or(() -> unique(view.nodes().keySet(), name));
+  }
+
+  private static Optional<ServiceId> service(SwarmView view, String name) {
+    return view.serviceNamed(name).or(() -> unique(view.services().keySet(), name));
+  }
+
+  private List<LoggedEvent> back(LoggedEvent from) {
+    List<LoggedEvent> chain = new ArrayList<>();
+    Optional<LoggedEvent> next = Optional.of(from);
+    TaskCreated newer = null;
+    int replaced = 0;
+    while (next.isPresent() && chain.size() < LONGEST) {
+      LoggedEvent event = next.get();
+      chain.add(newer == null ? event : sharing(event, newer));
+      newer = chain.getLast().recorded().event() instanceof TaskCreated task ? task : newer;
+      if (event.recorded().event() instanceof TaskCreated created
+          && created.replaces() != null
+          && ++replaced > MOST_REPLACED) {
+        replaced = 0;
+        next = causes.revisionOf(event);
+      } else {
+        next = causes.of(event);
+      }
+    }
+    return chain;
+  }
+
+  /** Returns an equal event that shares its spec with a newer task, as specs may be large. */
+  private static LoggedEvent sharing(LoggedEvent event, TaskCreated newer) {
+    if (!(event.recorded().event() instanceof TaskCreated task)) {
+      return event;
+    }
+    TaskCreated same =
+        new TaskCreated(
+            task.serviceId(),
+            task.serviceName(),
+            shared(task.serviceLabels(), newer.serviceLabels()),
+            task.slot(),
+            task.nodeId(),
+            task.revision(),
+            shared(task.spec(), newer.spec()),
+            task.endpoint(),
+            task.desired(),
+            task.notBefore(),
+            task.replaces());
+    return new LoggedEvent(
+        event.index(), event.persistenceId(), new Recorded<>(event.recorded().meta(), same));
+  }
+
+  private static <T> T shared(T value, T known) {
+    return value.equals(known) ? known : value;
+  }
+
+  private Optional<LoggedEvent> last(SwarmView view, String kind, String name) {
+    return switch (kind) {
+      case "task", "node" -> lastOf(view, kind, name);
+      case "service" -> missing(view, name).or(() -> lastOf(view, kind, name));
+      case "container" -> container(view, name).flatMap(task -> lastOf(view, "task", task));
+      case "swarm" -> newest(eventHistory.of(EntityKind.SWARM.persistenceId("swarm")));
+      case "any" ->
+          Stream.of("task", "service", "node", "container", "refusal")
+              .flatMap(each -> last(view, each, name).stream())
+              .findFirst();
+      default -> newest(eventHistory.of(kind + "|" + name));
+    };
+  }
+
+  /**
+   * Returns the last event of a task that the service misses. If its update has failed, the event
+   * of the service says more.
+   */
+  private Optional<LoggedEvent> missing(SwarmView view, String name) {
+    return service(view, name)
+        .filter(id -> !hasFailed(view.service(id).orElseThrow().value().updateStatus()))
+        .flatMap(id -> SlotStates.of(view, id).missing().stream().findFirst())
+        .flatMap(view::task)
+        .map(Versioned::index)
+        .flatMap(eventHistory::get);
+  }
+
+  private static boolean hasFailed(@Nullable UpdateStatus status) {
+    String state = status == null ? null : status.state();
+    return UpdateState.PAUSED.is(state)
+        || UpdateState.ROLLBACK_STARTED.is(state)
+        || UpdateState.ROLLBACK_PAUSED.is(state);
+  }
+
+  private Optional<LoggedEvent> lastOf(SwarmView view, String kind, String name) {
+    return living(view, kind, name)
+        .flatMap(eventHistory::get)
+        .or(() -> newest(eventHistory.of(kind + "|" + name)));
+  }
+
+  private static Optional<LoggedEvent> newest(Stream<LoggedEvent> events) {
+    return events.reduce((earlier, later) -> later);
+  }
+
+  private static Optional<Long> living(SwarmView view, String kind, String name) {
+    return switch (kind) {
+      case "task" ->
+          new DisplayNames(view)
+              .taskIn(name)
+              .or(() -> unique(view.tasks().keySet(), name))
+              .flatMap(view::task)
+              .map(Versioned::index);
+      case "node" -> node(view, name).flatMap(view::node).map(Versioned::index);
+      default -> service(view, name).flatMap(view::service).map(Versioned::index);
+    };
+  }
+
+  private static <I> Optional<I> unique(Collection<I> ids, String prefix) {
+    List<I> fitting = ids.stream().filter(id -> id.toString().startsWith(prefix)).limit(2).toList();
+    return fitting.size() == 1 ? Optional.of(fitting.getFirst()) : Optional.empty();
+  }
+
+  private static Optional<String> container(SwarmView view, String prefix) {
+    return view.tasks().entrySet().stream()
+        .filter(task -> hasContainer(task.getValue(), prefix))
+        .map(task -> task.getKey())
+        .map(TaskId::value)
+        .findFirst();
+  }
+
+  private static boolean hasContainer(Versioned<io.skep.entity.task.Task> task, String prefix) {
+    ContainerStatus container = task.value().status().containerStatus();
+    String id = container == null ? null : container.containerId();
+    return id != null && id.startsWith(prefix);
+  }
+}

@@ -1,0 +1,236 @@
+package io.skep.audit.history;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeEvent.ManagerStatusChanged;
+import io.skep.entity.node.NodeEvent.NetworksRepaired;
+import io.skep.entity.node.NodeEvent.NodeDescribed;
+import io.skep.entity.node.NodeEvent.NodeJoined;
+import io.skep.entity.node.NodeEvent.NodeStatusChanged;
+import io.skep.entity.node.NodeEvent.NodeUpdated;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.service.ServiceEvent.ServiceCreated;
+import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated;
+import io.skep.entity.task.TaskEvent.TaskAssigned;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.entity.task.TaskEvent.TaskDesired;
+import io.skep.entity.task.TaskEvent.TaskStatusChanged;
+import io.skep.journal.TermOpened;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.state.LoggedEvent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds the event that explains another one. Mostly this is the cause that is stored with it. But
+ * some events are stored with what they had to wait for, or only say what somebody has observed;
+ * the log then knows more.
+ */
+final class CauseOfEvent {
+  /**
+   * How soon after a node came back it reports the tasks that ended with it, and how soon a new
+   * leader finds that the one before it is down.
+   */
+  private static final Duration SOON = Duration.ofMinutes(1);
+
+  private final EventHistory eventHistory;
+
+  CauseOfEvent(EventHistory eventHistory) {
+    this.eventHistory = eventHistory;
+  }
+
+  /** Returns the explaining event; empty if this one was caused by a command, or by nothing. */
+  Optional<LoggedEvent> of(LoggedEvent event) {
+    return switch (event.recorded().event()) {
+      case TaskCreated created when created.replaces() != null ->
+          newRevision(event, created).or(() -> stored(event));
+      // It had to wait for another task to stop, but this is not why it exists.
+      case TaskDesired(TaskState desired) when !desired.isAfter(TaskState.COMPLETE) ->
+          first(event).or(() -> stored(event));
+      case TaskStatusChanged(TaskStatus status)
+          when TaskStatus.INTERRUPTED.equals(status.message()) ->
+          returnOfNode(event).or(() -> stored(event));
+      case NodeStatusChanged changed when NodeState.READY.is(changed.status().state()) ->
+          lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
+              .or(() -> stored(event));
+      case NodeStatusChanged changed when NodeState.DOWN.is(changed.status().state()) ->
+          lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
+              .filter(CauseOfEvent::isDown) // Only the message has changed since.
+              .or(() -> newLeader(event))
+              .or(() -> stored(event));
+      default -> stored(event);
+    };
+  }
+
+  private Optional<LoggedEvent> stored(LoggedEvent event) {
+    OptionalLong cause = event.recorded().meta().cause().eventIndex();
+    return cause.isPresent() && cause.getAsLong() < event.index()
+        ? eventHistory.get(cause.getAsLong()).map(this::decisive)
+        : Optional.empty();
+  }
+
+  /**
+   * Planners name the last event of a node, whatever it was. Returns the last one that matters for
+   * tasks.
+   */
+  private LoggedEvent decisive(LoggedEvent event) {
+    return event.kind() == EntityKind.NODE && !isDecisive(event)
+        ? lastBefore(event, event.persistenceId(), CauseOfEvent::isDecisive).orElse(event)
+        : event;
+  }
+
+  /** Whether the event may change which tasks run on the node. */
+  static boolean isDecisive(LoggedEvent event) {
+    return switch (event.recorded().event()) {
+      case ManagerStatusChanged changed -> false;
+      case NetworksRepaired repaired -> false;
+      case NodeDescribed described ->
+          Stream.of(" register", " routes")
+              .noneMatch(event.recorded().meta().cause().value()::endsWith);
+      default -> true;
+    };
+  }
+
+  /** Whether the event says that a node came or went. */
+  private static boolean isPresence(LoggedEvent event) {
+    Object body = event.recorded().event();
+    return body instanceof NodeStatusChanged || body instanceof NodeJoined;
+  }
+
+  private static boolean isDown(LoggedEvent event) {
+    return event.recorded().event() instanceof NodeStatusChanged changed
+        && NodeState.DOWN.is(changed.status().state());
+  }
+
+  /** Returns the first event of the same object. */
+  Optional<LoggedEvent> first(LoggedEvent event) {
+    return eventHistory.of(event.persistenceId()).findFirst();
+  }
+
+  /**
+   * Returns the revision of a task whose predecessor failed and had an older one. The failure is
+   * why the task exists, but the revision is why it is not the same again.
+   */
+  private Optional<LoggedEvent> newRevision(LoggedEvent event, TaskCreated created) {
+    return stored(event)
+        .filter(cause -> cause.kind() == EntityKind.TASK)
+        .flatMap(this::first)
+        .filter(
+            first ->
+                first.recorded().event() instanceof TaskCreated before
+                    && before.revision() < created.revision())
+        .flatMap(before -> revisionOf(event))
+        .filter(revision -> revision.index() < event.index());
+  }
+
+  /** Returns the last such event of an object before another event. */
+  private Optional<LoggedEvent> lastBefore(
+      LoggedEvent event, String persistenceId, Predicate<LoggedEvent> wanted) {
+    return eventHistory
+        .of(persistenceId)
+        .filter(each -> each.index() < event.index() && wanted.test(each))
+        .reduce((earlier, later) -> later);
+  }
+
+  private static boolean isSoon(LoggedEvent event, LoggedEvent after) {
+    return after.recorded().meta().time().minus(SOON).isBefore(event.recorded().meta().time());
+  }
+
+  /** Returns the return of the task's node, if the task ended while it was away. */
+  private Optional<LoggedEvent> returnOfNode(LoggedEvent event) {
+    return eventHistory
+        .of(event.persistenceId())
+        .map(each -> each.recorded().event())
+        .flatMap(each -> nodeOf(each).stream())
+        .reduce((earlier, later) -> later)
+        .flatMap(
+            node ->
+                lastBefore(
+                    event,
+                    EntityKind.NODE.persistenceId(node.value()),
+                    each -> each.recorded().event() instanceof NodeStatusChanged))
+        .filter(status -> isSoon(status, event));
+  }
+
+  private static Optional<NodeId> nodeOf(Object event) {
+    return event instanceof TaskAssigned assigned
+        ? Optional.of(assigned.nodeId())
+        : Optional.empty();
+  }
+
+  /** Returns the election of another leader, if the node that is down led until then. */
+  private Optional<LoggedEvent> newLeader(LoggedEvent down) {
+    List<LoggedEvent> terms =
+        eventHistory
+            .of(TermOpened.PERSISTENCE_ID)
+            .filter(term -> term.index() < down.index())
+            .toList();
+    return terms.size() > 1
+            && isSoon(terms.getLast(), down)
+            && leader(terms.get(terms.size() - 2)).equals(down.id())
+            && !leader(terms.getLast()).equals(down.id())
+        ? Optional.of(terms.getLast())
+        : Optional.empty();
+  }
+
+  private static String leader(LoggedEvent term) {
+    return term.recorded().event() instanceof TermOpened opened ? opened.node() : "";
+  }
+
+  /**
+   * Returns what made a node what it is: the last change of its status, and that of its
+   * availability if it takes no new tasks.
+   */
+  List<LoggedEvent> ofNode(NodeId id, Node node) {
+    String persistenceId = EntityKind.NODE.persistenceId(id.value());
+    List<LoggedEvent> decisive = new ArrayList<>();
+    LoggedEvent availability = null;
+    String before = null;
+    for (var events = eventHistory.of(persistenceId).iterator(); events.hasNext(); ) {
+      LoggedEvent event = events.next();
+      if (isPresence(event)) {
+        decisive.clear();
+        decisive.add(event);
+      }
+      if (event.recorded().event() instanceof NodeUpdated updated
+          && !Objects.equals(updated.spec().availability(), before)) {
+        before = updated.spec().availability();
+        availability = event;
+      }
+    }
+    if (!node.isActive() && availability != null) {
+      decisive.add(availability);
+    }
+    return decisive;
+  }
+
+  /**
+   * Returns the change of the service for which a task was created; empty for events of other
+   * kinds.
+   */
+  Optional<LoggedEvent> revisionOf(LoggedEvent event) {
+    if (!(event.recorded().event() instanceof TaskCreated task)) {
+      return Optional.empty();
+    }
+    return eventHistory
+        .of(EntityKind.SERVICE.persistenceId(task.serviceId().value()))
+        .filter(each -> isRevision(each.recorded().event()))
+        .skip(Math.max(0, task.revision() - 1))
+        .findFirst();
+  }
+
+  private static boolean isRevision(Object event) {
+    return event instanceof ServiceCreated
+        || event instanceof ServiceUpdated
+        || event instanceof ServiceRolledBack;
+  }
+}

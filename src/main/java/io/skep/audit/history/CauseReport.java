@@ -1,0 +1,237 @@
+package io.skep.audit.history;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.node.NodeStatus;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Explains the state of an object to a user: the state, its causes, and useful next commands. Omits
+ * events that are part of the normal course.
+ *
+ * @param subject the object
+ * @param state its present state; may be empty
+ * @param reason what is wrong; empty if nothing is
+ * @param because the causes, the latest first
+ * @param next commands that may help
+ */
+public record CauseReport(
+    String subject, String state, String reason, List<Line> because, List<String> next) {
+  /** An event, as a line of text. */
+  public record Line(Instant time, String text) {}
+
+  /** Copies the lists. */
+  public CauseReport {
+    because = List.copyOf(because);
+    next = List.copyOf(next);
+  }
+
+  /**
+   * Creates the report for a chain of events.
+   *
+   * @param chain the result of {@link CauseChain#chain}; not empty
+   * @param before returns the view before the event with an index
+   */
+  public static CauseReport of(
+      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
+    LoggedEvent last = chain.getFirst();
+    if (last.recorded().event() instanceof TaskEvent) {
+      TaskId id = new TaskId(last.id());
+      SwarmView then = now.task(id).isPresent() ? now : before.apply(last.index());
+      Optional<Task> task = then.task(id).map(Versioned::value);
+      if (task.isPresent()) {
+        String reason = EventSummary.reason(task.get().status());
+        return of(then, id, task.get(), lines(chain, reason, before));
+      }
+    }
+    EventSummary eventSummary = EventSummary.of(before.apply(last.index()), last);
+    return new CauseReport(
+        eventSummary.subject(),
+        state(now, last),
+        reason(now, last),
+        lines(chain, "", before),
+        List.of());
+  }
+
+  private static CauseReport of(SwarmView view, TaskId id, Task task, List<Line> because) {
+    DisplayNames displayNames = new DisplayNames(view);
+    NodeId node = task.nodeId();
+    return new CauseReport(
+        displayNames.task(id, task) + (node == null ? "" : " on " + displayNames.node(node)),
+        task.state().toString(),
+        reason(view, task),
+        because,
+        next(view, id, task));
+  }
+
+  /** Returns what went wrong with a task; empty if nothing did. */
+  private static String reason(SwarmView view, Task task) {
+    return SlotStates.lostNode(view, task)
+        .map(node -> "its node is down: " + node.status().message())
+        .orElseGet(() -> EventSummary.reason(task.status()));
+  }
+
+  /**
+   * Creates the report for a chain that answers for a service. It says how many tasks run.
+   *
+   * @param chain the result of {@link CauseChain#chain}; not empty
+   * @param before returns the view before the event with an index
+   */
+  public static CauseReport ofService(
+      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
+    CauseReport report = of(now, chain, before);
+    LoggedEvent last = chain.getFirst();
+    Optional<ServiceId> service =
+        last.kind() == EntityKind.SERVICE
+            ? Optional.of(new ServiceId(last.id())).filter(id -> now.service(id).isPresent())
+            : now.task(new TaskId(last.id())).map(task -> task.value().serviceId());
+    return service.map(id -> report.of(now, id, last.kind() == EntityKind.TASK)).orElse(report);
+  }
+
+  private CauseReport of(SwarmView now, ServiceId service, boolean isOfTask) {
+    SlotStates slots = SlotStates.of(now, service);
+    long all = slots.running() + slots.missing().size();
+    String count = slots.running() + " of " + all + (all == 1 ? " task runs" : " tasks run");
+    String task = "; " + subject + ": " + state + (reason.isEmpty() ? "" : ", " + reason);
+    return new CauseReport(
+        "service " + new DisplayNames(now).service(service),
+        "",
+        (all == 0 ? "no task runs" : count) + (isOfTask ? task : ""),
+        because,
+        next);
+  }
+
+  /** Returns why a node is not ready. This need not be in its last event. */
+  private static String reason(SwarmView now, LoggedEvent last) {
+    return now.node(new NodeId(last.id()))
+        .map(each -> each.value().status())
+        .filter(status -> !NodeState.READY.is(status.state()))
+        .map(NodeStatus::message)
+        .orElse("");
+  }
+
+  private static String state(SwarmView now, LoggedEvent last) {
+    return switch (last.kind()) {
+      case NODE ->
+          now.node(new NodeId(last.id())).map(each -> state(each.value())).orElse("removed");
+      case SERVICE -> now.service(new ServiceId(last.id())).isPresent() ? "" : "removed";
+      default -> "";
+    };
+  }
+
+  private static String state(Node node) {
+    String state = node.status().state();
+    return node.isActive() ? state : state + ", " + node.spec().availability();
+  }
+
+  private static List<Line> lines(
+      List<LoggedEvent> chain, String reason, LongFunction<SwarmView> before) {
+    Set<Long> changedService = causesOfChanges(chain);
+    List<Line> lines = new ArrayList<>();
+    int replaced = 0;
+    for (LoggedEvent event :
+        chain.stream().sorted(Comparator.comparingLong(LoggedEvent::index).reversed()).toList()) {
+      Instant time = event.recorded().meta().time();
+      switch (event.recorded().event()) {
+        case TaskEvent.TaskCreated created when created.replaces() != null -> {
+          if (replaced++ == 0) {
+            lines.add(new Line(time, replaced(before.apply(event.index()), created, reason)));
+          }
+        }
+        case TaskEvent quiet
+            when !changedService.contains(event.index()) && !CauseChain.isMove(event) -> {}
+        default -> {
+          if (replaced > 1) {
+            lines.add(more(event, replaced));
+          }
+          replaced = 0;
+          lines.add(new Line(time, EventSummary.of(before.apply(event.index()), event).sentence()));
+        }
+      }
+    }
+    if (replaced > 1) {
+      lines.add(more(chain.getLast(), replaced));
+    }
+    return lines;
+  }
+
+  /** Returns the indexes of the events for which a service was changed, such as a failed task. */
+  private static Set<Long> causesOfChanges(List<LoggedEvent> chain) {
+    return chain.stream()
+        .filter(event -> event.kind() == EntityKind.SERVICE)
+        .flatMap(event -> event.recorded().meta().cause().eventIndex().stream().boxed())
+        .collect(Collectors.toSet());
+  }
+
+  private static Line more(LoggedEvent before, int replaced) {
+    String count =
+        replaced > CauseChain.MOST_REPLACED
+            ? "at least " + CauseChain.MOST_REPLACED
+            : Integer.toString(replaced - 1);
+    return new Line(before.recorded().meta().time(), count + " more were replaced before it");
+  }
+
+  private static String replaced(SwarmView before, TaskEvent.TaskCreated created, String reason) {
+    TaskId old = Objects.requireNonNull(created.replaces());
+    String start = "it replaced " + DisplayNames.brief(old.value());
+    Optional<Task> was = before.task(old).map(Versioned::value);
+    if (was.isEmpty()) {
+      return start;
+    }
+    String why = EventSummary.reason(was.get().status());
+    NodeId node = was.get().nodeId();
+    String state = ", " + was.get().state();
+    if (why.isEmpty()) {
+      return start + state + (node == null ? "" : " on " + new DisplayNames(before).node(node));
+    }
+    return start + state + (why.equals(reason) ? " for the same reason" : ": " + why);
+  }
+
+  /** Suggests commands for a task that does not run. */
+  private static List<String> next(SwarmView view, TaskId id, Task task) {
+    String brief = DisplayNames.brief(id.value());
+    boolean wrong = !EventSummary.reason(task.status()).isEmpty();
+    if (!wrong || view.service(task.serviceId()).isEmpty()) {
+      return List.of();
+    }
+    if (task.nodeId() == null) {
+      return List.of("skep explain " + brief);
+    }
+    TaskSpec present = view.service(task.serviceId()).orElseThrow().value().spec().taskTemplate();
+    List<String> next =
+        LostPayloads.advice(
+                EventSummary.reason(task.status()), task.spec(), task.serviceName(), present)
+            .orElseGet(() -> afterFailure(brief, task));
+    return next.isEmpty() ? List.of("docker service inspect --pretty " + task.serviceName()) : next;
+  }
+
+  private static List<String> afterFailure(String brief, Task task) {
+    List<String> next = new ArrayList<>();
+    if (task.revision() > 1 && task.state().isTerminal()) {
+      next.add("skep rollback " + task.serviceName() + " --revision " + (task.revision() - 1));
+    }
+    if (task.state() == TaskState.FAILED) {
+      next.add("docker service logs " + brief);
+    }
+    return next;
+  }
+}

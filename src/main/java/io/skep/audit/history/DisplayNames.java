@@ -1,0 +1,98 @@
+package io.skep.audit.history;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Returns the names of objects for users. For an object that is not in the view, this is the start
+ * of its id.
+ */
+public record DisplayNames(SwarmView view) {
+  private static final int SHORT = 7;
+
+  /** Returns the start of an id, which is long enough to use in commands. */
+  public static String brief(String id) {
+    return id.substring(0, Math.min(SHORT, id.length()));
+  }
+
+  /** Returns the node's hostname, followed by the start of its id if another node has the same. */
+  public String node(NodeId id) {
+    String name = hostname(view.node(id).map(Versioned::value).orElse(null));
+    if (name.isEmpty()) {
+      return brief(id.value());
+    }
+    long same =
+        view.nodes().values().stream().filter(each -> hostname(each.value()).equals(name)).count();
+    return same > 1 ? name + " (" + brief(id.value()) + ")" : name;
+  }
+
+  private static String hostname(@Nullable Node node) {
+    NodeDescription description = node == null ? null : node.description();
+    String hostname = description == null ? null : description.hostname();
+    return hostname == null ? "" : hostname;
+  }
+
+  /** Returns the node with this hostname, if there is exactly one. */
+  public Optional<NodeId> nodeNamed(String name) {
+    List<NodeId> found =
+        view.nodes().entrySet().stream()
+            .filter(each -> hostname(each.getValue().value()).equals(name))
+            .map(Map.Entry::getKey)
+            .limit(2)
+            .toList();
+    return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
+  }
+
+  /** Returns the name of the service. */
+  public String service(ServiceId id) {
+    return view.service(id).map(each -> each.value().name()).orElse(brief(id.value()));
+  }
+
+  /**
+   * Returns a name such as {@code web.1 (jf7pk0q)}; for a global service, the node replaces the
+   * number.
+   */
+  public String task(TaskId id, Task task) {
+    return slot(task) + " (" + brief(id.value()) + ")";
+  }
+
+  /** Returns the name without the id: {@code web.1}. */
+  String slot(Task task) {
+    NodeId node = task.nodeId();
+    String last = task.slot() > 0 || node == null ? Long.toString(task.slot()) : node(node);
+    return task.serviceName() + "." + last;
+  }
+
+  /** Returns the newest task in a slot named {@code web.1} or {@code web.HOSTNAME}. */
+  public Optional<TaskId> taskIn(String slot) {
+    int dot = slot.indexOf('.');
+    return dot < 0
+        ? Optional.empty()
+        : view.tasks().entrySet().stream()
+            .filter(each -> slot(each.getValue().value()).equals(slot))
+            .max(Comparator.comparing(each -> each.getValue().value().createdAt()))
+            .map(Map.Entry::getKey);
+  }
+
+  /** Returns the name of a user, the hostname of a node, or the name of a component. */
+  public String who(Principal who) {
+    String name = who.name().replaceFirst("@[^@.]*$", "");
+    return switch (who.kind()) {
+      case "node" -> node(new NodeId(name));
+      case "user" -> name.replaceFirst("\\(\\d+\\)$", "");
+      default -> name;
+    };
+  }
+}

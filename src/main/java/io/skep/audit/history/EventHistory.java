@@ -1,0 +1,91 @@
+package io.skep.audit.history;
+
+import io.skep.journal.EventLog;
+import io.skep.journal.StoredEvent;
+import io.skep.state.LiveView;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Reads past events from the journal. May read from disk, but never waits for the network. */
+public final class EventHistory {
+  private static final int PAGE = 1_000;
+
+  private final EventLog log;
+  private final HistoryReader reader;
+  private final Runnable check;
+
+  /** Creates it for this log. */
+  public EventHistory(EventLog log) {
+    this(log, new HistoryReader(log), () -> {});
+  }
+
+  private EventHistory(EventLog log, HistoryReader reader, Runnable check) {
+    this.log = log;
+    this.reader = reader;
+    this.check = check;
+  }
+
+  /** Returns the same history, but a check runs before each read and ends it by throwing. */
+  public EventHistory checkedBy(Runnable other) {
+    return new EventHistory(log, reader, other);
+  }
+
+  /** Returns the event with this index. */
+  public Optional<LoggedEvent> get(long index) {
+    check.run();
+    return log.get(index).map(LoggedEvents::of);
+  }
+
+  /** Returns at most {@code limit} events after an index, in order. */
+  public List<LoggedEvent> after(long index, int limit) {
+    check.run();
+    return reader.read(log.read(index, limit));
+  }
+
+  /**
+   * Passes some of the events to a consumer, in order, a few at a time. Only these are
+   * deserialized, which takes most of the time.
+   *
+   * @param after the index of the last event before them
+   * @param last the index of the last event that may be one of them
+   */
+  public void forEach(
+      long after, long last, Predicate<StoredEvent> selected, Consumer<LoggedEvent> consumer) {
+    long read = after;
+    while (read < last) {
+      check.run();
+      List<StoredEvent> next = log.read(read, PAGE);
+      if (next.isEmpty()) {
+        return;
+      }
+      next.stream()
+          .filter(event -> event.index() <= last && selected.test(event))
+          .map(LoggedEvents::of)
+          .forEachOrdered(consumer);
+      read = next.getLast().index();
+    }
+  }
+
+  /** Returns the view before the event with this index, restored from the nearest snapshot. */
+  public SwarmView before(LiveView live, long index) {
+    return live.at(index - 1, after -> after(after, PAGE));
+  }
+
+  /**
+   * Returns all events of one entity, the oldest first; empty if it never existed. They are read as
+   * the stream is consumed, since together they may not fit into the heap.
+   */
+  public Stream<LoggedEvent> of(String persistenceId) {
+    return log.streamEntity(persistenceId)
+        .map(
+            event -> {
+              check.run();
+              return LoggedEvents.of(event);
+            });
+  }
+}

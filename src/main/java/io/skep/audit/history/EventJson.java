@@ -1,0 +1,107 @@
+package io.skep.audit.history;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.std.StdSerializer;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.entity.retention.HistoryRemoved;
+import io.skep.model.Sealed;
+import io.skep.model.SealedBytes;
+import io.skep.state.LoggedEvent;
+import java.io.IOException;
+
+/** Converts events to JSON for the audit trail; secrets are omitted. */
+public final class EventJson {
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder()
+          .addModule(new JavaTimeModule())
+          .addModule(new Jdk8Module())
+          .addModule(
+              new SimpleModule().addSerializer(new Hidden()).addSerializer(new HiddenBytes()))
+          .addMixIn(HistoryRemoved.class, WithoutDerived.class)
+          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+          .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+          .defaultPropertyInclusion(
+              JsonInclude.Value.construct(
+                  JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
+          .build();
+
+  private EventJson() {}
+
+  /** Omits the derived state, which may be large and says nothing to users. */
+  @JsonIgnoreProperties("derived")
+  private interface WithoutDerived {}
+
+  private static final class Hidden extends StdSerializer<Sealed> {
+    private static final long serialVersionUID = 1L;
+
+    Hidden() {
+      super(Sealed.class);
+    }
+
+    @Override
+    public void serialize(Sealed value, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      out.writeString(value.toString());
+    }
+  }
+
+  private static final class HiddenBytes extends StdSerializer<SealedBytes> {
+    private static final long serialVersionUID = 1L;
+
+    HiddenBytes() {
+      super(SealedBytes.class);
+    }
+
+    @Override
+    public void serialize(SealedBytes value, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      out.writeString(value.toString());
+    }
+  }
+
+  /**
+   * Returns {@code index, time, principal, kind, id, event, cause}, and the content of the event as
+   * {@code data}.
+   */
+  public static ObjectNode of(LoggedEvent event) {
+    Object body = event.recorded().event();
+    ObjectNode json = MAPPER.createObjectNode();
+    json.put("index", event.index());
+    json.put("time", event.recorded().meta().time().toString());
+    json.put("principal", event.recorded().meta().principal().toString());
+    json.put("kind", event.kind().toString());
+    json.put("id", event.id());
+    json.put("event", body.getClass().getSimpleName());
+    json.put("cause", event.recorded().meta().cause().toString());
+    json.set("data", tree(body));
+    return json;
+  }
+
+  /** Converts a value that is part of an event. */
+  static JsonNode tree(Object value) {
+    return MAPPER.valueToTree(value);
+  }
+
+  /**
+   * Returns the same with a summary for users in {@code told}: who did it, to which object, and
+   * what changed.
+   */
+  public static ObjectNode of(LoggedEvent event, EventSummary eventSummary) {
+    ObjectNode json = of(event);
+    json.putObject("told")
+        .put("by", eventSummary.by())
+        .put("subject", eventSummary.subject())
+        .put("what", eventSummary.what());
+    return json;
+  }
+}

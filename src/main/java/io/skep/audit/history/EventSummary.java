@@ -1,0 +1,297 @@
+package io.skep.audit.history;
+
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.cluster.Branch;
+import io.skep.entity.cluster.ClusterEvent;
+import io.skep.entity.node.ManagerStatus;
+import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.refusal.CommandRefused;
+import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.subscription.SubscriptionEvent;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.journal.TermOpened;
+import io.skep.model.EmptiedEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.LeftData;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A summary of an event for users, with names instead of ids.
+ *
+ * @param by who caused it
+ * @param subject the object, such as {@code node m1}
+ * @param deed the action, such as {@code updated}; empty if the object changed by itself
+ * @param detail the change, such as {@code ready -> down (silent for 3.1 s)}; may be empty
+ */
+public record EventSummary(String by, String subject, String deed, String detail) {
+  private static final String SERVICE = "service ";
+  private static final String REFUSED = "refused";
+
+  /**
+   * Summarizes an event.
+   *
+   * @param before the view before the event
+   */
+  public static EventSummary of(SwarmView before, LoggedEvent logged) {
+    SwarmView after = before.apply(logged);
+    String by = new DisplayNames(after).who(logged.recorded().meta().principal());
+    return switch (logged.recorded().event()) {
+      case NodeEvent event -> node(by, before, after, new NodeId(logged.id()), event);
+      case ServiceEvent event ->
+          service(by, before, after, new ServiceId(logged.id()), event)
+              .because(motive(logged.recorded().meta()));
+      case TaskEvent event -> task(by, before, after, new TaskId(logged.id()), event);
+      case CommandRefused event ->
+          new EventSummary(
+              by,
+              event.kind() + " " + event.target(),
+              REFUSED,
+              event.reason()
+                  + (event.repeated() == null ? "" : ", " + event.repeated() + " times"));
+      case ContainerEntered event ->
+          new EventSummary(
+              by, event.container(), event.action(), String.join(" ", event.command()));
+      case AccessEvent event -> new EventSummary(by, "access", deed(logged), detail(event));
+      case EmptiedEvent event ->
+          new EventSummary(by, shared(before, after, logged), "removed the event's content", "");
+      case HistoryRemoved event ->
+          new EventSummary(
+              by, "swarm", "", "history is complete from event " + event.index() + " on");
+      case TermOpened event -> {
+        String leader = new DisplayNames(after).node(new NodeId(event.node()));
+        yield new EventSummary(by, "swarm", "", leader + " leads (term " + event.term() + ")");
+      }
+      case ClusterEvent.SwarmUpdated(var spec, Branch branch) when branch != null ->
+          new EventSummary(by, "swarm", "", "the log branches after event " + branch.after());
+      case SubscriptionEvent event ->
+          new EventSummary(by, shared(before, after, logged), deed(logged), detail(event));
+      default -> new EventSummary(by, shared(before, after, logged), deed(logged), "");
+    };
+  }
+
+  /** Why a component has changed a service of its own accord; empty for users and consequences. */
+  private static String motive(Meta meta) {
+    return meta.principal().kind().equals("system") && meta.cause().requestId().isPresent()
+        ? meta.cause().value().replaceFirst("^\\S+ ", "")
+        : "";
+  }
+
+  /** Returns a sentence such as {@code root updated web: replicas 2 -> 3}. */
+  public String sentence() {
+    if (deed.equals(REFUSED)) {
+      return by + " was refused a change of " + subject.strip() + ": " + detail;
+    }
+    String name = subject.startsWith(SERVICE) ? subject.substring(SERVICE.length()) : subject;
+    return deed.isEmpty()
+        ? subject + "  " + detail
+        : by + " " + deed + " " + name + (detail.isEmpty() ? "" : ": " + detail);
+  }
+
+  /**
+   * Returns action and change, for tables that have {@code by} and {@code subject} in other
+   * columns.
+   */
+  public String what() {
+    return deed + (deed.isEmpty() || detail.isEmpty() ? "" : ": ") + detail;
+  }
+
+  /**
+   * Returns the action from the type of the event, such as {@code removed} for {@code
+   * SecretRemoved}.
+   */
+  private static String deed(LoggedEvent logged) {
+    String words =
+        logged
+            .recorded()
+            .event()
+            .getClass()
+            .getSimpleName()
+            .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
+            .toLowerCase(Locale.ROOT);
+    String kind = logged.kind() + " ";
+    return words.startsWith(kind) ? words.substring(kind.length()) : words;
+  }
+
+  private static String detail(SubscriptionEvent event) {
+    return switch (event) {
+      case SubscriptionEvent.EventsAcknowledged it -> "up to " + it.index();
+      case SubscriptionEvent.DeliveryFailed it -> "event " + it.index() + "  (" + it.reason() + ")";
+      case SubscriptionEvent.DeliveryStopped it -> it.reason();
+      case SubscriptionEvent.RedeliveryFinished it -> it.delivered().size() + " delivered";
+      case SubscriptionEvent.SubscriptionCreated it -> "";
+      case SubscriptionEvent.RedeliveryStarted it -> "";
+      case SubscriptionEvent.SubscriptionRemoved it -> "";
+    };
+  }
+
+  private static String detail(AccessEvent event) {
+    return switch (event) {
+      case AccessEvent.AccessEnabled it -> "";
+      case AccessEvent.ClientCaReplaced it -> "";
+      case AccessEvent.RoleDefined it -> it.role() + " " + it.rules();
+      case AccessEvent.RolesGranted it -> it.subject() + " " + it.roles();
+      case AccessEvent.CredentialIssued it -> it.type() + " " + it.id() + " for " + it.subject();
+      case AccessEvent.CredentialRevoked it -> it.id();
+      case AccessEvent.ProtectionChanged it -> it.rules().toString();
+      case AccessEvent.ApprovalRequested it -> it.id() + " " + it.request();
+      case AccessEvent.RequestApproved it -> it.id();
+    };
+  }
+
+  private static String shared(SwarmView before, SwarmView after, LoggedEvent logged) {
+    if (logged.kind() == EntityKind.SWARM) {
+      return "swarm";
+    }
+    String name =
+        Stream.of(after, before)
+            .flatMap(view -> view.shared().nameOf(logged.kind(), logged.id()).stream())
+            .findFirst()
+            .orElse(DisplayNames.brief(logged.id()));
+    return logged.kind() + " " + name;
+  }
+
+  private static EventSummary node(
+      String by, SwarmView before, SwarmView after, NodeId id, NodeEvent event) {
+    boolean gone = after.node(id).isEmpty();
+    String subject = "node " + new DisplayNames(gone ? before : after).node(id);
+    Node old = before.node(id).map(Versioned::value).orElse(null);
+    if (gone || old == null) {
+      return new EventSummary(by, subject, gone ? "removed" : "joined", "");
+    }
+    return switch (event) {
+      case NodeEvent.NodeStatusChanged changed ->
+          change(by, subject, old.status().state(), changed.status().state())
+              .because(changed.status().message());
+      case NodeEvent.ManagerStatusChanged changed ->
+          change(by, subject, part(old.managerStatus()), part(changed.managerStatus()));
+      case NodeEvent.NodeUpdated changed ->
+          new EventSummary(
+              by,
+              subject,
+              "updated",
+              SpecDiff.words(EventJson.tree(old.spec()), EventJson.tree(changed.spec())));
+      case NodeEvent.NodeDescribed described
+          when described.description().onlyReroutes(old.description()) ->
+          new EventSummary(by, subject, "", "routes other subnets");
+      case NodeEvent.NodeDescribed described ->
+          new EventSummary(by, subject, "", "has other resources, labels or versions");
+      case NodeEvent.NetworksRepaired repaired ->
+          new EventSummary(
+              by, subject, "repaired its networks", String.join("; ", repaired.repairs()));
+      case NodeEvent.NodeJoined joined -> new EventSummary(by, subject, "joined", "");
+      case NodeEvent.NodeRemoved removed -> new EventSummary(by, subject, "removed", "");
+    };
+  }
+
+  private static String part(@Nullable ManagerStatus status) {
+    return status == null
+        ? "worker"
+        : status.leader() ? "leader" : "manager, " + status.reachability();
+  }
+
+  private static EventSummary change(String by, String subject, String from, String to) {
+    return new EventSummary(by, subject, "", from.equals(to) ? to : from + " -> " + to);
+  }
+
+  private EventSummary because(@Nullable String why) {
+    return why == null || why.isEmpty()
+        ? this
+        : new EventSummary(by, subject, deed, detail + "  (" + why + ")");
+  }
+
+  private static EventSummary service(
+      String by, SwarmView before, SwarmView after, ServiceId id, ServiceEvent event) {
+    Service old = before.service(id).map(Versioned::value).orElse(null);
+    Service now = after.service(id).map(Versioned::value).orElse(null);
+    String subject = SERVICE + new DisplayNames(now == null ? before : after).service(id);
+    if (now == null) {
+      return new EventSummary(by, subject, "removed", "");
+    }
+    String revision = " (revision " + now.revision() + ")";
+    if (old == null) {
+      return new EventSummary(
+          by, subject, "created", SpecDiff.image(EventJson.tree(now.spec())) + revision);
+    }
+    String changed = SpecDiff.words(EventJson.tree(old.spec()), EventJson.tree(now.spec()));
+    return switch (event) {
+      case ServiceEvent.UpdateStatusChanged status ->
+          change(by, subject, state(old.updateStatus()), state(status.status()))
+              .because(status.status().message());
+      case ServiceEvent.ServiceRolledBack back ->
+          new EventSummary(by, subject, "rolled back", changed + revision)
+              .because(back.status().message());
+      case ServiceEvent.ServiceCreated it ->
+          new EventSummary(by, subject, "created", changed + revision);
+      case ServiceEvent.ServiceUpdated it ->
+          new EventSummary(by, subject, "updated", changed + revision);
+      case ServiceEvent.ServiceRemoved it -> new EventSummary(by, subject, "removed", "");
+    };
+  }
+
+  private static String state(@Nullable UpdateStatus status) {
+    String state = status == null ? null : status.state();
+    return state == null ? "unchanged" : state;
+  }
+
+  private static EventSummary task(
+      String by, SwarmView before, SwarmView after, TaskId id, TaskEvent event) {
+    Task old = before.task(id).map(Versioned::value).orElse(null);
+    Task now = after.task(id).map(Versioned::value).orElse(old);
+    if (now == null) {
+      return new EventSummary(by, "task " + DisplayNames.brief(id.value()), deedOf(event), "");
+    }
+    String subject = new DisplayNames(after).task(id, now);
+    return switch (event) {
+      case TaskEvent.TaskCreated created ->
+          new EventSummary(
+              by,
+              subject,
+              "created",
+              created.replaces() == null
+                  ? ""
+                  : "in place of " + DisplayNames.brief(created.replaces().value()));
+      case TaskEvent.TaskAssigned assigned ->
+          new EventSummary(
+              by,
+              subject,
+              "placed",
+              "on "
+                  + new DisplayNames(after).node(assigned.nodeId())
+                  + (assigned.leftBehind() == null
+                      ? ""
+                      : "; it " + LeftData.words(assigned.leftBehind())));
+      case TaskEvent.TaskStatusChanged changed ->
+          change(by, subject, old == null ? "new" : old.state().toString(), now.state().toString())
+              .because(reason(changed.status()));
+      case TaskEvent.TaskDesired desired ->
+          new EventSummary(by, subject, "", "desired state: " + desired.desired());
+      case TaskEvent.TaskRemoved removed -> new EventSummary(by, subject, "forgotten", "");
+    };
+  }
+
+  private static String deedOf(TaskEvent event) {
+    return event instanceof TaskEvent.TaskRemoved ? "forgotten" : "changed";
+  }
+
+  /** Returns what went wrong; empty if nothing did. */
+  static String reason(TaskStatus status) {
+    boolean interrupted = TaskStatus.INTERRUPTED.equals(status.message());
+    return status.err() != null ? status.err() : interrupted ? TaskStatus.INTERRUPTED : "";
+  }
+}

@@ -1,0 +1,49 @@
+package io.skep.audit.history;
+
+import io.skep.journal.EventNames;
+import io.skep.model.EntityKind;
+import io.skep.state.LoggedEvent;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Selects events by type.
+ *
+ * @param wanted kinds of objects, such as {@code node}, or names of events, such as {@code
+ *     service-created}; empty selects all
+ */
+public record EventTypes(Set<String> wanted) implements Predicate<LoggedEvent> {
+  /**
+   * Checks the types.
+   *
+   * @throws IllegalArgumentException if there is no such type
+   */
+  public EventTypes {
+    wanted = Set.copyOf(wanted);
+    for (String type : wanted) {
+      if (!isKind(type) && !EventNames.all().contains(type)) {
+        throw new IllegalArgumentException(
+            "type: %s (expected: one of %s, or one of %s)"
+                .formatted(type, Arrays.toString(EntityKind.values()), EventNames.all()));
+      }
+    }
+  }
+
+  /** Creates it from a list, in which a type may be repeated. */
+  public static EventTypes of(Collection<String> types) {
+    return new EventTypes(Set.copyOf(types));
+  }
+
+  private static boolean isKind(String type) {
+    return Arrays.stream(EntityKind.values()).anyMatch(kind -> kind.toString().equals(type));
+  }
+
+  @Override
+  public boolean test(LoggedEvent event) {
+    return wanted.isEmpty()
+        || wanted.contains(event.kind().toString())
+        || wanted.contains(EventNames.of(event.recorded().event()));
+  }
+}

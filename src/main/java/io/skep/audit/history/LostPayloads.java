@@ -1,0 +1,71 @@
+package io.skep.audit.history;
+
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.FileTarget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Advice for a task that failed because a secret or config has no content, as after a restore from
+ * an export. The content cannot be set again, and no earlier revision has it either.
+ */
+final class LostPayloads {
+  private LostPayloads() {}
+
+  /** A secret or config as a task uses it. */
+  private record Use(String kind, @Nullable String id, String name, @Nullable FileTarget file) {}
+
+  /**
+   * Returns the commands that replace what a task lacked; none if its service has done so already,
+   * and empty if the task failed for another reason.
+   *
+   * @param error as the agent has reported it
+   * @param present what the service gives to new tasks
+   */
+  static Optional<List<String>> advice(
+      String error, TaskSpec failed, String service, @Nullable TaskSpec present) {
+    return uses(failed).stream()
+        .filter(use -> error.endsWith(use.kind() + " not found: " + use.name()))
+        .findFirst()
+        .map(lost -> uses(present).contains(lost) ? replacing(lost, service) : List.of());
+  }
+
+  private static List<String> replacing(Use lost, String service) {
+    String target = lost.file() == null ? null : lost.file().name();
+    return List.of(
+        "docker %1$s create NEW FILE  # replaces %1$s %2$s, which has no content"
+            .formatted(lost.kind(), lost.name()),
+        "docker service update --%1$s-rm %2$s --%1$s-add %3$s %4$s"
+            .formatted(
+                lost.kind(),
+                quoted(lost.name()),
+                quoted("source=NEW,target=" + Objects.requireNonNullElse(target, lost.name())),
+                service));
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w.,=/-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  private static List<Use> uses(@Nullable TaskSpec spec) {
+    List<Use> uses = new ArrayList<>();
+    ContainerSpec container = spec == null ? null : spec.containerSpec();
+    if (container != null && container.secrets() != null) {
+      for (var each : container.secrets()) {
+        uses.add(
+            new Use("secret", each.secretId(), String.valueOf(each.secretName()), each.file()));
+      }
+    }
+    if (container != null && container.configs() != null) {
+      for (var each : container.configs()) {
+        uses.add(
+            new Use("config", each.configId(), String.valueOf(each.configName()), each.file()));
+      }
+    }
+    return uses;
+  }
+}

@@ -1,0 +1,50 @@
+package io.skep.audit.history;
+
+import io.skep.model.Meta;
+import io.skep.model.Sealed;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A revision of a service: one of the specs that it has had.
+ *
+ * @param number from 1, without gaps
+ * @param index the event that created the revision
+ * @param meta the metadata of that event
+ * @param origin what created the revision
+ * @param sameAs the earlier revision that a rollback restored, null if this is no rollback
+ * @param spec the spec as it is stored
+ * @param registryAuth the registry credentials for its image
+ * @param outcome the status of its rollout; null if no rollout was needed
+ */
+public record Revision(
+    long number,
+    long index,
+    Meta meta,
+    Origin origin,
+    @Nullable Long sameAs,
+    ServiceSpec spec,
+    @Nullable Sealed registryAuth,
+    @Nullable UpdateStatus outcome) {
+  /** What created a revision. */
+  public enum Origin {
+    /** The creation of the service. */
+    CREATED,
+    /** An update. */
+    UPDATED,
+    /** A rollback, by a user or after a failed update. */
+    ROLLED_BACK
+  }
+
+  /** Returns the changes since the previous revision; for the first one, its image. */
+  public String changed(@Nullable Revision before) {
+    return before == null
+        ? SpecDiff.image(EventJson.tree(spec))
+        : SpecDiff.words(EventJson.tree(before.spec()), EventJson.tree(spec));
+  }
+
+  Revision with(@Nullable UpdateStatus newOutcome) {
+    return new Revision(number, index, meta, origin, sameAs, spec, registryAuth, newOutcome);
+  }
+}

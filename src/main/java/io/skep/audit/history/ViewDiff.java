@@ -1,0 +1,233 @@
+package io.skep.audit.history;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what differs between two views of a swarm. What came and went in between is not shown. */
+public final class ViewDiff {
+  private final SwarmView from;
+  private final SwarmView to;
+  private final List<Change> changes = new ArrayList<>();
+
+  private ViewDiff(SwarmView from, SwarmView to) {
+    this.from = from;
+    this.to = to;
+  }
+
+  /** How an object differs. */
+  public enum How {
+    /** It exists in the later view only. */
+    ADDED,
+    /** It exists in the earlier view only. */
+    REMOVED,
+    /** It exists in both. */
+    CHANGED
+  }
+
+  /**
+   * An object that differs.
+   *
+   * @param kind such as {@code service}
+   * @param id its id; for a task, that of the newer one in its slot
+   * @param name for users, such as {@code web.1}
+   * @param words the differences, for users
+   * @param concerns the ids of the services and nodes that it belongs to, or that it is
+   */
+  public record Change(
+      String kind, String id, String name, How how, String words, Set<String> concerns) {
+    /** Copies the set. */
+    public Change {
+      concerns = Set.copyOf(concerns);
+    }
+  }
+
+  /** Returns the differences: the swarm's settings, nodes, services, tasks, and all others. */
+  public static List<Change> of(SwarmView from, SwarmView to) {
+    ViewDiff diff = new ViewDiff(from, to);
+    diff.settings();
+    diff.objects(
+        "node", SwarmView::nodes, (view, id) -> new DisplayNames(view).node(id), ViewDiff::node);
+    diff.objects(
+        "service",
+        SwarmView::services,
+        (view, id) -> new DisplayNames(view).service(id),
+        (old, now) -> specs(old.spec(), now.spec()));
+    diff.tasks();
+    diff.payloads("secret", view -> view.shared().secrets());
+    diff.payloads("config", view -> view.shared().configs());
+    diff.objects(
+        "network",
+        view -> view.shared().networks(),
+        (view, id) -> Objects.requireNonNull(view.shared().networks().get(id)).value().name(),
+        (old, now) -> specs(old.spec(), now.spec()));
+    return List.copyOf(diff.changes);
+  }
+
+  private void settings() {
+    if (from.cluster() != null && to.cluster() != null) {
+      String id = to.cluster().value().id().value();
+      String words = specs(from.cluster().value().spec(), to.cluster().value().spec());
+      if (!words.isEmpty()) {
+        changes.add(new Change("swarm", id, "", How.CHANGED, words, Set.of()));
+      }
+    }
+  }
+
+  private <K> void payloads(
+      String kind, Function<SwarmView, Map<K, Versioned<SealedPayload>>> held) {
+    objects(
+        kind,
+        held,
+        (view, id) -> Objects.requireNonNull(held.apply(view).get(id)).value().name(),
+        (old, now) -> specs(old.spec(), now.spec()));
+  }
+
+  /**
+   * Compares the objects of one kind.
+   *
+   * @param words returns the differences of an object; empty if there are none
+   */
+  private <K, V> void objects(
+      String kind,
+      Function<SwarmView, Map<K, Versioned<V>>> held,
+      BiFunction<SwarmView, K, String> name,
+      BiFunction<V, V, String> words) {
+    Map<K, Versioned<V>> before = held.apply(from);
+    Map<K, Versioned<V>> after = held.apply(to);
+    List<Change> found = new ArrayList<>();
+    before.forEach(
+        (id, old) -> {
+          Versioned<V> now = after.get(id);
+          if (now == null) {
+            found.add(change(kind, id, name.apply(from, id), How.REMOVED, ""));
+          } else if (now.index() != old.index()) {
+            String different = words.apply(old.value(), now.value());
+            if (!different.isEmpty()) {
+              found.add(change(kind, id, name.apply(to, id), How.CHANGED, different));
+            }
+          }
+        });
+    after.forEach(
+        (id, now) -> {
+          if (!before.containsKey(id)) {
+            found.add(change(kind, id, name.apply(to, id), How.ADDED, ""));
+          }
+        });
+    found.stream().sorted(Comparator.comparing(Change::name)).forEach(changes::add);
+  }
+
+  private static Change change(String kind, Object id, String name, How how, String words) {
+    return new Change(kind, id.toString(), name, how, words, Set.of(id.toString()));
+  }
+
+  private static String specs(Object old, Object now) {
+    return old.equals(now) ? "" : SpecDiff.words(EventJson.tree(old), EventJson.tree(now));
+  }
+
+  private static String node(Node old, Node now) {
+    return Stream.of(
+            specs(old.spec(), now.spec()),
+            arrow("state", old.status().state(), now.status().state()),
+            arrow("manager", part(old), part(now)))
+        .filter(words -> !words.isEmpty())
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String part(Node node) {
+    return node.managerStatus() == null
+        ? "no"
+        : node.managerStatus().leader() ? "leader" : node.managerStatus().reachability();
+  }
+
+  private static String arrow(String what, String old, String now) {
+    return old.equals(now) ? "" : what + " " + old + " -> " + now;
+  }
+
+  /** Compares slots instead of tasks, as each task is replaced sooner or later. */
+  private void tasks() {
+    Map<String, Held> before = slots(from);
+    Map<String, Held> after = slots(to);
+    Set<String> names = new TreeSet<>(before.keySet());
+    names.addAll(after.keySet());
+    for (String name : names) {
+      Held old = before.get(name);
+      Held now = after.get(name);
+      if (old == null && now != null) {
+        changes.add(now.change(name, How.ADDED, now.words(), now));
+      } else if (old != null && now == null) {
+        changes.add(old.change(name, How.REMOVED, old.words(), old));
+      } else if (old != null && now != null) {
+        String replaced = old.id().equals(now.id()) ? "" : ", another task";
+        String words = arrow("", old.words(), now.words()).strip();
+        if (!words.isEmpty() || !replaced.isEmpty()) {
+          String all = words.isEmpty() ? now.words() : words;
+          changes.add(now.change(name, How.CHANGED, all + replaced, old));
+        }
+      }
+    }
+  }
+
+  /** The task that should run in a slot. */
+  private record Held(TaskId id, Task task, String node) {
+    String words() {
+      return task.state() + (node.isEmpty() ? "" : " on " + node);
+    }
+
+    /** Describes this task, which is or replaces another one. */
+    Change change(String name, How how, String words, Held other) {
+      Set<String> concerns = new TreeSet<>();
+      for (Task each : List.of(task, other.task())) {
+        concerns.add(each.serviceId().value());
+        NodeId on = each.nodeId();
+        if (on != null) {
+          concerns.add(on.value());
+        }
+      }
+      return new Change("task", id.value(), name, how, words, concerns);
+    }
+  }
+
+  private static Map<String, Held> slots(SwarmView view) {
+    DisplayNames names = new DisplayNames(view);
+    Map<String, Held> slots = new TreeMap<>();
+    view.tasks()
+        .forEach(
+            (id, entry) -> {
+              Task task = entry.value();
+              if (task.desired().compareTo(TaskState.RUNNING) <= 0 && !task.state().isTerminal()) {
+                slots.merge(
+                    names.slot(task),
+                    new Held(id, task, hostname(names, task.nodeId())),
+                    ViewDiff::newer);
+              }
+            });
+    return slots;
+  }
+
+  private static Held newer(Held one, Held other) {
+    return one.task().createdAt().isAfter(other.task().createdAt()) ? one : other;
+  }
+
+  private static String hostname(DisplayNames names, @Nullable NodeId node) {
+    return node == null ? "" : names.node(node);
+  }
+}

@@ -1,0 +1,156 @@
+package io.skep.audit.proof;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.text.TextFile;
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the lines of an export, see {@link ExportLines}, without judging them. */
+final class ExportReader {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int GZIP = 0x1f;
+
+  /** A tile has 11,000 characters. As a tree, JSON needs many times the memory of its text. */
+  private static final int LONGEST_OTHER = 1 << 20;
+
+  /** Latin-1 keeps each byte, so that a line can be hashed as it is in the file. */
+  private final BufferedReader in;
+
+  /** Whether gzip was undone, as browsers do. An editor may have saved the text since. */
+  private final boolean unpacked;
+
+  private long events;
+
+  /** A line of the file. */
+  sealed interface Line {}
+
+  /**
+   * An event.
+   *
+   * @param leaf as it is in the tree
+   * @param payload null if the retention has removed it
+   */
+  record Event(byte[] leaf, byte @Nullable [] payload) implements Line {}
+
+  /** Any other line. */
+  record Other(JsonNode json) implements Line {}
+
+  /** There are no more lines, or none that can be read. */
+  enum None implements Line {
+    END,
+    UNREADABLE
+  }
+
+  ExportReader(InputStream file) throws IOException, ForgedException {
+    PushbackInputStream bytes = new PushbackInputStream(file);
+    int first = bytes.read();
+    if (first >= 0) {
+      bytes.unread(first);
+    }
+    this.unpacked = first >= 0 && first != GZIP;
+    try {
+      this.in =
+          new BufferedReader(
+              new LineLimit(
+                  unpacked
+                      ? TextFile.reader(bytes)
+                      : new InputStreamReader(
+                          new GZIPInputStream(bytes, 1 << 16), StandardCharsets.ISO_8859_1)),
+              1 << 16);
+    } catch (ZipException | EOFException e) {
+      throw new ForgedException(
+          "not an export of Skep: "
+              + (e instanceof EOFException ? "the file is empty or too short" : e.getMessage()));
+    }
+    if (unpacked) {
+      in.mark(1);
+      if (in.read() != '{') {
+        throw new ForgedException("not an export of Skep: neither gzip nor lines of JSON");
+      }
+      in.reset();
+    }
+  }
+
+  /**
+   * Reads the next line.
+   *
+   * @throws ForgedException if the file cannot be unpacked any further
+   */
+  Line next() throws IOException, ForgedException {
+    try {
+      String line = unpacked ? savedLine() : in.readLine();
+      return line == null ? None.END : parse(line);
+    } catch (ZipException | EOFException | LineLimit.ExceededException e) {
+      throw new ForgedException(
+          "the file is damaged or cut off after event " + events + ": " + e.getMessage());
+    }
+  }
+
+  private @Nullable String savedLine() throws IOException {
+    String line = in.readLine();
+    while (line != null && line.isBlank()) {
+      line = in.readLine();
+    }
+    return line == null
+        ? null
+        : new String(line.strip().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Skips to the next event; null if there are no more. */
+  @Nullable Event nextEvent() throws IOException, ForgedException {
+    for (Line line = next(); line != None.END; line = next()) {
+      if (line instanceof Event event) {
+        return event;
+      }
+    }
+    return null;
+  }
+
+  private Line parse(String line) {
+    try {
+      Event event = event(line);
+      if (event != null) {
+        events++;
+        return event;
+      }
+      return line.length() > LONGEST_OTHER
+          ? None.UNREADABLE
+          : new Other(JSON.readTree(bytes(line)));
+    } catch (IOException | IllegalArgumentException e) {
+      return None.UNREADABLE;
+    }
+  }
+
+  private static @Nullable Event event(String line) {
+    if (!line.startsWith(ExportLines.EVENT)) {
+      return null;
+    }
+    if (line.endsWith(ExportLines.EMPTIED)) {
+      int end = line.length() - ExportLines.EMPTIED.length();
+      return new Event(bytes(line.substring(ExportLines.EVENT.length(), end)), null);
+    }
+    int leaf = line.lastIndexOf(ExportLines.PAYLOAD);
+    int payload = leaf + ExportLines.PAYLOAD.length();
+    int end = line.length() - ExportLines.END.length();
+    if (leaf < 0 || end < payload || !line.endsWith(ExportLines.END)) {
+      throw new IllegalArgumentException("not an event");
+    }
+    return new Event(
+        bytes(line.substring(ExportLines.EVENT.length(), leaf)),
+        Base64.getDecoder().decode(bytes(line.substring(payload, end))));
+  }
+
+  private static byte[] bytes(String line) {
+    return line.getBytes(StandardCharsets.ISO_8859_1);
+  }
+}

@@ -1,0 +1,28 @@
+package io.skep.audit.proof;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event of an export.
+ *
+ * @param payload its content as the journal stores it; null if the retention has removed it
+ */
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
+public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
+  /**
+   * Reads all events in order, without verifying them.
+   *
+   * @throws ForgedException if the file is damaged
+   * @throws IllegalArgumentException if an event has another form
+   */
+  public static void readAll(InputStream file, Consumer<ExportedEvent> reader)
+      throws IOException, ForgedException {
+    ExportReader in = new ExportReader(file);
+    for (ExportReader.Event next = in.nextEvent(); next != null; next = in.nextEvent()) {
+      reader.accept(new ExportedEvent(EventRecord.parse(next.leaf()), next.payload()));
+    }
+  }
+}

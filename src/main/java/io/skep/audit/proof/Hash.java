@@ -1,0 +1,101 @@
+package io.skep.audit.proof;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+
+/** A SHA-256 hash in the tree. Leaves and inner nodes are hashed as in RFC 9162, section 2.1.1. */
+public final class Hash {
+  /** The length in bytes. */
+  public static final int BYTES = 32;
+
+  /** The root of a tree without leaves. */
+  public static final Hash EMPTY = new Hash(sha256().digest());
+
+  private static final byte LEAF = 0;
+  private static final byte NODE = 1;
+
+  private final byte[] bytes;
+
+  private Hash(byte[] bytes) {
+    this.bytes = bytes;
+  }
+
+  /** The hashes in a tile, which follow each other without anything in between. */
+  public static List<Hash> all(byte[] tile) {
+    List<Hash> all = new ArrayList<>(tile.length / BYTES);
+    for (int at = 0; at < tile.length; at += BYTES) {
+      all.add(new Hash(Arrays.copyOfRange(tile, at, at + BYTES)));
+    }
+    return all;
+  }
+
+  /** The root of the tree with these leaves. */
+  public static Hash root(List<Hash> leaves) {
+    CompactRange tree = CompactRange.empty();
+    leaves.forEach(tree::append);
+    return tree.root();
+  }
+
+  /**
+   * Reads what {@link #toString} returns.
+   *
+   * @throws IllegalArgumentException if it is not base64 of 32 bytes
+   */
+  public static Hash parse(String base64) {
+    byte[] bytes = Base64.getDecoder().decode(base64);
+    if (bytes.length != BYTES) {
+      throw new IllegalArgumentException(
+          "hash: " + bytes.length + " bytes (expected: " + BYTES + ")");
+    }
+    return new Hash(bytes);
+  }
+
+  /** The hash of a leaf. */
+  public static Hash leaf(byte[] entry) {
+    MessageDigest digest = sha256();
+    digest.update(LEAF);
+    return new Hash(digest.digest(entry));
+  }
+
+  /** The hash of an inner node. */
+  public static Hash node(Hash left, Hash right) {
+    MessageDigest digest = sha256();
+    digest.update(NODE);
+    digest.update(left.bytes);
+    return new Hash(digest.digest(right.bytes));
+  }
+
+  static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
+    }
+  }
+
+  /** The bytes, which are copied. */
+  public byte[] bytes() {
+    return bytes.clone();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Hash that && Arrays.equals(bytes, that.bytes);
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(bytes);
+  }
+
+  /** In base64, as in checkpoints. */
+  @Override
+  public String toString() {
+    return new String(Base64.getEncoder().encode(bytes), StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,83 @@
+package io.skep.audit.proof;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * A text with signatures, as in C2SP {@code signed-note}.
+ *
+ * @param text ends with a newline
+ */
+public record SignedNote(String text, List<Line> signatures) {
+  static final String SIGNED = "\u2014 ";
+
+  private static final String BETWEEN = "\n\n";
+
+  /**
+   * A signature.
+   *
+   * @param name whose it is
+   * @param id of the key
+   */
+  public record Line(String name, int id, byte[] signature) {}
+
+  /** Copies the list. */
+  public SignedNote {
+    signatures = List.copyOf(signatures);
+  }
+
+  /**
+   * Reads a note; its signatures are not checked.
+   *
+   * @throws IllegalArgumentException if it has another form
+   */
+  public static SignedNote parse(String note) {
+    int end = note.lastIndexOf(BETWEEN);
+    if (end < 0 || !note.endsWith("\n")) {
+      throw new IllegalArgumentException(
+          "not a signed note (expected: a text, an empty line and signatures)");
+    }
+    List<Line> lines = new ArrayList<>();
+    note.substring(end + BETWEEN.length()).lines().forEach(line -> lines.add(line(line)));
+    return new SignedNote(note.substring(0, end + 1), lines);
+  }
+
+  private static Line line(String text) {
+    String[] words = text.split(" ", -1);
+    if (text.startsWith(SIGNED) && words.length == 3) {
+      byte[] both = Base64.getDecoder().decode(words[2]);
+      if (both.length > Integer.BYTES) {
+        return new Line(
+            words[1],
+            ByteBuffer.wrap(both).getInt(),
+            Arrays.copyOfRange(both, Integer.BYTES, both.length));
+      }
+    }
+    throw new IllegalArgumentException(
+        "signature: " + text + " (expected: '" + SIGNED + "NAME SIGNATURE')");
+  }
+
+  /**
+   * Returns those of the keys that have signed the text. Signatures of other keys are ignored.
+   *
+   * @throws ForgedException if there is a signature in the name of one of them that it did not make
+   */
+  public List<VerifierKey> signedBy(Collection<VerifierKey> keys) throws ForgedException {
+    List<VerifierKey> signers = new ArrayList<>();
+    for (VerifierKey key : keys) {
+      for (Line line : signatures) {
+        if (line.name().equals(key.name()) && line.id() == key.id()) {
+          if (!key.verifies(text, line.signature())) {
+            throw new ForgedException("the signature is not one of " + key);
+          }
+          signers.add(key);
+        }
+      }
+    }
+    return signers;
+  }
+}

@@ -1,0 +1,89 @@
+package io.skep.audit.proof;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.List;
+
+/** An Ed25519 key that signs checkpoints. */
+public final class SignerKey {
+  private final VerifierKey verifier;
+  private final PrivateKey secret;
+
+  private SignerKey(VerifierKey verifier, PrivateKey secret) {
+    this.verifier = verifier;
+    this.secret = secret;
+  }
+
+  /** Creates a key with a name. */
+  public static SignerKey create(String name) {
+    try {
+      KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+      return new SignerKey(VerifierKey.of(name, pair.getPublic()), pair.getPrivate());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("Ed25519 is not available in this JDK", e);
+    }
+  }
+
+  /**
+   * Reads what {@link #toText} returns.
+   *
+   * @throws IllegalArgumentException if it is something else
+   */
+  public static SignerKey parse(String text) {
+    List<String> lines = text.lines().toList();
+    if (lines.size() != 2) {
+      throw new IllegalArgumentException("key: " + lines.size() + " lines (expected: 2)");
+    }
+    try {
+      return new SignerKey(
+          VerifierKey.parse(lines.getFirst()),
+          KeyFactory.getInstance("Ed25519")
+              .generatePrivate(
+                  new PKCS8EncodedKeySpec(Base64.getDecoder().decode(lines.getLast()))));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalArgumentException("key: not an Ed25519 key in PKCS #8", e);
+    }
+  }
+
+  /** Two lines: the public key, and the secret one as base64 of PKCS #8. */
+  public String toText() {
+    return verifier + "\n" + Base64.getEncoder().encodeToString(secret.getEncoded()) + "\n";
+  }
+
+  /** The public key. */
+  public VerifierKey verifier() {
+    return verifier;
+  }
+
+  /** Returns the signature line for a text. */
+  String sign(String text) {
+    try {
+      Signature signer = Signature.getInstance("Ed25519");
+      signer.initSign(secret);
+      signer.update(text.getBytes(StandardCharsets.UTF_8));
+      byte[] signature = signer.sign();
+      byte[] both =
+          ByteBuffer.allocate(Integer.BYTES + signature.length)
+              .putInt(verifier.id())
+              .put(signature)
+              .array();
+      return SignedNote.SIGNED + verifier.name() + " " + Base64.getEncoder().encodeToString(both);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("Ed25519 cannot sign with " + verifier, e);
+    }
+  }
+
+  /** Omits the secret. */
+  @Override
+  public String toString() {
+    return verifier.toString();
+  }
+}

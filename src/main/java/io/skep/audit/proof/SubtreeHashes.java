@@ -1,0 +1,13 @@
+package io.skep.audit.proof;
+
+/** The hashes of a stored tree. */
+@FunctionalInterface
+public interface SubtreeHashes {
+  /**
+   * The hash of a complete subtree.
+   *
+   * @param height 0 for a leaf
+   * @param index of the subtree among those of its height, from 0
+   */
+  Hash hash(int height, long index);
+}

@@ -1,0 +1,59 @@
+package io.skep.audit.proof;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The place of a tile in the tree, as in C2SP {@code tlog-tiles}. A tile has the hashes of 256
+ * subtrees of one height, or fewer at the end of the tree.
+ *
+ * @param index of the tile among those of its level, from 0
+ * @param width how many hashes it has, 1 to 256
+ */
+public record TilePath(long index, int width) {
+  /** The height of a tile. */
+  public static final int HEIGHT = 8;
+
+  /** How many hashes a full tile has. */
+  public static final int WIDTH = 1 << HEIGHT;
+
+  private static final Pattern PATH =
+      Pattern.compile("((?:x\\d{3}/){0,4}\\d{3})(?:\\.p/([1-9]\\d{0,2}))?");
+
+  /** Checks the width. */
+  public TilePath {
+    if (index < 0 || width < 1 || width > WIDTH) {
+      throw new IllegalArgumentException(
+          "tile: " + index + " of width " + width + " (expected: 1 to " + WIDTH + ")");
+    }
+  }
+
+  /**
+   * Reads the end of a path, such as {@code x001/234} or {@code x001/234.p/17}.
+   *
+   * @throws IllegalArgumentException if it has another form
+   */
+  public static TilePath parse(String path) {
+    Matcher parts = PATH.matcher(path);
+    if (parts.matches()) {
+      TilePath read =
+          new TilePath(
+              Long.parseLong(parts.group(1).replaceAll("[x/]", "")),
+              parts.group(2) == null ? WIDTH : Integer.parseInt(parts.group(2)));
+      if (read.toString().equals(path)) {
+        return read;
+      }
+    }
+    throw new IllegalArgumentException(
+        "tile: " + path + " (expected: such as 000, x001/234 or x001/234.p/17)");
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder path = new StringBuilder("%03d".formatted(index % 1000));
+    for (long rest = index / 1000; rest > 0; rest /= 1000) {
+      path.insert(0, "x%03d/".formatted(rest % 1000));
+    }
+    return width == WIDTH ? path.toString() : path + ".p/" + width;
+  }
+}

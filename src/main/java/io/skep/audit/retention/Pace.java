@@ -1,0 +1,13 @@
+package io.skep.audit.retention;
+
+/** Slows down work in the background, and ends it. */
+@FunctionalInterface
+public interface Pace {
+  /**
+   * Pauses in proportion to the time that the last part of the work took.
+   *
+   * @param begun when that part began, as {@link System#nanoTime}
+   * @throws java.util.concurrent.CancellationException if the work must end
+   */
+  void rest(long begun);
+}

@@ -1,0 +1,259 @@
+package io.skep.audit.stats;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.journal.StoredEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.Availability;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes how well services ran, week by week, in one pass over the events of a period. Keeps only
+ * the present services, tasks and nodes in memory, and the sums.
+ *
+ * <p>A task counts as running as in {@code docker service ls}: it runs, should do so, and its node
+ * is not down. A global service should run on each node where it has a task that nobody stopped,
+ * even while this node is down.
+ */
+public final class ServiceStatistics {
+  private final Weeks weeks;
+  private final Optional<String> asked;
+  private final Map<String, TrackedService> services = new HashMap<>();
+  private final Map<String, TrackedTask> tasks = new HashMap<>();
+  private final Map<NodeId, TrackedNode> nodes = new HashMap<>();
+
+  /**
+   * Begins a period.
+   *
+   * @param before the view at its start, or somewhat earlier
+   * @param service the name or id of the only service that counts; empty for all
+   */
+  public ServiceStatistics(SwarmView before, Period period, Optional<String> service) {
+    this.weeks = new Weeks(period);
+    this.asked = service;
+    before.nodes().forEach((id, node) -> nodes.put(id, tracked(node.value())));
+    before.services().forEach((id, known) -> begin(id, known.value()));
+    before.tasks().entrySet().stream()
+        .sorted(Comparator.comparingLong(task -> task.getValue().createdIndex()))
+        .forEach(task -> begin(task.getKey(), task.getValue()));
+    // Whatever is missing now was lost before the period.
+    services.values().forEach(known -> known.settle(weeks.start() - 1, true));
+  }
+
+  private static TrackedNode tracked(Node node) {
+    return new TrackedNode(node.isDown(), node.isDrained());
+  }
+
+  private void begin(ServiceId id, Service service) {
+    if (isAsked(id.value(), service.spec())) {
+      TrackedService known = new TrackedService(service.spec(), weeks);
+      known.updated(service.updateStatus(), weeks.start() - 1);
+      services.put(id.value(), known);
+    }
+  }
+
+  private void begin(TaskId id, Versioned<Task> task) {
+    TrackedService service = services.get(task.value().serviceId().value());
+    if (service != null) {
+      add(id.value(), TrackedTask.of(service, task.value()));
+    }
+  }
+
+  private boolean isAsked(String id, ServiceSpec spec) {
+    return asked.filter(name -> !name.equals(id) && !name.equals(spec.name())).isEmpty();
+  }
+
+  /** Whether the event may matter. Others need not be read from the log. */
+  public boolean concerns(StoredEvent event) {
+    return switch (EntityKind.of(event.persistenceId())) {
+      case NODE -> true;
+      case SERVICE -> event.sequenceNr() == 1 || services.containsKey(idOf(event));
+      case TASK -> event.sequenceNr() == 1 || tasks.containsKey(idOf(event));
+      case SWARM,
+          SECRET,
+          CONFIG,
+          NETWORK,
+          SUBSCRIPTION,
+          REQUEST,
+          REFUSAL,
+          ACCESS,
+          EXEC,
+          HISTORY,
+          TERM ->
+          false;
+    };
+  }
+
+  private static String idOf(StoredEvent event) {
+    return event.persistenceId().substring(event.persistenceId().indexOf('|') + 1);
+  }
+
+  /** Adds the next event of the log. */
+  public void next(LoggedEvent logged) {
+    long time = logged.recorded().meta().time().toEpochMilli();
+    switch (logged.recorded().event()) {
+      case NodeEvent event -> node(new NodeId(logged.id()), event, time);
+      case ServiceEvent event -> service(logged.id(), event, time);
+      case TaskEvent event -> task(logged.id(), event, time);
+      default -> {}
+    }
+  }
+
+  /** Ends the period, and returns the results by service and week. */
+  public List<ServiceWeek> end() {
+    services.values().forEach(TrackedService::end);
+    return weeks.done();
+  }
+
+  private void node(NodeId id, NodeEvent event, long time) {
+    TrackedNode before = nodes.get(id);
+    TrackedNode after =
+        switch (event) {
+          case NodeEvent.NodeJoined joined ->
+              new TrackedNode(
+                  NodeState.DOWN.is(joined.status().state()),
+                  Availability.DRAIN.is(joined.spec().availability()));
+          case NodeEvent.NodeStatusChanged changed when before != null ->
+              new TrackedNode(NodeState.DOWN.is(changed.status().state()), before.isDrained());
+          case NodeEvent.NodeUpdated updated when before != null ->
+              new TrackedNode(
+                  before.isDown(), Availability.DRAIN.is(updated.spec().availability()));
+          case NodeEvent.NodeRemoved removed -> null;
+          default -> before;
+        };
+    if (Objects.equals(before, after)) {
+      return;
+    }
+    if (after == null) {
+      nodes.remove(id);
+    } else {
+      nodes.put(id, after);
+    }
+    boolean lost = after == null || after.isDown();
+    Set<TrackedService> failing = new HashSet<>();
+    Set<TrackedService> changed = new HashSet<>();
+    for (TrackedTask task : tasks.values()) {
+      if (id.equals(task.node)) {
+        if (lost && task.isWanted()) {
+          failing.add(task.service);
+        }
+        count(task);
+        changed.add(task.service);
+      }
+    }
+    changed.forEach(service -> service.settle(time, failing.contains(service)));
+  }
+
+  private void service(String id, ServiceEvent event, long time) {
+    if (event instanceof ServiceEvent.ServiceCreated created && isAsked(id, created.spec())) {
+      services.put(id, new TrackedService(created.spec(), weeks));
+    }
+    TrackedService service = services.get(id);
+    if (service == null) {
+      return;
+    }
+    switch (event) {
+      case ServiceEvent.ServiceCreated created -> {}
+      case ServiceEvent.ServiceUpdated updated -> {
+        service.specify(updated.spec());
+        service.updated(null, time);
+      }
+      case ServiceEvent.ServiceRolledBack back -> {
+        service.specify(back.spec());
+        service.updated(back.status(), time);
+      }
+      case ServiceEvent.UpdateStatusChanged changed -> service.updated(changed.status(), time);
+      case ServiceEvent.ServiceRemoved removed -> {
+        service.remove();
+        services.remove(id);
+      }
+    }
+    service.settle(time, false);
+  }
+
+  private void task(String id, TaskEvent event, long time) {
+    if (event instanceof TaskEvent.TaskCreated created) {
+      create(id, created, time);
+      return;
+    }
+    TrackedTask task = tasks.get(id);
+    if (task == null) {
+      return;
+    }
+    boolean failure = false;
+    switch (event) {
+      case TaskEvent.TaskCreated created -> {}
+      case TaskEvent.TaskAssigned assigned -> {
+        task.node = assigned.nodeId();
+        task.observe(assigned.status());
+      }
+      case TaskEvent.TaskStatusChanged changed -> {
+        task.observe(changed.status());
+        failure = task.isWanted() && task.hasFailed();
+      }
+      case TaskEvent.TaskDesired desired -> task.desired = desired.desired();
+      case TaskEvent.TaskRemoved removed -> {
+        tasks.remove(id);
+        task.service.forget(task);
+        task.service.settle(time, false);
+        return;
+      }
+    }
+    count(task);
+    task.service.settle(time, failure);
+  }
+
+  private void create(String id, TaskEvent.TaskCreated created, long time) {
+    TrackedService service = services.get(created.serviceId().value());
+    if (service == null) {
+      return;
+    }
+    if (created.replaces() != null && isRestart(tasks.get(created.replaces().value()))) {
+      service.restarted(time);
+    }
+    add(id, TrackedTask.of(service, created));
+    service.settle(time, false);
+  }
+
+  /** Whether the replaced task failed or lost its node. Null if it was removed since. */
+  private boolean isRestart(@Nullable TrackedTask replaced) {
+    return replaced == null
+        || replaced.hasFailed()
+        || (replaced.node != null && isLost(nodes.get(replaced.node)));
+  }
+
+  private static boolean isLost(@Nullable TrackedNode node) {
+    return node == null || node.isDown();
+  }
+
+  private void add(String id, TrackedTask task) {
+    tasks.put(id, task);
+    task.service.add(task);
+    count(task);
+  }
+
+  private void count(TrackedTask task) {
+    TrackedNode node = task.node == null ? null : nodes.get(task.node);
+    task.service.count(task, task.counted(node));
+  }
+}

@@ -1,0 +1,138 @@
+package io.skep.audit.stats;
+
+import io.skep.model.NodeId;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the tasks of a service, and adds up for how long they ran. */
+final class TrackedService {
+  private record Slot(long number, @Nullable NodeId node) {}
+
+  private final String name;
+  private final Weeks weeks;
+  private final Map<Slot, TrackedTask> newest = new HashMap<>();
+  private @Nullable ServiceMode mode;
+  private boolean removed;
+  private boolean updating;
+
+  private long running;
+  private long finished;
+  private long expected;
+
+  private Level level = Level.NONE;
+  private long since;
+  private @Nullable Long failingSince;
+
+  TrackedService(ServiceSpec spec, Weeks weeks) {
+    this.name = String.valueOf(spec.name());
+    this.mode = spec.mode();
+    this.weeks = weeks;
+  }
+
+  /** Changes the number of tasks that should run. */
+  void specify(ServiceSpec spec) {
+    mode = spec.mode();
+  }
+
+  void remove() {
+    removed = true;
+  }
+
+  /** Adds a task, which becomes the newest of its slot. */
+  void add(TrackedTask task) {
+    TrackedTask before = newest.put(slot(task), task);
+    if (before != null) {
+      before.newest = false;
+      count(before, new TrackedTask.Counts(before.counts.running(), false, false));
+    }
+  }
+
+  void forget(TrackedTask task) {
+    newest.remove(slot(task), task);
+    count(task, TrackedTask.Counts.NOTHING);
+  }
+
+  private Slot slot(TrackedTask task) {
+    return new Slot(task.slot, isGlobal() ? task.node : null);
+  }
+
+  private boolean isGlobal() {
+    return mode != null && (mode.global() != null || mode.globalJob() != null);
+  }
+
+  /** Replaces what a task counts as. */
+  void count(TrackedTask task, TrackedTask.Counts now) {
+    running += one(now.running()) - one(task.counts.running());
+    finished += one(now.finished()) - one(task.counts.finished());
+    expected += one(now.expected()) - one(task.counts.expected());
+    task.counts = now;
+  }
+
+  private static int one(boolean counts) {
+    return counts ? 1 : 0;
+  }
+
+  private long wanted() {
+    if (removed || (mode != null && (mode.replicatedJob() != null || mode.globalJob() != null))) {
+      return 0;
+    }
+    if (isGlobal()) {
+      return expected;
+    }
+    Long replicas = mode == null || mode.replicated() == null ? null : mode.replicated().replicas();
+    return Math.max(0, (replicas == null ? 1 : replicas) - finished);
+  }
+
+  /**
+   * Continues with the present numbers of tasks.
+   *
+   * @param time when they changed, in milliseconds
+   * @param failure whether a failure changed them
+   */
+  void settle(long time, boolean failure) {
+    Level next = new Level(wanted(), running);
+    if (!next.equals(level)) {
+      weeks.spend(name, level, since, time);
+      level = next;
+      since = time;
+    }
+    if (!level.isComplete()) {
+      failingSince = failingSince == null && failure ? Long.valueOf(time) : failingSince;
+    } else if (failingSince != null) {
+      if (level.isWanted()) {
+        weeks.at(name, failingSince).recoveries.add(Math.max(0, time - failingSince));
+      }
+      failingSince = null;
+    }
+  }
+
+  /** Ends the period. */
+  void end() {
+    weeks.spend(name, level, since, weeks.end());
+    if (failingSince != null) {
+      weeks.at(name, failingSince).failingSince = Instant.ofEpochMilli(failingSince);
+    }
+  }
+
+  void restarted(long time) {
+    weeks.at(name, time).restarts++;
+  }
+
+  /** Follows the progress of an update. Another update ends it without a result. */
+  void updated(@Nullable UpdateStatus status, long time) {
+    String state = status == null ? null : status.state();
+    boolean failed = UpdateState.PAUSED.is(state) || UpdateState.ROLLBACK_STARTED.is(state);
+    if (updating && (failed || UpdateState.COMPLETED.is(state))) {
+      WeekTally tally = weeks.at(name, time);
+      tally.updates++;
+      tally.failedUpdates += one(failed);
+    }
+    updating = UpdateState.UPDATING.is(state);
+  }
+}

@@ -1,0 +1,39 @@
+package io.skep.audit.stats;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import org.jspecify.annotations.Nullable;
+
+/** The sums for one service and week; times in milliseconds. */
+final class WeekTally {
+  long wanted;
+  long available;
+  long complete;
+  long restarts;
+  long updates;
+  long failedUpdates;
+  final Durations recoveries = new Durations();
+  @Nullable Instant failingSince;
+
+  boolean isEmpty() {
+    return wanted <= 0 && restarts == 0 && updates == 0;
+  }
+
+  /** Returns the result. The clocks of managers differ, so that a sum may be slightly negative. */
+  ServiceWeek of(String service, LocalDate monday) {
+    return new ServiceWeek(
+        service,
+        monday,
+        Duration.ofMillis(Math.max(0, wanted)),
+        Duration.ofMillis(Math.clamp(available, 0, Math.max(0, wanted))),
+        Duration.ofMillis(Math.clamp(complete, 0, Math.max(0, wanted))),
+        restarts,
+        updates,
+        failedUpdates,
+        recoveries.count(),
+        recoveries.median(),
+        recoveries.longest(),
+        failingSince);
+  }
+}

@@ -1,0 +1,81 @@
+package io.skep.audit.stats;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The sums of all services for the weeks of a period. Weeks start on Monday, in UTC. */
+final class Weeks {
+  private static final long WEEK = Duration.ofDays(7).toMillis();
+
+  private final long start;
+  private final long end;
+  private final Map<String, Map<Long, WeekTally>> tallies = new TreeMap<>();
+
+  /** Creates it for a period; what happened before or after it is ignored. */
+  Weeks(Period period) {
+    this.start = period.start().toEpochMilli();
+    this.end = period.end().toEpochMilli();
+  }
+
+  long start() {
+    return start;
+  }
+
+  long end() {
+    return end;
+  }
+
+  /** Returns the sums for the week of this time. */
+  WeekTally at(String service, long time) {
+    return time < start || time >= end
+        ? new WeekTally()
+        : tallies
+            .computeIfAbsent(service, none -> new TreeMap<>())
+            .computeIfAbsent(mondayOf(time), none -> new WeekTally());
+  }
+
+  private static long mondayOf(long time) {
+    return Period.monday(Instant.ofEpochMilli(time)).toEpochMilli();
+  }
+
+  /**
+   * Adds the time from one change of a service to the next. It is negative if the second was
+   * written by a manager whose clock is behind, so that the sum over all changes is right.
+   */
+  void spend(String service, Level level, long from, long to) {
+    long first = Math.clamp(Math.min(from, to), start, end);
+    long last = Math.clamp(Math.max(from, to), start, end);
+    while (level.isWanted() && first < last) {
+      long next = Math.min(last, mondayOf(first) + WEEK);
+      long time = from < to ? next - first : first - next;
+      WeekTally tally = at(service, first);
+      tally.wanted += time;
+      tally.available += level.isAvailable() ? time : 0;
+      tally.complete += level.isComplete() ? time : 0;
+      first = next;
+    }
+  }
+
+  /** Returns the results, by service and week. */
+  List<ServiceWeek> done() {
+    List<ServiceWeek> done = new ArrayList<>();
+    tallies.forEach(
+        (service, weeks) ->
+            weeks.forEach(
+                (monday, tally) -> {
+                  if (!tally.isEmpty()) {
+                    done.add(
+                        tally.of(
+                            service,
+                            LocalDate.ofInstant(Instant.ofEpochMilli(monday), ZoneOffset.UTC)));
+                  }
+                }));
+    return done;
+  }
+}

@@ -1,0 +1,64 @@
+package io.skep.audit.trail;
+
+import io.skep.audit.history.EventHistory;
+import io.skep.model.Cause;
+import io.skep.model.EmptiedEvent;
+import io.skep.state.LoggedEvent;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Finds the request from which an event followed, directly or through other events. Remembers the
+ * requests of the latest events, as most causes are recent; others are read from the log. Not
+ * thread-safe.
+ */
+final class RequestOfEvent {
+  private static final int REMEMBERED = 10_000;
+
+  private final EventHistory history;
+  private final Map<Long, String> known =
+      new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Long, String> eldest) {
+          return size() > REMEMBERED;
+        }
+      };
+
+  RequestOfEvent(EventHistory history) {
+    this.history = history;
+  }
+
+  /** Returns the id of the request; empty if the retention has removed an event in between. */
+  String find(LoggedEvent event) {
+    String request = search(event);
+    known.put(event.index(), request);
+    return request;
+  }
+
+  private String search(LoggedEvent event) {
+    LoggedEvent effect = event;
+    while (true) {
+      if (effect.recorded().event() instanceof EmptiedEvent) {
+        return "";
+      }
+      Cause cause = effect.recorded().meta().cause();
+      OptionalLong index = cause.eventIndex();
+      if (index.isEmpty()) {
+        return cause.requestId().orElse("");
+      }
+      String request = known.get(index.getAsLong());
+      if (request != null) {
+        return request;
+      }
+      Optional<LoggedEvent> earlier = history.get(index.getAsLong());
+      if (earlier.isEmpty() || earlier.get().index() >= effect.index()) {
+        return "";
+      }
+      effect = earlier.get();
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.skep.audit.trail;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.EventJson;
+import io.skep.audit.history.EventSummary;
+import io.skep.journal.EventNames;
+import io.skep.model.EntityKind;
+import io.skep.model.Principal;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+
+/**
+ * An event as people read it in the tables. The columns are described in {@code trail.cql}.
+ *
+ * @param request empty if it is not known any more
+ */
+record TrailRow(
+    long index,
+    Instant time,
+    String kind,
+    String id,
+    String name,
+    String principal,
+    String request,
+    String type,
+    String summary,
+    String event) {
+  /** The manager that a client was connected to, if that did not lead. */
+  private static final String MANAGER = "@[0-9a-z]{25}$";
+
+  /** Cassandra refuses a row of some megabytes, which would stop the trail for good. */
+  private static final int LONGEST_EVENT = 1_000_000;
+
+  private static final int LONGEST_SUMMARY = 100_000;
+
+  /** Cassandra does not index longer texts. */
+  private static final int LONGEST_NAME = 1_000;
+
+  /** Shortens what is too long for Cassandra; the log has all of it. */
+  TrailRow {
+    name = shortened(name, LONGEST_NAME);
+    summary = shortened(summary, LONGEST_SUMMARY);
+    if (event.length() > LONGEST_EVENT) {
+      event = "{\"omittedCharacters\":" + event.length() + "}";
+    }
+  }
+
+  /**
+   * Describes an event.
+   *
+   * @param before the view before the event
+   */
+  static TrailRow of(SwarmView before, LoggedEvent logged, String request) {
+    EventSummary summary = EventSummary.of(before, logged);
+    return new TrailRow(
+        logged.index(),
+        logged.recorded().meta().time(),
+        logged.kind().toString(),
+        logged.id(),
+        name(summary.subject(), logged),
+        principal(logged.recorded().meta().principal()),
+        request,
+        EventNames.of(logged.recorded().event()),
+        summary.sentence(),
+        EventJson.of(logged).toString());
+  }
+
+  private static String shortened(String text, int most) {
+    if (text.length() <= most) {
+      return text;
+    }
+    // Half of a surrogate pair cannot be encoded.
+    int end = Character.isHighSurrogate(text.charAt(most - 4)) ? most - 4 : most - 3;
+    return text.substring(0, end) + "...";
+  }
+
+  /** Returns the same text for a client, whichever manager it is connected to. */
+  private static String principal(Principal principal) {
+    String text = principal.toString();
+    return principal.isClient() ? text.replaceFirst(MANAGER, "") : text;
+  }
+
+  /**
+   * Removes kind and id from a subject such as {@code node h1} or {@code web.1 (xc1d29e)}. Of a
+   * refused command, the subject is the object that it was for.
+   */
+  private static String name(String subject, LoggedEvent logged) {
+    boolean hasKind =
+        logged.kind() == EntityKind.REFUSAL || subject.startsWith(logged.kind() + " ");
+    String name = hasKind ? subject.substring(subject.indexOf(' ') + 1) : subject;
+    return name.replace(" (" + DisplayNames.brief(logged.id()) + ")", "");
+  }
+}

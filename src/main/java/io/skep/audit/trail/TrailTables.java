@@ -1,0 +1,153 @@
+package io.skep.audit.trail;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/** Tables that are written together and share a row of progress, for one session. */
+final class TrailTables {
+  /** The events in a partition of {@code audit_log}, which keeps it below 100,000 values. */
+  static final long PART = 5_000;
+
+  private static final String TRAIL = "swarm";
+  private static final DateTimeFormatter MONTH =
+      DateTimeFormatter.ofPattern("uuuu-MM").withZone(ZoneOffset.UTC);
+  private static final List<String> COLUMNS =
+      List.of(
+          "log_index",
+          "time",
+          "kind",
+          "id",
+          "name",
+          "principal",
+          "request",
+          "type",
+          "summary",
+          "event");
+
+  /**
+   * How far the trail was written.
+   *
+   * @param index of the last event in the tables
+   * @param writtenAt when it was written to the log, in milliseconds
+   */
+  record Progress(long index, Instant writtenAt) {}
+
+  /** The insert for one table, and what sets the columns that only this table has. */
+  private record Insert(
+      PreparedStatement statement,
+      BiFunction<BoundStatementBuilder, TrailRow, BoundStatementBuilder> own) {}
+
+  private final CqlSession session;
+  private final String progressTable;
+  private final List<Insert> inserts;
+  private final PreparedStatement progress;
+
+  private TrailTables(CqlSession session, String progressTable, Insert... inserts) {
+    this.session = session;
+    this.progressTable = progressTable;
+    this.inserts = List.of(inserts);
+    this.progress =
+        session.prepare(
+            "INSERT INTO %s (trail, log_index, written_at) VALUES (?, ?, ?)"
+                .formatted(progressTable));
+  }
+
+  /** The table {@code audit_log}. */
+  static TrailTables bounded(CqlSession session, String keyspace) {
+    return new TrailTables(
+        session,
+        keyspace + ".audit_log_progress",
+        new Insert(
+            insert(session, keyspace + ".audit_log", "part", "day", "month"),
+            (bound, row) -> month(day(bound, row), row).setLong("part", row.index() / PART)));
+  }
+
+  /**
+   * The tables with a partition for each object, for each principal and month, and for each day.
+   */
+  static TrailTables wide(CqlSession session, String keyspace) {
+    return new TrailTables(
+        session,
+        keyspace + ".audit_progress",
+        new Insert(insert(session, keyspace + ".audit_by_object"), (bound, row) -> bound),
+        new Insert(insert(session, keyspace + ".audit_by_principal", "month"), TrailTables::month),
+        new Insert(insert(session, keyspace + ".audit_by_day", "day"), TrailTables::day));
+  }
+
+  private static BoundStatementBuilder month(BoundStatementBuilder bound, TrailRow row) {
+    return bound.setString("month", MONTH.format(row.time()));
+  }
+
+  private static BoundStatementBuilder day(BoundStatementBuilder bound, TrailRow row) {
+    return bound.setLocalDate("day", LocalDate.ofInstant(row.time(), ZoneOffset.UTC));
+  }
+
+  /** Prepares an insert of all columns of a row, and of those that only this table has. */
+  private static PreparedStatement insert(CqlSession session, String table, String... own) {
+    List<String> columns = Stream.concat(Stream.of(own), COLUMNS.stream()).toList();
+    return session.prepare(
+        "INSERT INTO %s (%s) VALUES (:%s) USING TTL :ttl"
+            .formatted(table, String.join(", ", columns), String.join(", :", columns)));
+  }
+
+  /** Returns how far the trail was written; empty if it was not begun. */
+  Optional<Progress> progress() {
+    Row row =
+        session
+            .execute(
+                "SELECT log_index, written_at FROM %s WHERE trail = '%s'"
+                    .formatted(progressTable, TRAIL))
+            .one();
+    Instant writtenAt = row == null ? null : row.getInstant("written_at");
+    return row == null || writtenAt == null
+        ? Optional.empty()
+        : Optional.of(new Progress(row.getLong("log_index"), writtenAt));
+  }
+
+  /** Stores how far the trail was written. */
+  CompletionStage<AsyncResultSet> store(Progress reached) {
+    return session.executeAsync(progress.bind(TRAIL, reached.index(), reached.writtenAt()));
+  }
+
+  /**
+   * Writes a row to all tables; the same row again changes nothing.
+   *
+   * @param ttl the seconds after which Cassandra removes it; empty for what the tables say
+   */
+  Stream<CompletionStage<AsyncResultSet>> write(TrailRow row, OptionalInt ttl) {
+    return inserts.stream()
+        .map(insert -> insert.own().apply(bind(insert.statement(), row, ttl), row))
+        .map(statement -> session.executeAsync(statement.build()));
+  }
+
+  private static BoundStatementBuilder bind(
+      PreparedStatement statement, TrailRow row, OptionalInt ttl) {
+    BoundStatementBuilder bound =
+        statement
+            .boundStatementBuilder()
+            .setLong("log_index", row.index())
+            .setInstant("time", row.time())
+            .setString("kind", row.kind())
+            .setString("id", row.id())
+            .setString("name", row.name())
+            .setString("principal", row.principal())
+            .setString("request", row.request())
+            .setString("type", row.type())
+            .setString("summary", row.summary())
+            .setString("event", row.event());
+    return ttl.isPresent() ? bound.setInt("ttl", ttl.getAsInt()) : bound;
+  }
+}

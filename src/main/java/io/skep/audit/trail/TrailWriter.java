@@ -1,0 +1,236 @@
+package io.skep.audit.trail;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.trail.TrailTables.Progress;
+import io.skep.journal.EventLog;
+import io.skep.journal.JournalUnavailableException;
+import io.skep.journal.StoredEvent;
+import io.skep.journal.cassandra.CassandraSessions;
+import io.skep.model.EmptiedEvent;
+import io.skep.state.LiveView;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the events of the log to the tables, a page at a time, until it is interrupted. After a
+ * failure it connects again and continues after the last page that was complete.
+ */
+final class TrailWriter implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(TrailWriter.class);
+
+  /** How many events are in memory at once. */
+  private static final int PAGE = 64;
+
+  private static final long FIRST_PAUSE_MILLIS = 1_000;
+  private static final int MOST_DOUBLINGS = 6;
+
+  private final TrailConfig config;
+  private final EventLog log;
+  private final EventHistory history;
+  private final LiveView live;
+  private final InstantSource clock;
+  private Lifetimes lifetimes;
+  private String lastFailure = "";
+  private int failures;
+  private boolean writing;
+
+  /** Tables, and the last event that they had when this writer connected. */
+  private record Target(TrailTables tables, long after) {}
+
+  TrailWriter(TrailConfig config, EventLog log, LiveView live, InstantSource clock) {
+    this.config = config;
+    this.log = log;
+    this.history = new EventHistory(log);
+    this.live = live;
+    this.clock = clock;
+    this.lifetimes = Lifetimes.of(config.ttl());
+  }
+
+  @Override
+  public void run() {
+    try {
+      while (isToBeContinued()) {
+        Thread.sleep(FIRST_PAUSE_MILLIS << Math.min(failures - 1, MOST_DOUBLINGS));
+      }
+    } catch (InterruptedException | CancellationException ended) {
+      LOG.debug("this manager no longer writes the audit trail");
+    }
+  }
+
+  /** Writes until something fails. Returns false if another attempt cannot succeed. */
+  private boolean isToBeContinued() throws InterruptedException {
+    try (CqlSession session = connect()) {
+      if (config.cassandra().createSchema()) {
+        TrailSchema.create(session, config);
+      }
+      List<Target> targets = new ArrayList<>();
+      for (TrailTables tables : tables(session)) {
+        Optional<Progress> before = tables.progress();
+        if (before.isPresent() && !isOfThisLog(before.get())) {
+          LOG.error(
+              "the audit trail is not written: keyspace {} has that of another swarm (expected: one"
+                  + " of its own: another name in skep.trail.keyspace, or the old keyspace dropped)",
+              config.cassandra().keyspace());
+          return false;
+        }
+        targets.add(new Target(tables, before.map(Progress::index).orElse(0L)));
+      }
+      follow(targets);
+    } catch (IOException
+        | DriverException
+        | ExecutionException
+        | JournalUnavailableException failure) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      failed(failure);
+    }
+    return true;
+  }
+
+  /** A keyspace that an earlier release's script has created has only the wide tables. */
+  private List<TrailTables> tables(CqlSession session) {
+    String keyspace = config.cassandra().keyspace();
+    if (!config.wideTables()) {
+      return List.of(TrailTables.bounded(session, keyspace));
+    }
+    TrailTables wide = TrailTables.wide(session, keyspace);
+    try {
+      return List.of(wide, TrailTables.bounded(session, keyspace));
+    } catch (QueryValidationException missing) {
+      LOG.warn(
+          "the audit trail is written only to tables whose partitions have no limit ({}): run"
+              + " trail.cql again",
+          missing.getMessage());
+      return List.of(wide);
+    }
+  }
+
+  private CqlSession connect() throws IOException, InterruptedException, ExecutionException {
+    CompletionStage<CqlSession> opened = CassandraSessions.open(config.cassandra());
+    try {
+      return await(opened);
+    } catch (InterruptedException ended) {
+      var _ = opened.thenAccept(CqlSession::closeAsync);
+      throw ended;
+    }
+  }
+
+  /**
+   * Whether the log has the event up to which the tables were written. If this swarm was restored
+   * as a separate one, the events that it was restored from show the other swarm's trail.
+   */
+  private boolean isOfThisLog(Progress progress) {
+    return progress.index() > live.current().separatedAfter()
+        && log.get(progress.index())
+            .map(StoredEvent::writtenAt)
+            .filter(progress.writtenAt()::equals)
+            .isPresent();
+  }
+
+  private void follow(List<Target> targets) throws InterruptedException, ExecutionException {
+    long after = targets.stream().mapToLong(Target::after).min().orElseThrow();
+    RequestOfEvent requests = new RequestOfEvent(history);
+    SwarmView view = history.before(live, after + 1);
+    while (true) {
+      await(live.reached(view.index() + 1));
+      long begun = System.nanoTime();
+      List<LoggedEvent> page = history.after(view.index(), PAGE);
+      view = write(targets, requests, view, page);
+      succeeded(view.index());
+      SwarmView newest = live.current();
+      if (newest.index() == view.index()) {
+        view = newest; // so that there are not two of them in memory
+      } else if (page.size() == PAGE) {
+        // Leaves at least half of the time to the leader's other work.
+        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begun);
+      }
+    }
+  }
+
+  /** Writes a page and returns the view after it. */
+  private SwarmView write(
+      List<Target> targets, RequestOfEvent requests, SwarmView before, List<LoggedEvent> page)
+      throws InterruptedException, ExecutionException {
+    List<CompletableFuture<?>> written = new ArrayList<>();
+    SwarmView view = before;
+    for (LoggedEvent event : page) {
+      String request = requests.find(event);
+      Instant time = event.recorded().meta().time();
+      Instant now = clock.instant();
+      if (!lifetimes.isOver(time, now) && !(event.recorded().event() instanceof EmptiedEvent)) {
+        TrailRow row = TrailRow.of(view, event, request);
+        OptionalInt ttl = lifetimes.seconds(time, now);
+        lacking(targets, event.index()).stream()
+            .flatMap(tables -> tables.write(row, ttl))
+            .map(CompletionStage::toCompletableFuture)
+            .forEach(written::add);
+      }
+      view = view.apply(event);
+    }
+    await(CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)));
+    StoredEvent last = log.get(view.index()).orElseThrow();
+    if (last.index() > live.current().separatedAfter()) {
+      for (TrailTables tables : lacking(targets, last.index())) {
+        await(tables.store(new Progress(last.index(), last.writtenAt())));
+      }
+    }
+    return view;
+  }
+
+  private static List<TrailTables> lacking(List<Target> targets, long index) {
+    return targets.stream().filter(each -> each.after() < index).map(Target::tables).toList();
+  }
+
+  private void failed(Exception failure) {
+    writing = false;
+    failures++;
+    String reason = CassandraSessions.reason(failure);
+    if (Lifetimes.isBeyondHorizon(reason) && lifetimes.horizon().equals(Instant.MAX)) {
+      lifetimes = new Lifetimes(config.ttl(), Lifetimes.DEFAULT_HORIZON);
+      LOG.warn(
+          "{} cannot expire rows after January 2038, so the audit trail keeps such rows without"
+              + " a limit (expected: a shorter skep.trail.ttl, or storage_compatibility_mode: NONE"
+              + " in cassandra.yaml)",
+          config.cassandra().place());
+    } else if (!reason.equals(lastFailure)) {
+      lastFailure = reason;
+      LOG.warn(
+          "the audit trail in {} is not written for now: {}", config.cassandra().place(), reason);
+    }
+  }
+
+  private void succeeded(long index) {
+    if (!writing) {
+      writing = true;
+      failures = 0;
+      lastFailure = "";
+      LOG.info(
+          "writes the audit trail to keyspace {}, now up to event {}",
+          config.cassandra().keyspace(),
+          index);
+    }
+  }
+
+  private static <T> T await(CompletionStage<T> stage)
+      throws InterruptedException, ExecutionException {
+    return stage.toCompletableFuture().get();
+  }
+}

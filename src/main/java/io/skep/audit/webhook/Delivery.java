@@ -1,0 +1,228 @@
+package io.skep.audit.webhook;
+
+import io.skep.audit.history.CloudEvents;
+import io.skep.audit.history.SubscribedEvents;
+import io.skep.entity.CommandResult;
+import io.skep.entity.subscription.Progress;
+import io.skep.entity.subscription.Subscription;
+import io.skep.entity.subscription.SubscriptionCommand;
+import io.skep.entity.subscription.SubscriptionCommand.Acknowledge;
+import io.skep.entity.subscription.SubscriptionCommand.FinishRedelivery;
+import io.skep.entity.subscription.SubscriptionCommand.GiveUp;
+import io.skep.entity.subscription.SubscriptionCommand.StopDelivery;
+import io.skep.entity.subscription.SubscriptionSpec.Webhook;
+import io.skep.entity.subscription.Undelivered;
+import io.skep.journal.JournalUnavailableException;
+import io.skep.model.EntityKind;
+import io.skep.model.SealedBytes;
+import io.skep.model.SubscriptionId;
+import io.skep.state.LoggedEvent;
+import io.skep.state.Versioned;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the events of one subscription to its webhook, one after the other. An event that is not
+ * taken is sent again until the time for it is over; only then the next one is sent.
+ */
+final class Delivery implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+  private static final int BATCH = 64;
+
+  /** The cursor moves once in so many events if the subscriber wants none of them. */
+  private static final int SKIPPED = 1_000;
+
+  private static final Duration AFTER_TROUBLE = Duration.ofSeconds(1);
+
+  /** What is sent to where, and for how long again. */
+  private record Target(Endpoint endpoint, SubscribedEvents wanted, Duration retry) {}
+
+  private final SubscriptionId id;
+  private final Webhooks.Context context;
+
+  /** Has a permit when the subscription has changed. */
+  private final Semaphore changed = new Semaphore(0);
+
+  private final Thread thread;
+
+  /** The index of the last event that was sent or is not wanted. */
+  private long position;
+
+  private long acknowledged;
+
+  Delivery(SubscriptionId id, Webhooks.Context context) {
+    this.id = id;
+    this.context = context;
+    this.thread = Thread.ofVirtual().name("webhook-" + id).unstarted(this);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Tells the thread that the subscription has changed. */
+  void wake() {
+    if (changed.availablePermits() == 0) {
+      changed.release();
+    }
+  }
+
+  void end() {
+    thread.interrupt();
+  }
+
+  @Override
+  public void run() {
+    try {
+      Optional<Target> target = subscription().flatMap(this::target);
+      while (target.isPresent()) {
+        changed.drainPermits();
+        Optional<Subscription> now = subscription();
+        if (now.isEmpty()) {
+          return;
+        }
+        advance(target.get(), now.get().progress());
+      }
+    } catch (InterruptedException | CancellationException ended) {
+      LOG.debug("events are no longer sent for subscription {}", id);
+    } catch (ExecutionException failed) {
+      LOG.error("events are no longer sent for subscription {}", id, failed);
+    }
+  }
+
+  private Optional<Subscription> subscription() {
+    return Optional.ofNullable(context.view().current().shared().subscriptions().get(id))
+        .map(Versioned::value);
+  }
+
+  /** Returns the target; empty if the key of the secret was destroyed, as for a removal. */
+  private Optional<Target> target(Subscription subscription) {
+    Webhook webhook = subscription.spec().webhook();
+    SealedBytes secret = subscription.secret();
+    if (webhook == null || secret == null) {
+      return Optional.empty();
+    }
+    return context
+        .opener()
+        .payload(EntityKind.SUBSCRIPTION.persistenceId(id.value()), secret)
+        .map(text -> SigningKey.parse(new String(text, StandardCharsets.US_ASCII)))
+        .map(key -> new Endpoint(URI.create(webhook.url()), key, context.clock()))
+        .map(
+            endpoint ->
+                new Target(
+                    endpoint,
+                    new SubscribedEvents(subscription.spec().events(), context.history()),
+                    Duration.ofSeconds(webhook.retrySeconds())));
+  }
+
+  private void advance(Target target, Progress progress)
+      throws InterruptedException, ExecutionException {
+    position = Math.max(position, progress.cursor());
+    acknowledged = Math.max(acknowledged, progress.cursor());
+    try {
+      if (progress.stopped() != null) {
+        changed.acquire();
+      } else if (progress.redelivering()) {
+        redeliver(target.endpoint(), progress.undelivered());
+      } else {
+        await(context.view().reached(position + 1));
+        sendNext(target);
+      }
+    } catch (JournalUnavailableException e) {
+      LOG.warn("subscription {}: {}; trying again", id, e.getMessage());
+      Thread.sleep(AFTER_TROUBLE);
+    }
+  }
+
+  private void sendNext(Target target) throws InterruptedException, ExecutionException {
+    for (LoggedEvent event : context.history().after(position, BATCH)) {
+      if (target.wanted().test(event) && !deliver(target, event)) {
+        return;
+      }
+      position = event.index();
+    }
+    if (position - acknowledged > SKIPPED) {
+      acknowledge(position);
+    }
+  }
+
+  /** Returns whether the next event may follow; if not, the subscription has changed. */
+  private boolean deliver(Target target, LoggedEvent event)
+      throws InterruptedException, ExecutionException {
+    long begun = System.nanoTime();
+    for (int failures = 0; ; failures++) {
+      Attempt attempt = send(target.endpoint(), event);
+      if (attempt.isDelivered()) {
+        acknowledge(event.index());
+        return true;
+      }
+      if (attempt.isGone()) {
+        tell(new StopDelivery(attempt.reason()));
+        return false;
+      }
+      Duration left = target.retry().minusNanos(System.nanoTime() - begun);
+      if (!left.isPositive()) {
+        tell(new GiveUp(event.index(), attempt.reason()));
+        return false;
+      }
+      Duration pause = attempt.pause(failures, left, ThreadLocalRandom.current().nextDouble());
+      LOG.debug("event {} for {}: {}, again in {}", event.index(), id, attempt.reason(), pause);
+      if (changed.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+    }
+  }
+
+  /** Sends each of these events once, until one fails again. */
+  private void redeliver(Endpoint endpoint, List<Undelivered> undelivered)
+      throws InterruptedException, ExecutionException {
+    List<Long> delivered = new ArrayList<>();
+    for (Undelivered each : undelivered) {
+      Optional<LoggedEvent> event = context.history().get(each.index());
+      if (event.isPresent() && !send(endpoint, event.get()).isDelivered()) {
+        break;
+      }
+      delivered.add(each.index());
+    }
+    tell(new FinishRedelivery(delivered));
+  }
+
+  private Attempt send(Endpoint endpoint, LoggedEvent event) throws InterruptedException {
+    // Waiting for an event that is there already takes no notice of the end.
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    CloudEvents envelope = CloudEvents.of(context.view().current());
+    byte[] body = envelope.wrap(event).toString().getBytes(StandardCharsets.UTF_8);
+    return endpoint.send(id + "-" + envelope.uniqueId(event.index()), body);
+  }
+
+  private void acknowledge(long index) throws InterruptedException, ExecutionException {
+    acknowledged = index;
+    tell(new Acknowledge(index, false));
+  }
+
+  private void tell(SubscriptionCommand command) throws InterruptedException, ExecutionException {
+    CommandResult result = await(context.commands().subscription(id, command, context.meta()));
+    if (result instanceof CommandResult.Unavailable) {
+      Thread.sleep(AFTER_TROUBLE);
+    }
+  }
+
+  private static <T> T await(CompletionStage<T> stage)
+      throws InterruptedException, ExecutionException {
+    return stage.toCompletableFuture().get();
+  }
+}

@@ -1,0 +1,81 @@
+package io.skep.audit.webhook;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The secret that a webhook's receiver checks signatures with, as in Standard Webhooks 1.0. */
+public final class SigningKey {
+  private static final String PREFIX = "whsec_";
+  private static final int LEAST_BYTES = 24;
+  private static final int MOST_BYTES = 64;
+  private static final String HMAC = "HmacSHA256";
+
+  private final byte[] bytes;
+
+  private SigningKey(byte[] bytes) {
+    this.bytes = bytes;
+  }
+
+  /** Creates a random key. */
+  public static SigningKey create(SecureRandom random) {
+    byte[] bytes = new byte[LEAST_BYTES];
+    random.nextBytes(bytes);
+    return new SigningKey(bytes);
+  }
+
+  /**
+   * Reads a key.
+   *
+   * @throws IllegalArgumentException if the text is not {@code whsec_} and 24 to 64 bytes in base64
+   */
+  public static SigningKey parse(String text) {
+    byte[] bytes = text.startsWith(PREFIX) ? decoded(text.substring(PREFIX.length())) : new byte[0];
+    if (bytes.length < LEAST_BYTES || bytes.length > MOST_BYTES) {
+      throw new IllegalArgumentException(
+          "secret: (expected: %s, followed by %d to %d bytes in base64)"
+              .formatted(PREFIX, LEAST_BYTES, MOST_BYTES));
+    }
+    return new SigningKey(bytes);
+  }
+
+  private static byte[] decoded(String base64) {
+    try {
+      return Base64.getDecoder().decode(base64);
+    } catch (IllegalArgumentException malformed) {
+      return new byte[0];
+    }
+  }
+
+  /** Returns the key as text, for its receiver. */
+  public String text() {
+    return PREFIX + Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /**
+   * Signs a message.
+   *
+   * @param id the same for each attempt to send it; without a full stop
+   * @param seconds when it is sent, in seconds since the epoch
+   * @return the value of the header {@code webhook-signature}
+   */
+  String sign(String id, long seconds, byte[] body) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(new SecretKeySpec(bytes, HMAC));
+      mac.update((id + "." + seconds + ".").getBytes(StandardCharsets.UTF_8));
+      return "v1," + Base64.getEncoder().encodeToString(mac.doFinal(body));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("HmacSHA256 is not available in this JDK", e);
+    }
+  }
+
+  /** Omits the key. */
+  @Override
+  public String toString() {
+    return PREFIX + "...";
+  }
+}

@@ -1,0 +1,57 @@
+package io.skep.daemon.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The classes that the settings files of earlier releases name, and that have moved since. Those
+ * releases offered their whole {@code reference.conf} for copying, with Pekko's wiring in it.
+ */
+final class MovedClasses {
+  private static final Map<String, String> TODAY =
+      Map.of(
+          "io.skep.journal.RaftWriteJournal", "io.skep.journal.raft.RaftWriteJournal",
+          "io.skep.journal.RaftSnapshotStore", "io.skep.journal.raft.RaftSnapshotStore",
+          "io.skep.kernel.Recorded", "io.skep.model.Recorded",
+          "io.skep.cassandra.CassandraWriteJournal",
+              "io.skep.journal.cassandra.CassandraWriteJournal",
+          "io.skep.cassandra.SealedSerializer", "io.skep.journal.cassandra.SealedSerializer",
+          "io.skep.cassandra.SealedEvent", "io.skep.journal.cassandra.SealedEvent",
+          "io.skep.cassandra.SealedSnapshot", "io.skep.journal.cassandra.SealedSnapshot");
+
+  private MovedClasses() {}
+
+  /** Replaces old names in values, and in the keys of serialization bindings. */
+  static Config renamed(Config own) {
+    Config result = own;
+    for (Map.Entry<String, ConfigValue> entry : own.entrySet()) {
+      ConfigValue value = entry.getValue();
+      List<String> path = new ArrayList<>(ConfigUtil.splitPath(entry.getKey()));
+      String ofKey = TODAY.get(path.getLast());
+      String ofValue = TODAY.get(text(value));
+      if (ofKey != null) {
+        path.set(path.size() - 1, ofKey);
+        result = result.withoutPath(entry.getKey()).withValue(ConfigUtil.joinPath(path), value);
+      } else if (ofValue != null) {
+        result =
+            result.withValue(
+                entry.getKey(), ConfigValueFactory.fromAnyRef(ofValue).withOrigin(value.origin()));
+      }
+    }
+    return result;
+  }
+
+  private static String text(ConfigValue value) {
+    try {
+      return String.valueOf(value.unwrapped());
+    } catch (ConfigException.NotResolved substitution) {
+      return "";
+    }
+  }
+}

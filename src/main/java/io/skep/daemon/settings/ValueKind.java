@@ -1,0 +1,52 @@
+package io.skep.daemon.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import java.util.Map;
+import java.util.Set;
+
+/** What a setting's value is. It follows from the default, so that new settings need no entry. */
+enum ValueKind {
+  DURATION,
+  SIZE,
+  COUNT,
+  SWITCH,
+  LIST,
+  TEXT;
+
+  /** The settings whose default, {@code off}, does not show what else they take. */
+  private static final Map<String, ValueKind> UNLESS_OFF =
+      Map.of(
+          "skep.retention.age", DURATION,
+          "skep.retention.refused-age", DURATION,
+          "skep.retention.size", SIZE,
+          "skep.trail.ttl", DURATION,
+          "skep.nodes.quiet", DURATION);
+
+  private static final Set<String> OFF = Set.of("off", "false");
+
+  static ValueKind of(String key, ConfigValue usual) {
+    String text = String.valueOf(usual.unwrapped());
+    return switch (usual.valueType()) {
+      case NUMBER -> usual.unwrapped() instanceof Double ? TEXT : COUNT;
+      case LIST -> LIST;
+      case BOOLEAN -> SWITCH;
+      case STRING, OBJECT, NULL -> {
+        if (text.matches("\\d+ ?(ms|s|m|h|d)")) {
+          yield DURATION;
+        }
+        if (text.matches("\\d+ ?([KMG]i)?B")) {
+          yield SIZE;
+        }
+        yield key.equals("skep.metrics.nodes-by-state")
+            ? SWITCH
+            : UNLESS_OFF.getOrDefault(key, TEXT);
+      }
+    };
+  }
+
+  /** Whether this setting can be turned off, and is. */
+  static boolean isOff(Config all, String key) {
+    return UNLESS_OFF.containsKey(key) && OFF.contains(all.getString(key));
+  }
+}

@@ -1,5 +1,0 @@
-/** Finds the addresses of managers. They are only hints: certificates decide whom a node trusts. */
-@NullMarked
-package io.skep.discovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,38 @@
+package io.skep.membership.discovery;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** A key of Consul's KV store. The token is that in {@code CONSUL_HTTP_TOKEN}. */
+record ConsulDiscovery(HttpStore store) implements Discovery {
+  @Override
+  public List<String> find() throws IOException {
+    try {
+      return Discovery.addresses(
+          store.send("GET", "/v1/kv/" + store.key() + "?raw", authorization(), ""));
+    } catch (IOException e) {
+      if (e.getCause() instanceof FileNotFoundException) {
+        return List.of(); // Consul answers 404 for a key that is not set.
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void announce(List<String> managers) throws IOException {
+    store.send("PUT", "/v1/kv/" + store.key(), authorization(), String.join(",", managers));
+  }
+
+  @Override
+  public boolean isWritable() {
+    return true;
+  }
+
+  private static String authorization() {
+    return Optional.ofNullable(System.getenv("CONSUL_HTTP_TOKEN"))
+        .map(token -> "Bearer " + token)
+        .orElse("");
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.membership.discovery;
+
+import io.skep.text.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+
+/** A place that knows the control addresses of managers. Methods block for some seconds at most. */
+@FunctionalInterface
+public interface Discovery {
+  /** What the names of such places start with. */
+  String SCHEME = "discovery://";
+
+  /** Returns addresses as {@code host:port}, or hosts alone for the default port. */
+  List<String> find() throws IOException;
+
+  /** Stores the present addresses, if this place can be written to. */
+  default void announce(List<String> managers) throws IOException {}
+
+  /**
+   * Stores the addresses unless the place has only those of other managers. A swarm that was
+   * restored with the settings of another must not take that one's place.
+   *
+   * @throws IOException with the other addresses, if that is so
+   */
+  default void announceUnlessTaken(List<String> managers) throws IOException {
+    if (!isWritable()) {
+      return;
+    }
+    List<String> present = find();
+    if (!present.isEmpty() && Collections.disjoint(present, managers)) {
+      throw new IOException(
+          "this swarm was restored from another one, and does not replace the managers "
+              + present
+              + " in skep.discovery (expected: a key of its own, or that key deleted)");
+    }
+    announce(managers);
+  }
+
+  /** Whether {@link #announce} stores anything. */
+  default boolean isWritable() {
+    return false;
+  }
+
+  /**
+   * Parses {@code discovery://KIND/WHERE}; throws {@link IllegalArgumentException} with what was
+   * expected.
+   */
+  static Discovery of(String name) {
+    String[] parts =
+        name.startsWith(SCHEME) ? name.substring(SCHEME.length()).split("/", 2) : new String[0];
+    return switch (parts.length == 2 && !parts[1].isEmpty() ? parts[0] : "") {
+      case "static" -> () -> addresses(parts[1]);
+      case "file" -> () -> addresses(TextFile.readAscii(Path.of("/", parts[1])));
+      case "dns" -> new DnsDiscovery(parts[1]);
+      case "etcd", "etcd+https" -> new EtcdDiscovery(HttpStore.of(parts[0], parts[1]));
+      case "consul", "consul+https" -> new ConsulDiscovery(HttpStore.of(parts[0], parts[1]));
+      default ->
+          throw new IllegalArgumentException(
+              name
+                  + " (expected: "
+                  + SCHEME
+                  + " and static/ADDR,ADDR, file/PATH, dns/NAME, etcd/HOST:PORT/KEY or"
+                  + " consul/HOST:PORT/KEY)");
+    };
+  }
+
+  /** Splits a list at commas, semicolons and blanks; comments begin with {@code #}. */
+  static List<String> addresses(String text) {
+    return Stream.of(text.replaceAll("#.*", "").split("[,;\\s\\h]+"))
+        .map(TextFile::trimmed)
+        .filter(each -> !each.isEmpty())
+        .toList();
+  }
+
+  /** Returns what all places know; throws with their reasons if that is nothing. */
+  static List<String> findAll(List<Discovery> places) throws IOException {
+    Set<String> found = new LinkedHashSet<>();
+    StringJoiner reasons =
+        new StringJoiner("; ")
+            .add(places.isEmpty() ? "skep.discovery is not set" : "discovery finds no manager");
+    for (Discovery place : places) {
+      try {
+        found.addAll(place.find());
+      } catch (IOException e) {
+        reasons.add(e.getMessage());
+      }
+    }
+    if (found.isEmpty()) {
+      throw new IOException(reasons.toString());
+    }
+    return List.copyOf(found);
+  }
+}

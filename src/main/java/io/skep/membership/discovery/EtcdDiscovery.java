@@ -1,0 +1,60 @@
+package io.skep.membership.discovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * A key of etcd, by the JSON gateway of its API v3. {@code ETCDCTL_USER} may have {@code
+ * NAME:PASSWORD}.
+ */
+record EtcdDiscovery(HttpStore store) implements Discovery {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  @Override
+  public List<String> find() throws IOException {
+    byte[] value = call("kv/range", token(), key()).at("/kvs/0/value").binaryValue();
+    return value == null
+        ? List.of()
+        : Discovery.addresses(new String(value, StandardCharsets.UTF_8));
+  }
+
+  /** Writes only changes, as etcd keeps every revision. */
+  @Override
+  public void announce(List<String> managers) throws IOException {
+    if (!find().equals(managers)) {
+      call(
+          "kv/put",
+          token(),
+          key().put("value", String.join(",", managers).getBytes(StandardCharsets.UTF_8)));
+    }
+  }
+
+  @Override
+  public boolean isWritable() {
+    return true;
+  }
+
+  private ObjectNode key() {
+    return JSON.createObjectNode().put("key", store.key().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private String token() throws IOException {
+    String[] user = System.getenv().getOrDefault("ETCDCTL_USER", "").split(":", 2);
+    return user.length < 2
+        ? ""
+        : call(
+                "auth/authenticate",
+                "",
+                JSON.createObjectNode().put("name", user[0]).put("password", user[1]))
+            .path("token")
+            .asText();
+  }
+
+  private JsonNode call(String method, String token, ObjectNode body) throws IOException {
+    return JSON.readTree(store.send("POST", "/v3/" + method, token, body.toString()));
+  }
+}

@@ -1,0 +1,5 @@
+/** Finds the addresses of managers. They are only hints: certificates decide whom a node trusts. */
+@NullMarked
+package io.skep.membership.discovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads a settings file, and finds the slips in it: unknown keys, missing units, bad ranges. */
-@NullMarked
-package io.skep.settings;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Sends events to the webhooks of subscriptions; runs on the leader. */
-@NullMarked
-package io.skep.webhook;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,280 @@
+package io.skep.audit.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.api.json.DockerMapper;
+import io.skep.entity.node.NodeEvent.NodeJoined;
+import io.skep.entity.node.NodeEvent.NodeStatusChanged;
+import io.skep.entity.node.NodeEvent.NodeUpdated;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.node.NodeStatus;
+import io.skep.entity.service.ServiceEvent.ServiceCreated;
+import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated;
+import io.skep.entity.task.TaskEvent.TaskAssigned;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.entity.task.TaskEvent.TaskStatusChanged;
+import io.skep.journal.TermOpened;
+import io.skep.model.Cause;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.state.LoggedEvent;
+import io.skep.testdata.Life;
+import io.skep.testdata.MemoryLog;
+import io.skep.testdata.Specs;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A report contains names, the reason, the changes and useful next commands, instead of a list of
+ * status changes between ids.
+ */
+final class CauseReportTest {
+  private static final String SERVICE = "service|s1";
+  private static final String NODE = "node|n1";
+  private static final String NO_IMAGE = "No such image: alpine:nosuch";
+  private static final Cause COMMAND = Cause.command("r1", "POST /services/s1/update");
+  private static final Principal ROOT = Principal.user("root", 0).at(new NodeId("n1"));
+
+  private final MemoryLog log = new MemoryLog();
+  private final EventHistory eventHistory = new EventHistory(log);
+
+  @BeforeEach
+  void aServiceOnANode() {
+    join("n1", "m1");
+    log.write(SERVICE, new ServiceCreated(spec("alpine:latest")), ROOT, COMMAND);
+  }
+
+  private void join(String id, String hostname) {
+    log.write(
+        "node|" + id,
+        new NodeJoined(
+            new NodeSpec(null, Map.of(), "worker", "active"),
+            new NodeDescription(hostname, null, null, null, null),
+            new NodeStatus(NodeState.READY, null, "10.0.0.1"),
+            null),
+        COMMAND);
+  }
+
+  private static ServiceSpec spec(String image) {
+    ServiceSpec one = Specs.service("shop_web", 1);
+    ServiceMode mode = one.mode();
+    return new ServiceSpec("shop_web", Map.of(), Specs.task(image), mode, null, null, null, null);
+  }
+
+  /** Adds the events of a task whose image is not found; returns the index of the last one. */
+  private long rejected(String id, @Nullable String replaces, long cause) {
+    return rejected(id, replaces, cause, Specs.task("alpine:nosuch"), NO_IMAGE);
+  }
+
+  private long rejected(
+      String id, @Nullable String replaces, long cause, TaskSpec spec, String error) {
+    long created =
+        log.write(
+            "task|" + id,
+            new TaskCreated(
+                new ServiceId("s1"),
+                "shop_web",
+                Map.of(),
+                1,
+                null,
+                2,
+                spec,
+                null,
+                TaskState.RUNNING,
+                null,
+                replaces == null ? null : new TaskId(replaces)),
+            Cause.event(cause));
+    long assigned =
+        log.write(
+            "task|" + id,
+            new TaskAssigned(new NodeId("n1"), status(TaskState.ASSIGNED, null), null),
+            Cause.event(created));
+    return log.write(
+        "task|" + id,
+        new TaskStatusChanged(status(TaskState.REJECTED, error)),
+        Cause.event(assigned));
+  }
+
+  private static TaskStatus status(TaskState state, @Nullable String error) {
+    return new TaskStatus(Life.START, state, null, error, null, null);
+  }
+
+  private CauseReport story(String kind, String name) {
+    List<LoggedEvent> chain = new CauseChain(eventHistory).chain(log.view().current(), kind, name);
+    return CauseReport.of(
+        log.view().current(), chain, index -> eventHistory.before(log.view(), index));
+  }
+
+  @Test
+  void aTaskThatCannotStartIsToldWithReasonChangeAndWayOut() {
+    long updated = log.write(SERVICE, new ServiceUpdated(spec("alpine:nosuch")), ROOT, COMMAND);
+    long first = rejected("zvhzi2xaaaaaaaaaaaaaaaaaa", null, updated);
+    rejected("jf7pk0qaaaaaaaaaaaaaaaaaa", "zvhzi2xaaaaaaaaaaaaaaaaaa", first);
+
+    CauseReport causeReport = story("task", "shop_web.1");
+
+    assertThat(causeReport.subject()).isEqualTo("shop_web.1 (jf7pk0q) on m1");
+    assertThat(causeReport.state()).isEqualTo("rejected");
+    assertThat(causeReport.reason()).isEqualTo(NO_IMAGE);
+    assertThat(causeReport.because())
+        .extracting(CauseReport.Line::text)
+        .containsExactly(
+            "it replaced zvhzi2x, rejected for the same reason",
+            "root updated shop_web: image alpine:latest -> alpine:nosuch (revision 2)");
+    assertThat(causeReport.next()).containsExactly("skep rollback shop_web --revision 1");
+  }
+
+  /** After a restore from an export, the earlier revisions lack the content too. */
+  @Test
+  void aSecretOrConfigWithoutContentIsToBeReplaced() throws IOException {
+    ServiceSpec spec =
+        DockerMapper.read(
+            new ObjectMapper()
+                .readTree(
+                    """
+                {"Name":"shop_web","Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{"ContainerSpec":{"Image":"a",
+                 "Secrets":[{"SecretID":"x","SecretName":"db","File":{"Name":"password"}}],
+                 "Configs":[{"ConfigID":"y","ConfigName":"db","File":{"Name":"/my conf"}}]}}}
+                """),
+            ServiceSpec.class);
+    long updated = log.write(SERVICE, new ServiceUpdated(spec), ROOT, COMMAND);
+    rejected("t1", null, updated, spec.taskTemplate(), "secret not found: db");
+    rejected("t2", null, updated, spec.taskTemplate(), "config not found: db");
+
+    assertThat(story("task", "t1").next())
+        .containsExactly(
+            "docker secret create NEW FILE  # replaces secret db, which has no content",
+            "docker service update --secret-rm db --secret-add source=NEW,target=password shop_web");
+    assertThat(story("task", "t2").next().getLast())
+        .endsWith("--config-rm db --config-add 'source=NEW,target=/my conf' shop_web");
+
+    log.write(SERVICE, new ServiceUpdated(spec("a")), ROOT, COMMAND);
+    assertThat(story("task", "t1").next())
+        .containsExactly("docker service inspect --pretty shop_web");
+  }
+
+  @Test
+  void aRollbackNamesTheTaskThatFailedAndWhoMadeTheUpdate() {
+    long updated = log.write(SERVICE, new ServiceUpdated(spec("alpine:nosuch")), ROOT, COMMAND);
+    long failed = rejected("zvhzi2xaaaaaaaaaaaaaaaaaa", null, updated);
+    UpdateStatus status =
+        new UpdateStatus(UpdateState.ROLLBACK_STARTED, null, null, "update rolled back");
+    log.write(
+        SERVICE,
+        new ServiceRolledBack(spec("alpine:latest"), spec("alpine:nosuch"), status),
+        Principal.system("orchestrator"),
+        Cause.event(failed));
+
+    assertThat(story("service", "shop_web").because())
+        .extracting(CauseReport.Line::text)
+        .containsExactly(
+            "orchestrator rolled back shop_web: image alpine:nosuch -> alpine:latest (revision 3)"
+                + "  (update rolled back)",
+            "shop_web.1 (zvhzi2x)  assigned -> rejected  (" + NO_IMAGE + ")",
+            "root updated shop_web: image alpine:latest -> alpine:nosuch (revision 2)");
+  }
+
+  @Test
+  void manyThatWereReplacedAreCounted() {
+    long cause = log.write(SERVICE, new ServiceUpdated(spec("alpine:nosuch")), ROOT, COMMAND);
+    String before = null;
+    for (String id : List.of("a1", "b2", "c3", "d4")) {
+      cause = rejected(id, before, cause);
+      before = id;
+    }
+
+    assertThat(story("task", "d4").because())
+        .extracting(CauseReport.Line::text)
+        .startsWith(
+            "it replaced c3, rejected for the same reason", "2 more were replaced before it")
+        .hasSize(3);
+  }
+
+  @Test
+  void aNodeThatFellSilentIsToldSo() {
+    log.write(
+        NODE,
+        new NodeStatusChanged(new NodeStatus(NodeState.DOWN, "silent for 3.1 s", "10.0.0.1")),
+        Principal.system("dispatcher"),
+        Cause.command("r2", "silence"));
+
+    CauseReport causeReport = story("node", "m1");
+
+    assertThat(causeReport.subject()).isEqualTo("node m1");
+    assertThat(causeReport.state()).isEqualTo("down");
+    assertThat(causeReport.reason()).isEqualTo("silent for 3.1 s");
+    assertThat(causeReport.because())
+        .extracting(CauseReport.Line::text)
+        .containsExactly("node m1  ready -> down  (silent for 3.1 s)");
+  }
+
+  @Test
+  void aNodeThatStaysDownForAnotherReasonIsToldWithTheFirst() {
+    for (String reason : List.of("silent for 3.1 s", "went down 2 times of late")) {
+      log.write(
+          NODE,
+          new NodeStatusChanged(new NodeStatus(NodeState.DOWN, reason, null)),
+          Cause.command("r2", "silence"));
+    }
+
+    assertThat(story("node", "m1").because())
+        .extracting(CauseReport.Line::text)
+        .containsExactly(
+            "node m1  down  (went down 2 times of late)",
+            "node m1  ready -> down  (silent for 3.1 s)");
+  }
+
+  /** A new leader is only part of the answer if the node that is down led until then. */
+  @Test
+  void aLeaderThatFailedIsToldWithTheNextOne() {
+    join("n2", "m2");
+    log.write(TermOpened.PERSISTENCE_ID, new TermOpened(1, "n1"), Cause.command("r2", "term"));
+    log.write(TermOpened.PERSISTENCE_ID, new TermOpened(2, "n2"), Cause.command("r3", "term"));
+    Cause silence = Cause.command("r4", "silence");
+    for (String node : List.of("n1", "n2")) {
+      log.write(
+          "node|" + node, new NodeStatusChanged(new NodeStatus(NodeState.DOWN, "", null)), silence);
+    }
+
+    assertThat(story("node", "m1").because())
+        .extracting(CauseReport.Line::text)
+        .containsExactly("node m1  ready -> down", "swarm  m2 leads (term 2)");
+    assertThat(story("node", "m2").because())
+        .extracting(CauseReport.Line::text)
+        .containsExactly("node m2  ready -> down");
+  }
+
+  @Test
+  void whatAnOperatorChangedIsNamedAndTwoNodesOfOneNameAreToldApart() {
+    join("n2", "m1");
+    long drained =
+        log.write(
+            NODE, new NodeUpdated(new NodeSpec(null, Map.of(), "worker", "drain")), ROOT, COMMAND);
+
+    EventSummary eventSummary =
+        EventSummary.of(
+            eventHistory.before(log.view(), drained), eventHistory.get(drained).orElseThrow());
+
+    assertThat(eventSummary)
+        .isEqualTo(
+            new EventSummary("root", "node m1 (n1)", "updated", "availability active -> drain"));
+    assertThat(eventSummary.what()).isEqualTo("updated: availability active -> drain");
+  }
+}
