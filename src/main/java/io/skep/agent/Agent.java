@@ -126,7 +126,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     TaskStore store = new TaskStore(folder);
     return Behaviors.setup(
         context -> {
-          EngineCalls calls = new EngineCalls(settings);
+          EngineCalls calls = new EngineCalls(settings.calls(), settings.longCalls());
           MemoryFolder memory = MemoryFolder.find(node.value());
           TaskSockets sockets = new TaskSockets(MemoryFolder.find(node.value() + ".sockets"), api);
           TaskSteps steps =

@@ -6,7 +6,7 @@ import io.skep.entity.CommandResult;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Rejection;
-import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.fault.SpecFault;
 import java.util.Optional;
 
 /** Maps refused commands and invalid specs to HTTP statuses and Docker's error messages. */

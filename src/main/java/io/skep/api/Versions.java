@@ -2,7 +2,7 @@ package io.skep.api;
 
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
-import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.fault.SpecFault;
 import io.skep.state.Versioned;
 import java.math.BigInteger;
 import java.util.regex.Pattern;

@@ -1,8 +1,8 @@
 package io.skep.diagnosis;
 
 import io.skep.model.NodeId;
-import io.skep.model.PublishLabels;
-import io.skep.model.PublishScope;
+import io.skep.model.address.PublishLabels;
+import io.skep.model.address.PublishScope;
 import io.skep.model.spec.PortConfig;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentAnswer.PortRoutes;

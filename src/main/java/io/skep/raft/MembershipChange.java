@@ -1,7 +1,7 @@
 package io.skep.raft;
 
 /** A change of the group's members or of its leader. */
-sealed interface MembershipChange {
+public sealed interface MembershipChange {
 
   /** Adds a manager that waits to join. */
   record Add(String id, String address) implements MembershipChange {}

@@ -1,8 +1,8 @@
 package io.skep.scheduler;
 
-import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.model.spec.node.EngineDescription;

@@ -2,8 +2,8 @@ package io.skep.state;
 
 import io.skep.entity.retention.DerivedState;
 import io.skep.model.NetworkId;
-import io.skep.model.ServiceAddresses;
 import io.skep.model.ServiceId;
+import io.skep.model.address.ServiceAddresses;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

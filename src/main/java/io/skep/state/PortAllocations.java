@@ -1,7 +1,7 @@
 package io.skep.state;
 
-import io.skep.model.ServiceAddresses;
 import io.skep.model.ServiceId;
+import io.skep.model.address.ServiceAddresses;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.skep.agent.engine;
 
 import io.skep.model.Immutable;
-import io.skep.model.PublishLabels;
+import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.EndpointSpec;
-import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NodeNetwork;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.protocol.AssignedTask;

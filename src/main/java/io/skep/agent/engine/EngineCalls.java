@@ -1,6 +1,5 @@
 package io.skep.agent.engine;
 
-import io.skep.agent.AgentSettings;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -23,10 +22,10 @@ public final class EngineCalls implements AutoCloseable {
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** Takes the limits from the settings. */
-  public EngineCalls(AgentSettings settings) {
-    turns = new Semaphore(settings.calls(), true);
-    longTurns = new Semaphore(settings.longCalls(), true);
+  /** Allows this many calls at once, and this many long ones beside them. */
+  public EngineCalls(int calls, int longCalls) {
+    turns = new Semaphore(calls, true);
+    longTurns = new Semaphore(longCalls, true);
     alarms =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("engine-deadlines").factory());

@@ -1,6 +1,6 @@
 package io.skep.agent.engine;
 
-import io.skep.model.PublishScope;
+import io.skep.model.address.PublishScope;
 import io.skep.model.spec.IpBlock;
 import java.net.Inet6Address;
 import java.net.InetAddress;

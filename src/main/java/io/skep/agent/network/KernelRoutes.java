@@ -5,7 +5,7 @@ import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.KernelReading.Section;
 import io.skep.agent.network.KernelReading.TablePlace;
-import io.skep.model.PublishScope;
+import io.skep.model.address.PublishScope;
 import io.skep.protocol.AgentAnswer.PortRoutes;
 import io.skep.protocol.AgentAnswer.Routes;
 import io.skep.protocol.AgentQuestion.ReadPort;

@@ -4,7 +4,7 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.MeshTranslation.Destinations;
-import io.skep.model.PublishScope;
+import io.skep.model.address.PublishScope;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.PortConfig;
 import io.skep.protocol.NetworkUpdate.Peer;

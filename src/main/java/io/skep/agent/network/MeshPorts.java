@@ -1,8 +1,8 @@
 package io.skep.agent.network;
 
 import io.skep.agent.network.Mesh.PublishedPort;
-import io.skep.model.PublishLabels;
-import io.skep.model.PublishScope;
+import io.skep.model.address.PublishLabels;
+import io.skep.model.address.PublishScope;
 import io.skep.model.spec.PortConfig;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.network.Mesh.PublishedPort;
 import io.skep.agent.network.MeshPorts.PortGroup;
-import io.skep.model.PublishScope;
+import io.skep.model.address.PublishScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -24,7 +24,7 @@ import io.skep.audit.history.SpecDiff;
 import io.skep.entity.service.Service;
 import io.skep.model.Immutable;
 import io.skep.model.ObjectRejection.OutOfSequence;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;

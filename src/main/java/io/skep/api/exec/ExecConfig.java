@@ -2,7 +2,7 @@ package io.skep.api.exec;
 
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.json.DockerMapper;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

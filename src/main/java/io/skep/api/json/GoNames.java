@@ -2,7 +2,6 @@ package io.skep.api.json;
 
 import io.skep.model.spec.Global;
 import io.skep.model.spec.GlobalJob;
-import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ResourceLimits;
@@ -13,6 +12,7 @@ import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.FileTarget;
 import io.skep.model.spec.container.Healthcheck;
 import io.skep.model.spec.container.ImageOptions;
+import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.SelinuxContext;
 import io.skep.model.spec.container.TmpfsOptions;

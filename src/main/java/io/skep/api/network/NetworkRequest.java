@@ -1,7 +1,7 @@
 package io.skep.api.network;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import java.util.List;

@@ -21,7 +21,7 @@ import io.skep.entity.node.NodeCommand.RemoveNode;
 import io.skep.entity.node.NodeCommand.UpdateNode;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
-import io.skep.model.spec.ApiString;
+import io.skep.model.json.ApiString;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;

@@ -7,7 +7,7 @@ import io.skep.entity.payload.SealedPayload;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.spec.PayloadSpec;
-import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.fault.SpecFault;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Map;

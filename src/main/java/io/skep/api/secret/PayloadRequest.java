@@ -1,9 +1,9 @@
 package io.skep.api.secret;
 
 import io.skep.api.http.ApiException;
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.LogDriver;
+import io.skep.model.json.DockerJson;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.container.LogDriver;
 import java.io.ByteArrayOutputStream;
 import java.util.Base64;
 import java.util.Map;

@@ -5,9 +5,9 @@ import io.skep.api.json.DockerMapper;
 import io.skep.api.json.GoTime;
 import io.skep.api.json.MetaJson;
 import io.skep.entity.service.Service;
-import io.skep.model.AllocatedAddress;
-import io.skep.model.ServiceAddresses;
 import io.skep.model.ServiceId;
+import io.skep.model.address.AllocatedAddress;
+import io.skep.model.address.ServiceAddresses;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.ServiceSpecs;
@@ -100,6 +100,6 @@ public final class ServiceJson {
     return both;
   }
 
-  @io.skep.model.spec.DockerJson
+  @io.skep.model.json.DockerJson
   private record WithStatus(ServiceStatus serviceStatus) {}
 }

@@ -5,7 +5,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import io.skep.model.spec.ReplicatedJob;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskState;

@@ -4,7 +4,7 @@ import io.skep.model.Rejection;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
-import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.template.SpecTemplates;
 import io.skep.model.template.TaskContext;
 import io.skep.model.template.TemplateException;

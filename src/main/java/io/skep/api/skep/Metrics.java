@@ -13,7 +13,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
 import io.skep.api.skep.MetricsSource.Managing;
 import io.skep.entity.node.NodeState;
-import io.skep.model.spec.ApiString;
+import io.skep.model.json.ApiString;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.Reachability;
 import io.skep.state.LoggedEvent;

@@ -21,7 +21,7 @@ import io.skep.entity.cluster.ClusterEvent.JoinPassIssued;
 import io.skep.entity.cluster.JoinPass;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
-import io.skep.model.spec.ApiString;
+import io.skep.model.json.ApiString;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.state.Versioned;
 import java.security.SecureRandom;

@@ -1,6 +1,6 @@
 package io.skep.api.swarm;
 
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import io.skep.model.spec.swarm.SwarmSpec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -20,7 +20,7 @@ import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.fault.SpecFault;
 import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;

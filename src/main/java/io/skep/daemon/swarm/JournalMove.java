@@ -14,7 +14,7 @@ import io.skep.journal.copy.JournalCopy;
 import io.skep.journal.copy.JournalCopy.Copied;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.raft.GroupConfig;
-import io.skep.raft.ratis.GroupStorage;
+import io.skep.raft.group.GroupStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

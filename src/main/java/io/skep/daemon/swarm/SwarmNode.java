@@ -96,7 +96,7 @@ public final class SwarmNode implements AutoCloseable {
     this.address = new OwnAddress(around.folder());
     Settings settings = around.options().settings();
     Engine engine = around.options().containers();
-    this.calls = new EngineCalls(settings.agent());
+    this.calls = new EngineCalls(settings.agent().calls(), settings.agent().longCalls());
     this.node =
         new NodeSystem(
             JournalOpening.config(state, around.folder(), settings.all()), settings.stopTimeout());

@@ -1,7 +1,7 @@
 package io.skep.entity.network;
 
-import io.skep.model.ContainerEndpoint;
 import io.skep.model.NodeId;
+import io.skep.model.address.ContainerEndpoint;
 import io.skep.model.spec.NetworkSpec;
 import java.time.Instant;
 import org.pcollections.HashTreePMap;

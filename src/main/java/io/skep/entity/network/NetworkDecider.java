@@ -11,12 +11,12 @@ import io.skep.entity.network.NetworkEvent.ContainerDetached;
 import io.skep.entity.network.NetworkEvent.ContainerObserved;
 import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.network.NetworkEvent.NetworkRemoved;
-import io.skep.model.ContainerEndpoint;
 import io.skep.model.Decision;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.ObjectRejection.NameTaken;
 import io.skep.model.ObjectRejection.NotFound;
+import io.skep.model.address.ContainerEndpoint;
 import org.jspecify.annotations.Nullable;
 
 /** The decider of a network. Its spec never changes; containers come and go. */

@@ -1,9 +1,9 @@
 package io.skep.entity.network;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.skep.model.ContainerEndpoint;
-import io.skep.model.NetworkAllocation;
 import io.skep.model.ObservedContainer;
+import io.skep.model.address.ContainerEndpoint;
+import io.skep.model.address.NetworkAllocation;
 import io.skep.model.spec.NetworkSpec;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.skep.entity.node;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.OmitZero;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 import io.skep.model.spec.node.Reachability;
 
 /**

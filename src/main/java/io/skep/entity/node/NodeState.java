@@ -1,6 +1,6 @@
 package io.skep.entity.node;
 
-import io.skep.model.spec.ApiString;
+import io.skep.model.json.ApiString;
 
 /** The observed state of a node. */
 public enum NodeState implements ApiString {

@@ -1,7 +1,7 @@
 package io.skep.entity.node;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
 /**

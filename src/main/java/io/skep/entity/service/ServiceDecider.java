@@ -25,7 +25,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.ObjectRejection.OutOfSequence;
-import io.skep.model.ServiceAddresses;
+import io.skep.model.address.ServiceAddresses;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;

@@ -2,7 +2,7 @@ package io.skep.entity.service;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Sealed;
-import io.skep.model.ServiceAddresses;
+import io.skep.model.address.ServiceAddresses;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
 import org.jspecify.annotations.Nullable;

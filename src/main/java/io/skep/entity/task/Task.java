@@ -1,9 +1,9 @@
 package io.skep.entity.task;
 
-import io.skep.model.AllocatedAddress;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.address.AllocatedAddress;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;

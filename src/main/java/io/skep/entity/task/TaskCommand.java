@@ -1,8 +1,8 @@
 package io.skep.entity.task;
 
-import io.skep.model.AllocatedAddress;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
+import io.skep.model.address.AllocatedAddress;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.GenericResource;

@@ -1,12 +1,12 @@
 package io.skep.entity.task;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.skep.model.AllocatedAddress;
 import io.skep.model.Immutable;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.address.AllocatedAddress;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;

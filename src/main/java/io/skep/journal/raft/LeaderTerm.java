@@ -2,7 +2,7 @@ package io.skep.journal.raft;
 
 import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipSignals;
-import io.skep.raft.ManagerGroup;
+import io.skep.raft.group.ManagerGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;

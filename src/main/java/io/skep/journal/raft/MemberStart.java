@@ -1,6 +1,6 @@
 package io.skep.journal.raft;
 
-import io.skep.raft.ManagerGroup;
+import io.skep.raft.group.ManagerGroup;
 import java.io.IOException;
 
 /**

@@ -4,7 +4,7 @@ import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
 import io.skep.raft.GroupConfig;
-import io.skep.raft.ratis.GroupStorage;
+import io.skep.raft.group.GroupStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.skep.model.spec;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Immutable;
+import io.skep.model.json.DockerJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.ApiString;
+
 /** What an update does when too many of its tasks fail. */
 public enum FailureAction implements ApiString {
   /** It stops where it is. */

@@ -1,6 +1,7 @@
 package io.skep.model.spec;
 
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import java.util.List;

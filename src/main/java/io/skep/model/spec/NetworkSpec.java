@@ -3,6 +3,8 @@ package io.skep.model.spec;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Immutable;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.skep.model.spec;
 
 import io.skep.model.Immutable;
+import io.skep.model.json.DockerJson;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

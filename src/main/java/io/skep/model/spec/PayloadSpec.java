@@ -2,6 +2,8 @@ package io.skep.model.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Immutable;
+import io.skep.model.json.DockerJson;
+import io.skep.model.spec.container.LogDriver;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

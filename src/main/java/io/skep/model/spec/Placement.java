@@ -1,6 +1,8 @@
 package io.skep.model.spec;
 
 import io.skep.model.Immutable;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 import io.skep.model.spec.node.Platform;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 import org.jspecify.annotations.Nullable;
 
 /** The spec of a task that installs an engine plugin. It is accepted and stored, but not run. */

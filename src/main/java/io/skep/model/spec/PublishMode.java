@@ -1,5 +1,7 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.ApiString;
+
 /** Where a published port can be reached. */
 public enum PublishMode implements ApiString {
   /** On all nodes, through the routing mesh. */

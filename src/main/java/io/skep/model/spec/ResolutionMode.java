@@ -1,5 +1,7 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.ApiString;
+
 /** What the name of a service resolves to. */
 public enum ResolutionMode implements ApiString {
   /** One virtual IP address. */

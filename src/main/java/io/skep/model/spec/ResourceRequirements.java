@@ -1,5 +1,6 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.DockerJson;
 import io.skep.model.spec.node.Resources;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.ApiString;
+
 /** After which end of a task it is replaced. */
 public enum RestartCondition implements ApiString {
   /** It is never replaced. */

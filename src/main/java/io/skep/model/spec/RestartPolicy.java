@@ -1,5 +1,6 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
 /** When and how often a task is replaced; times in nanoseconds. */

@@ -1,5 +1,6 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
 /** The mode of a service; exactly one of the four is set. */

@@ -2,6 +2,7 @@ package io.skep.model.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Immutable;
+import io.skep.model.json.DockerJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

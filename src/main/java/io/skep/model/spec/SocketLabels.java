@@ -2,7 +2,7 @@ package io.skep.model.spec;
 
 import io.skep.model.Immutable;
 import io.skep.model.spec.container.ContainerSpec;
-import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.fault.SpecFault;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.skep.model.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
 /** Spreads tasks evenly over the values of a label. */

@@ -1,7 +1,9 @@
 package io.skep.model.spec;
 
 import io.skep.model.Immutable;
+import io.skep.model.json.DockerJson;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.LogDriver;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,8 @@
 package io.skep.model.spec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 import org.jspecify.annotations.Nullable;
 
 /** How an update or a rollback proceeds; times in nanoseconds, the ratio from 0 to 1. */

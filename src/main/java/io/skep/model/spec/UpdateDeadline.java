@@ -1,6 +1,6 @@
 package io.skep.model.spec;
 
-import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.fault.SpecFault;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

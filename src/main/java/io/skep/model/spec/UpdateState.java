@@ -1,5 +1,7 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.ApiString;
+
 /** The progress of an update or a rollback. */
 public enum UpdateState implements ApiString {
   /** The update is in progress. */

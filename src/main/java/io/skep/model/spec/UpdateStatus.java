@@ -1,5 +1,6 @@
 package io.skep.model.spec;
 
+import io.skep.model.json.DockerJson;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

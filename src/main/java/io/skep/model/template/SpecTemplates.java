@@ -1,7 +1,7 @@
 package io.skep.model.template;
 
-import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import java.util.ArrayList;

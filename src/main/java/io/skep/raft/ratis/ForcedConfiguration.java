@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * elects itself at its next start and commits its whole log. A crash during this leaves either the
  * old group or the new one, and repeating it is harmless.
  */
-final class ForcedConfiguration {
+public final class ForcedConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(ForcedConfiguration.class);
 
   /** How far to raise the term if the clock is behind a term that was forced earlier. */
@@ -38,7 +38,7 @@ final class ForcedConfiguration {
    * @param self the only member
    * @param checkpoint the index up to which the log may have been purged, -1 for none
    */
-  static void write(RaftPeer self, Path current, LogInspection.Extent log, long checkpoint)
+  public static void write(RaftPeer self, Path current, LogInspection.Extent log, long checkpoint)
       throws IOException {
     var meta = RaftMetadataFiles.meta(current);
     long term = raiseTerm(meta);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * write can leave behind is truncated and logged; any other damage is an error with file and
  * offset.
  */
-final class LogInspection {
+public final class LogInspection {
   private static final Logger LOG = LoggerFactory.getLogger(LogInspection.class);
   private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
 
@@ -33,7 +33,7 @@ final class LogInspection {
    * @throws LogCorruptException if a record is damaged or missing
    * @throws IOException if a file cannot be read or truncated
    */
-  static Extent inspect(Path directory) throws IOException {
+  public static Extent inspect(Path directory) throws IOException {
     var segments = segments(directory);
     long next = -1;
     for (var segment : segments) {
@@ -54,7 +54,7 @@ final class LogInspection {
    * @param first the index of the first entry, -1 for an empty log
    * @param next the index that the next entry will have
    */
-  record Extent(long first, long next) {
+  public record Extent(long first, long next) {
     private static final Extent EMPTY = new Extent(-1, -1);
   }
 

@@ -50,7 +50,7 @@ public final class RaftMetadataFiles {
   }
 
   /** The file with the member's term and vote. */
-  static Path meta(Path folder) {
+  public static Path meta(Path folder) {
     return folder.resolve(META);
   }
 
@@ -82,7 +82,7 @@ public final class RaftMetadataFiles {
    * @param self the member's id
    * @throws LogCorruptException if there is no copy
    */
-  void mend(long newestTerm, String self) throws IOException {
+  public void mend(long newestTerm, String self) throws IOException {
     var configuration = folder.resolve(CONFIGURATION);
     if (Files.exists(configuration) && !isWhole(configuration)) {
       replace(configuration, copyOf(configuration));
@@ -128,7 +128,7 @@ public final class RaftMetadataFiles {
   }
 
   /** The text that Ratis reads as a term and the vote given in it. */
-  static byte[] text(long term, String vote) throws IOException {
+  public static byte[] text(long term, String vote) throws IOException {
     var noted = new Properties();
     noted.setProperty(TERM, Long.toString(term));
     noted.setProperty(VOTE, vote);
@@ -138,7 +138,7 @@ public final class RaftMetadataFiles {
   }
 
   /** Writes a temporary file and syncs it before it replaces the old one. */
-  static void replace(Path file, byte[] bytes) throws IOException {
+  public static void replace(Path file, byte[] bytes) throws IOException {
     var beside = file.resolveSibling(file.getFileName() + ".new");
     Files.write(beside, bytes);
     try (var channel = FileChannel.open(beside, StandardOpenOption.WRITE)) {

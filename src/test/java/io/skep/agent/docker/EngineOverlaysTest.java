@@ -8,7 +8,7 @@ import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
-import io.skep.model.PublishLabels;
+import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.protocol.OverlayAttachment;

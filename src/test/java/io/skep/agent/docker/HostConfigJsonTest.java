@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.ContainerRequest;
-import io.skep.model.PublishLabels;
+import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.ServiceSpec;

@@ -86,7 +86,7 @@ final class TaskLogsTest {
   @BeforeEach
   void start() {
     engine = new DockerEngine(host.engineUri());
-    calls = new EngineCalls(TestDispatcher.QUICK);
+    calls = new EngineCalls(TestDispatcher.QUICK.calls(), TestDispatcher.QUICK.longCalls());
     logs = new ContainerLogs(engine, calls);
     testDispatcher = new TestDispatcher(KIT, engine, folder, InstantSource.system()).open();
   }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 final class EngineCallsTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  private final EngineCalls calls = new EngineCalls(TestDispatcher.QUICK);
+  private final EngineCalls calls =
+      new EngineCalls(TestDispatcher.QUICK.calls(), TestDispatcher.QUICK.longCalls());
 
   @AfterEach
   void close() {

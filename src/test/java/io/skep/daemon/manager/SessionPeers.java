@@ -151,7 +151,8 @@ public final class SessionPeers {
     public final List<List<Frame.Clock>> clocks = new CopyOnWriteArrayList<>();
     final ActorRef<AgentMessage> agent;
     final ActorRef<AgentLink.Message> link;
-    private final EngineCalls calls = new EngineCalls(TestDispatcher.QUICK);
+    private final EngineCalls calls =
+        new EngineCalls(TestDispatcher.QUICK.calls(), TestDispatcher.QUICK.longCalls());
 
     public Worker(Credentials credentials, NodeId claimed, Path folder) {
       this(credentials, claimed, folder, null);

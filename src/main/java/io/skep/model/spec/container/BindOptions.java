@@ -1,8 +1,8 @@
 package io.skep.model.spec.container;
 
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.OmitZero;
-import io.skep.model.spec.validation.SpecFaults;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
+import io.skep.model.spec.fault.SpecFaults;
 import org.jspecify.annotations.Nullable;
 
 /** Options of a bind mount. */

@@ -1,6 +1,6 @@
 package io.skep.model.spec.container;
 
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 
 /** Options of a cluster volume mount. Has no fields. */
 @DockerJson

@@ -2,8 +2,8 @@ package io.skep.model.spec.container;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Immutable;
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.OmitZero;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.skep.model.spec.container;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.validation.SpecFaults;
+import io.skep.model.json.DockerJson;
+import io.skep.model.spec.fault.SpecFaults;
 import org.jspecify.annotations.Nullable;
 
 /** A Windows credential spec: from a config, a file or the registry. */

@@ -2,7 +2,7 @@ package io.skep.model.spec.container;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
 /** The file through which a container reads a secret or config; mode as Unix permission bits. */

@@ -1,6 +1,6 @@
 package io.skep.model.spec.container;
 
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 
 /** Marks a config that is used by the container runtime, not as a file. Has no fields. */
 @DockerJson

@@ -2,7 +2,7 @@ package io.skep.model.spec.container;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
 /** A service's reference to a secret. */

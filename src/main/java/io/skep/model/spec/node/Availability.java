@@ -1,6 +1,6 @@
 package io.skep.model.spec.node;
 
-import io.skep.model.spec.ApiString;
+import io.skep.model.json.ApiString;
 
 /** Whether a node runs tasks, as set by the operator. */
 public enum Availability implements ApiString {

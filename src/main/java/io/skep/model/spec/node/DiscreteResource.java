@@ -1,7 +1,7 @@
 package io.skep.model.spec.node;
 
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.OmitZero;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 import org.jspecify.annotations.Nullable;
 
 /** A generic resource of which only the number counts. */

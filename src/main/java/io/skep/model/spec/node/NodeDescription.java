@@ -3,7 +3,7 @@ package io.skep.model.spec.node;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Release;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.skep.model.spec.node;
 
-import io.skep.model.spec.ApiString;
+import io.skep.model.json.ApiString;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.skep.model.spec.node;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Immutable;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.skep.model.spec.node;
 
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
 /** A plugin of an engine. */

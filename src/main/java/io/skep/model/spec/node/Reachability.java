@@ -1,6 +1,6 @@
 package io.skep.model.spec.node;
 
-import io.skep.model.spec.ApiString;
+import io.skep.model.json.ApiString;
 
 /** Whether a manager responds. Only the leader communicates with all of them. */
 public enum Reachability implements ApiString {

@@ -1,7 +1,7 @@
 package io.skep.model.spec.swarm;
 
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.OmitZero;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 
 /** The interval at which agents send heartbeats, in nanoseconds. */
 @DockerJson

@@ -1,6 +1,6 @@
 package io.skep.model.spec.swarm;
 
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
 /** How many tasks a slot keeps as history. */

@@ -1,7 +1,7 @@
 package io.skep.model.spec.swarm;
 
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.OmitZero;
+import io.skep.model.json.DockerJson;
+import io.skep.model.json.OmitZero;
 import org.jspecify.annotations.Nullable;
 
 /** Settings of Raft; ticks in seconds. */

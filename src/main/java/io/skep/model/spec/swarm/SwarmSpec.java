@@ -3,7 +3,7 @@ package io.skep.model.spec.swarm;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Immutable;
-import io.skep.model.spec.DockerJson;
+import io.skep.model.json.DockerJson;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.skep.model.spec.swarm;
 
-import io.skep.model.spec.DockerJson;
-import io.skep.model.spec.LogDriver;
+import io.skep.model.json.DockerJson;
+import io.skep.model.spec.container.LogDriver;
 import org.jspecify.annotations.Nullable;
 
 /** Defaults for tasks whose spec does not set them. */

@@ -3,6 +3,8 @@ package io.skep.model.spec.validation;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Healthcheck;
 import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

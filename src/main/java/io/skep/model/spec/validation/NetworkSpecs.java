@@ -2,6 +2,8 @@ package io.skep.model.spec.validation;
 
 import io.skep.model.Rejection.Code;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.skep.model.spec.validation;
 
 import io.skep.model.Immutable;
-import io.skep.model.PublishLabels;
 import io.skep.model.Spelling;
+import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;

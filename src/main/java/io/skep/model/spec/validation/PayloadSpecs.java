@@ -1,7 +1,9 @@
 package io.skep.model.spec.validation;
 
-import io.skep.model.spec.LogDriver;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.container.LogDriver;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

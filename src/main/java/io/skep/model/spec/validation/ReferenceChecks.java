@@ -6,6 +6,8 @@ import io.skep.model.spec.container.CredentialSpec;
 import io.skep.model.spec.container.FileTarget;
 import io.skep.model.spec.container.Privileges;
 import io.skep.model.spec.container.SecretReference;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,8 @@ package io.skep.model.spec.validation;
 
 import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import io.skep.model.spec.node.DiscreteResource;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.NamedResource;

@@ -1,6 +1,6 @@
 package io.skep.model.spec.validation;
 
-import io.skep.model.PublishLabels;
+import io.skep.model.address.PublishLabels;
 import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.EndpointSpec;
@@ -15,6 +15,8 @@ import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateDeadline;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.skep.model.spec.validation;
 
-import io.skep.model.spec.ApiString;
+import io.skep.model.json.ApiString;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.FailureAction;
 import io.skep.model.spec.ResolutionMode;
@@ -18,6 +18,8 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.CredentialSpec;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.Privileges;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

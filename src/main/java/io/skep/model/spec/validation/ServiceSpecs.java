@@ -20,6 +20,8 @@ import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateOrder;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.DnsConfig;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.skep.model.spec.validation;
 
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import io.skep.model.spec.swarm.CaConfig;
 import io.skep.model.spec.swarm.DispatcherConfig;
 import io.skep.model.spec.swarm.EncryptionConfig;

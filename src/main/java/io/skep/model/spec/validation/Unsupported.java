@@ -6,6 +6,7 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.Privileges;
+import io.skep.model.spec.fault.SpecFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

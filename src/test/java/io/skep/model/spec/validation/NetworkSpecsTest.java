@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.NetworkSpec.IpamPool;
+import io.skep.model.spec.fault.SpecFault;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

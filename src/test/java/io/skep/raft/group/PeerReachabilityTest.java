@@ -1,4 +1,4 @@
-package io.skep.raft;
+package io.skep.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

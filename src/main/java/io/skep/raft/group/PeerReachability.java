@@ -1,4 +1,4 @@
-package io.skep.raft;
+package io.skep.raft.group;
 
 import io.skep.model.spec.node.Reachability;
 import io.skep.raft.Managers.Manager;

@@ -1,5 +1,8 @@
-package io.skep.raft;
+package io.skep.raft.group;
 
+import io.skep.raft.Managers;
+import io.skep.raft.MembershipChange;
+import io.skep.raft.MembershipException;
 import io.skep.raft.MembershipException.Reason;
 import java.io.IOException;
 import java.time.Duration;

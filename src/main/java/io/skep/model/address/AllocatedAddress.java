@@ -1,5 +1,6 @@
-package io.skep.model;
+package io.skep.model.address;
 
+import io.skep.model.NetworkId;
 import org.jspecify.annotations.Nullable;
 
 /**

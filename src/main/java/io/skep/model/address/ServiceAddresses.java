@@ -1,4 +1,4 @@
-package io.skep.model;
+package io.skep.model.address;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.skep.model.spec.PortConfig;

@@ -1,4 +1,4 @@
-package io.skep.model.spec.validation;
+package io.skep.model.spec.fault;
 
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -9,7 +9,7 @@ public final class SpecFaults {
   private SpecFaults() {}
 
   @SafeVarargs
-  static Optional<SpecFault> first(Supplier<Optional<SpecFault>>... checks) {
+  public static Optional<SpecFault> first(Supplier<Optional<SpecFault>>... checks) {
     for (Supplier<Optional<SpecFault>> check : checks) {
       Optional<SpecFault> fault = check.get();
       if (fault.isPresent()) {
@@ -19,11 +19,11 @@ public final class SpecFaults {
     return Optional.empty();
   }
 
-  static Optional<SpecFault> invalidIf(boolean bad, String message) {
+  public static Optional<SpecFault> invalidIf(boolean bad, String message) {
     return bad ? Optional.of(SpecFault.invalid(message)) : Optional.empty();
   }
 
-  static Optional<SpecFault> unreadableIf(boolean bad, String message) {
+  public static Optional<SpecFault> unreadableIf(boolean bad, String message) {
     return bad ? Optional.of(SpecFault.unreadable(message)) : Optional.empty();
   }
 
@@ -37,7 +37,7 @@ public final class SpecFaults {
   }
 
   /** Returns the text in quotes, like Go's {@code %q}. */
-  static String quoted(@Nullable String text) {
+  public static String quoted(@Nullable String text) {
     StringBuilder quoted = new StringBuilder("\"");
     String given = text == null ? "" : text;
     for (int i = 0; i < given.length(); i++) {

@@ -1,4 +1,4 @@
-package io.skep.model.spec.validation;
+package io.skep.model.spec.fault;
 
 import io.skep.model.Rejection;
 
@@ -10,7 +10,7 @@ import io.skep.model.Rejection;
  */
 public record SpecFault(boolean byManager, Code code, String message) implements Rejection {
   /** A fault that the engine finds when it parses the spec. */
-  static SpecFault unreadable(String message) {
+  public static SpecFault unreadable(String message) {
     return new SpecFault(false, Code.INVALID_ARGUMENT, message);
   }
 
@@ -20,7 +20,7 @@ public record SpecFault(boolean byManager, Code code, String message) implements
   }
 
   /** A fault that the managers report without a specific code. */
-  static SpecFault unknown(String message) {
+  public static SpecFault unknown(String message) {
     return new SpecFault(true, Code.UNKNOWN, message);
   }
 }

@@ -1,7 +1,10 @@
-package io.skep.raft;
+package io.skep.raft.group;
 
+import io.skep.raft.Leadership;
+import io.skep.raft.Managers;
+import io.skep.raft.MembershipChange;
+import io.skep.raft.MembershipException;
 import io.skep.raft.MembershipException.Reason;
-import io.skep.raft.ratis.PeerActivity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,7 @@
-package io.skep.model.spec;
+package io.skep.model.spec.container;
 
 import io.skep.model.Immutable;
+import io.skep.model.json.DockerJson;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
-package io.skep.raft;
+package io.skep.raft.group;
 
+import io.skep.raft.GroupConfig;
 import io.skep.raft.ratis.LeaderConnections;
 import io.skep.raft.ratis.PeerRpc;
 import io.skep.raft.ratis.PeerTls;

@@ -1,7 +1,10 @@
-package io.skep.raft.ratis;
+package io.skep.raft.group;
 
 import io.skep.raft.GroupConfig;
-import io.skep.raft.ManagerGroup;
+import io.skep.raft.ratis.ForcedConfiguration;
+import io.skep.raft.ratis.LogCorruptException;
+import io.skep.raft.ratis.LogInspection;
+import io.skep.raft.ratis.RaftMetadataFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.skep.model.spec;
+package io.skep.model.json;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonInclude;

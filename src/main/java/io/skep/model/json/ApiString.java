@@ -1,4 +1,4 @@
-package io.skep.model.spec;
+package io.skep.model.json;
 
 import java.util.Arrays;
 import java.util.Set;

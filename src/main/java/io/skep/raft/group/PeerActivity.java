@@ -1,7 +1,6 @@
-package io.skep.raft.ratis;
+package io.skep.raft.group;
 
 import io.skep.model.spec.node.Reachability;
-import io.skep.raft.ManagerGroup;
 import io.skep.raft.Managers.Manager;
 import java.io.IOException;
 import java.util.Comparator;

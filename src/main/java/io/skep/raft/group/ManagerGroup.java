@@ -1,6 +1,6 @@
-package io.skep.raft;
+package io.skep.raft.group;
 
-import io.skep.raft.ratis.GroupStorage;
+import io.skep.raft.GroupConfig;
 import io.skep.raft.ratis.LeaderConnections;
 import io.skep.raft.ratis.LeaderFailureDetector;
 import io.skep.raft.ratis.LogCorruptException;

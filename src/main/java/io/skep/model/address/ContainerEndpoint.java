@@ -1,6 +1,9 @@
-package io.skep.model;
+package io.skep.model.address;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.model.NetworkId;
+import io.skep.model.NodeId;
+import io.skep.model.ObservedContainer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.skep.model;
+package io.skep.model.address;
 
 import io.skep.model.spec.IpBlock;
 import java.net.InetAddress;

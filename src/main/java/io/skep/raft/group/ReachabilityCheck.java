@@ -1,5 +1,6 @@
-package io.skep.raft;
+package io.skep.raft.group;
 
+import io.skep.raft.MembershipException;
 import io.skep.raft.MembershipException.Reason;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,12 +1,12 @@
-package io.skep.model;
+package io.skep.model.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.validation.OwnLabels;
-import io.skep.model.spec.validation.SpecFault;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.skep.raft;
+package io.skep.raft.group;
 
 import java.io.IOException;
 import java.util.Collection;

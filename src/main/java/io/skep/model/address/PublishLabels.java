@@ -1,10 +1,11 @@
-package io.skep.model;
+package io.skep.model.address;
 
+import io.skep.model.Immutable;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.validation.SpecFault;
+import io.skep.model.spec.fault.SpecFault;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
