@@ -1,7 +1,10 @@
 package io.skep.api;
 
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
+import io.skep.api.idempotency.Idempotency;
 import io.skep.api.network.ForwardedNetworks;
 import io.skep.api.network.MissingNetworks;
 import io.skep.api.node.NodeRoutes;
@@ -11,11 +14,9 @@ import io.skep.api.proxy.RegistryLookup;
 import io.skep.api.secret.ConfigKind;
 import io.skep.api.secret.PayloadRoutes;
 import io.skep.api.secret.SecretKind;
-import io.skep.api.service.DryRun;
 import io.skep.api.service.ImagePins;
 import io.skep.api.service.ServiceRoutes;
 import io.skep.api.swarm.MembershipRoutes;
-import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.api.swarm.SwarmRoutes;
 import io.skep.api.task.LogRoutes;
 import io.skep.api.task.TaskRoutes;
@@ -57,7 +58,7 @@ public final class SwarmApi {
   private static Handler changing(Gate gate, Idempotency keyed, Handler handler) {
     Handler real = gate.leading(keyed.once(handler));
     Handler tried = gate.reading(handler);
-    return request -> (DryRun.isAsked(request) ? tried : real).handle(request);
+    return request -> (request.isDryRun() ? tried : real).handle(request);
   }
 
   private static void addObjects(

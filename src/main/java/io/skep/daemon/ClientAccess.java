@@ -1,6 +1,5 @@
 package io.skep.daemon;
 
-import io.skep.api.Gate;
 import io.skep.api.access.AccessControl;
 import io.skep.api.access.AccessLog;
 import io.skep.api.access.AccessRoutes;
@@ -10,6 +9,7 @@ import io.skep.api.access.Sessions;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.exec.TaskProxy;
 import io.skep.api.exec.TerminalRoutes;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiServer;
 import io.skep.api.http.ListenAddress;

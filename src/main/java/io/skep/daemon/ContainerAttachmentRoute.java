@@ -1,9 +1,9 @@
 package io.skep.daemon;
 
 import io.skep.access.Access;
-import io.skep.api.ErrorResponses;
 import io.skep.api.http.ApiException;
 import io.skep.api.network.NetworkRoutes;
+import io.skep.api.resource.ErrorResponses;
 import io.skep.ca.control.ControlException;
 import io.skep.ca.control.ControlJson;
 import io.skep.ca.control.ControlRequest;

@@ -1,6 +1,6 @@
 package io.skep.daemon;
 
-import io.skep.api.skep.MetricsSource;
+import io.skep.api.health.MetricsSource;
 import io.skep.audit.history.DisplayNames;
 import io.skep.ca.Credentials;
 import io.skep.daemon.manager.ComponentHealth;

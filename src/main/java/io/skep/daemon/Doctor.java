@@ -2,13 +2,13 @@ package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.network.Requirements;
+import io.skep.api.health.Health;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.skep.Health;
 import io.skep.audit.history.DisplayNames;
 import io.skep.daemon.manager.SwarmJoinService;
 import io.skep.daemon.swarm.SwarmHost;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.skep.NativeRoutes;
 import io.skep.entity.node.NodeCommand.UpdateNode;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.model.Cause;

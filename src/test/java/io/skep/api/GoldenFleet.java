@@ -1,5 +1,7 @@
 package io.skep.api;
 
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.LocalNodeStatus;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand;

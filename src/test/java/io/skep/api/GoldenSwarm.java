@@ -1,6 +1,6 @@
 package io.skep.api;
 
-import io.skep.api.swarm.SwarmLifecycle;
+import io.skep.api.gate.SwarmLifecycle;
 
 /** A swarm of one manager in memory, for tests of other packages. */
 public final class GoldenSwarm {

@@ -3,11 +3,11 @@ package io.skep.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.api.event.SwarmEvents;
+import io.skep.api.gate.SwarmInit;
 import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.swarm.SwarmInfoSection;
-import io.skep.api.swarm.SwarmInit;
 import io.skep.api.system.SystemRoutes;
 import io.skep.model.Cause;
 import io.skep.model.Meta;

@@ -1,13 +1,17 @@
 package io.skep.api;
 
 import io.skep.agent.engine.EngineOverlay;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.ContainerAttachments;
+import io.skep.api.gate.LeaderClient;
+import io.skep.api.gate.LocalNodeState;
+import io.skep.api.gate.LocalNodeStatus;
+import io.skep.api.gate.SecretBox;
+import io.skep.api.gate.SwarmInit;
+import io.skep.api.gate.SwarmJoin;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.network.NetworkRoutes;
-import io.skep.api.swarm.ContainerAttachments;
-import io.skep.api.swarm.SwarmInit;
-import io.skep.api.swarm.SwarmJoin;
-import io.skep.api.swarm.SwarmLifecycle;
-import io.skep.api.system.LocalNodeState;
 import io.skep.ca.JoinToken;
 import io.skep.ca.UnlockKey;
 import io.skep.command.Commands;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.api.health.Health;
+import io.skep.api.health.HealthRoutes;
+import io.skep.api.health.Metrics;
+import io.skep.api.health.MetricsSource;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.skep.Health;
-import io.skep.api.skep.HealthRoutes;
-import io.skep.api.skep.Metrics;
-import io.skep.api.skep.MetricsSource;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;

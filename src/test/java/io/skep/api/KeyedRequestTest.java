@@ -2,6 +2,7 @@ package io.skep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.RawClient;
 import io.skep.entity.request.RequestCommand.BeginRequest;
 import io.skep.entity.service.ServiceCommand.CreateService;

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.skep.NativeRoutes;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.skep.api;
 
-import io.skep.api.event.SwarmHistory;
+import io.skep.api.gate.SwarmHistory;
 import io.skep.entity.CommandResult;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.retention.HistoryRemoved;

@@ -3,6 +3,8 @@ package io.skep.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.skep.api.health.Metrics;
+import io.skep.api.health.MetricsSource;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiServer;
@@ -10,8 +12,6 @@ import io.skep.api.http.ListenAddress;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.skep.Metrics;
-import io.skep.api.skep.MetricsSource;
 import io.skep.model.spec.node.Reachability;
 import io.skep.raft.Managers;
 import io.skep.state.checkpoint.ReplayCheck;

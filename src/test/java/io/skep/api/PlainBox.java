@@ -1,5 +1,6 @@
 package io.skep.api;
 
+import io.skep.api.gate.SecretBox;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
 import java.nio.charset.StandardCharsets;

@@ -2,10 +2,10 @@ package io.skep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.api.audit.Audit;
+import io.skep.api.audit.StatsRoutes;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.skep.Audit;
-import io.skep.api.skep.StatsRoutes;
 import io.skep.audit.history.EventHistory;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRemoved;

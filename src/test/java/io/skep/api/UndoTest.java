@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.network.NetworkRoutes;

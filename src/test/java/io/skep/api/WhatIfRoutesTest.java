@@ -3,6 +3,7 @@ package io.skep.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.api.gate.Gate;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;

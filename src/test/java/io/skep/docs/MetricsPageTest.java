@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import io.skep.api.skep.Metrics;
-import io.skep.api.skep.MetricsSource;
+import io.skep.api.health.Metrics;
+import io.skep.api.health.MetricsSource;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,13 +1,13 @@
 package io.skep.api.access;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
-import io.skep.api.Gate;
-import io.skep.api.InternalRequest;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Router;
+import io.skep.api.resource.ErrorResponses;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.ContainerEntered;

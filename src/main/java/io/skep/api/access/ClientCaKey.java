@@ -1,6 +1,6 @@
 package io.skep.api.access;
 
-import io.skep.api.ActiveSwarm;
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
 

@@ -1,9 +1,9 @@
 package io.skep.api.access;
 
 import io.skep.access.Rights;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiPeer;
 import io.skep.api.http.message.Headers;
-import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.ca.AtomicFile;
 import io.skep.entity.access.Policy;
 import io.skep.model.EntityKind;

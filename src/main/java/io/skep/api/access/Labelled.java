@@ -1,8 +1,8 @@
 package io.skep.api.access;
 
 import io.skep.access.Kind;
-import io.skep.api.ObjectLookup;
 import io.skep.api.network.NetworkRoutes;
+import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;

@@ -1,10 +1,10 @@
 package io.skep.api.access;
 
 import com.typesafe.config.Config;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ObjectLookup;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
-import io.skep.api.swarm.SwarmLifecycle;
+import io.skep.api.resource.ObjectLookup;
 import io.skep.ca.CertificateAuthority;
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.PemContext;

@@ -2,11 +2,11 @@ package io.skep.api.automation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.docker.ImageName;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
 import io.skep.api.exec.TaskContainer;
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
 import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceEvent;

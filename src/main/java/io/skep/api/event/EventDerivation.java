@@ -1,6 +1,6 @@
 package io.skep.api.event;
 
-import io.skep.api.ObjectLookup;
+import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.ManagerStatus;

@@ -1,9 +1,9 @@
 package io.skep.api.event;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.Gate;
 import io.skep.api.event.SwarmFollower.Change;
-import io.skep.api.swarm.SwarmLifecycle;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Instant;

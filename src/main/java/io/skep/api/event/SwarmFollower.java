@@ -1,7 +1,7 @@
 package io.skep.api.event;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.swarm.SwarmLifecycle;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;

@@ -1,5 +1,6 @@
 package io.skep.api.exec;
 
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.PassThrough;
@@ -7,7 +8,6 @@ import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.RequestHead;
 import io.skep.api.http.message.ResponseHead;
-import io.skep.api.swarm.SwarmLifecycle;
 import io.skep.model.NodeId;
 import java.util.function.Function;
 import java.util.function.Supplier;

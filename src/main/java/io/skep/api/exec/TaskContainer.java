@@ -1,7 +1,7 @@
 package io.skep.api.exec;
 
-import io.skep.api.ObjectLookup;
 import io.skep.api.http.ApiException;
+import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;

@@ -147,4 +147,9 @@ public record ApiRequest(
   public Map<String, List<String>> filters(int statusWhenBad) {
     return Filters.parse(query.text("filters"), statusWhenBad);
   }
+
+  /** Whether the client only asks what the request would do. */
+  public boolean isDryRun() {
+    return query().flag("dryRun");
+  }
 }

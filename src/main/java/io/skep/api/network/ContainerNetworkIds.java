@@ -2,6 +2,7 @@ package io.skep.api.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
@@ -11,7 +12,6 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.LocalNetworks.Made;
 import io.skep.api.proxy.MadeNetwork;
-import io.skep.api.swarm.SwarmLifecycle;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.skep.api.network;
 
-import io.skep.api.Gate;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.Router;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.swarm.SwarmLifecycle;
 
 /** Routes that change the swarm's networks, for requests forwarded by other managers. */
 public final class ForwardedNetworks {

@@ -1,6 +1,6 @@
 package io.skep.api.network;
 
-import io.skep.api.FilterSet;
+import io.skep.api.resource.FilterSet;
 import io.skep.entity.network.Network;
 import io.skep.model.NetworkId;
 import io.skep.model.spec.NetworkSpec;

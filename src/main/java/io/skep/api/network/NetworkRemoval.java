@@ -1,6 +1,6 @@
 package io.skep.api.network;
 
-import io.skep.api.ActiveSwarm;
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.entity.CommandResult;
 import io.skep.entity.network.Network;
 import io.skep.entity.network.NetworkCommand.RemoveNetwork;

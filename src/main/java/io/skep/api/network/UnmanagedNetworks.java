@@ -1,6 +1,6 @@
 package io.skep.api.network;
 
-import io.skep.api.Gate;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;

@@ -1,13 +1,7 @@
 package io.skep.api.secret;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
-import io.skep.api.FilterSet;
-import io.skep.api.Gate;
-import io.skep.api.Mutations;
-import io.skep.api.ObjectLookup;
-import io.skep.api.ObjectLookup.Found;
-import io.skep.api.Versions;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -15,6 +9,12 @@ import io.skep.api.http.Router;
 import io.skep.api.json.ByteLists;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.json.MetaJson;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.FilterSet;
+import io.skep.api.resource.Mutations;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
+import io.skep.api.resource.Versions;
 import io.skep.entity.CommandResult;
 import io.skep.entity.payload.PayloadCommand.CreatePayload;
 import io.skep.entity.payload.PayloadCommand.RemovePayload;

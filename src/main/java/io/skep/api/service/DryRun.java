@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
-import io.skep.api.ObjectLookup;
-import io.skep.api.Questions;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Questions;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.SpecDiff;
 import io.skep.command.admission.LimitRules;
@@ -55,10 +55,6 @@ public final class DryRun {
     this.id = id;
     this.before = before;
     this.outcome = outcome;
-  }
-
-  public static boolean isAsked(ApiRequest request) {
-    return request.query().flag("dryRun");
   }
 
   /** Responds with 200, or refuses the request just as the command itself would be refused. */

@@ -3,19 +3,19 @@ package io.skep.api.service;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
-import io.skep.api.Gate;
-import io.skep.api.Mutations;
-import io.skep.api.ObjectLookup;
-import io.skep.api.ObjectLookup.Found;
-import io.skep.api.Versions;
 import io.skep.api.automation.Automation;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
+import io.skep.api.resource.Versions;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.CreateService;
@@ -67,7 +67,7 @@ public final class ServiceChanges {
         () -> {
           ServiceSpec spec = checked(swarm.view().current(), sent, null);
           CreateService command = new CreateService(spec, sentAuth(swarm, request));
-          if (DryRun.isAsked(request)) {
+          if (request.isDryRun()) {
             return DryRun.of(swarm, id, command, request);
           }
           return swarm
@@ -117,7 +117,7 @@ public final class ServiceChanges {
         back
             ? new RollBackService(service.revision(), manualRollback(request))
             : new UpdateService(spec, service.revision(), auth(swarm, request, service));
-    if (DryRun.isAsked(request)) {
+    if (request.isDryRun()) {
       return DryRun.of(swarm, found.id(), command, request);
     }
     return swarm

@@ -1,12 +1,12 @@
 package io.skep.api.service;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
-import io.skep.api.ObjectLookup;
-import io.skep.api.ObjectLookup.Found;
-import io.skep.api.Versions;
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
+import io.skep.api.resource.Versions;
 import io.skep.audit.history.Revision;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.RevertService;
@@ -27,7 +27,7 @@ public final class ServiceRollback {
       ActiveSwarm swarm, ApiRequest request, String asked, Revision revision) {
     RevertService command = command(swarm.view().current(), request, asked, revision);
     ServiceId id = ObjectLookup.service(swarm.view().current(), asked).id();
-    if (DryRun.isAsked(request)) {
+    if (request.isDryRun()) {
       return DryRun.of(swarm, id, command, request);
     }
     return swarm

@@ -1,18 +1,18 @@
 package io.skep.api.service;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
-import io.skep.api.FilterSet;
-import io.skep.api.Gate;
-import io.skep.api.Mutations;
-import io.skep.api.ObjectLookup;
-import io.skep.api.ObjectLookup.Found;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.json.ByteLists;
 import io.skep.api.json.RenderCache;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.FilterSet;
+import io.skep.api.resource.Mutations;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.model.EntityKind;

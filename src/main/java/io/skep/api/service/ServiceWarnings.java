@@ -1,6 +1,6 @@
 package io.skep.api.service;
 
-import io.skep.api.ActiveSwarm;
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;

@@ -1,7 +1,9 @@
 package io.skep.api.swarm;
 
-import io.skep.api.ErrorResponses;
+import io.skep.api.gate.SwarmInit;
+import io.skep.api.gate.SwarmJoin;
 import io.skep.api.http.ApiException;
+import io.skep.api.resource.ErrorResponses;
 import io.skep.membership.discovery.Discovery;
 import io.skep.model.json.ApiString;
 import io.skep.model.spec.fault.SpecFault;

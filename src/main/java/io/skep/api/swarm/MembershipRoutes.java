@@ -1,16 +1,18 @@
 package io.skep.api.swarm;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
-import io.skep.api.Gate;
-import io.skep.api.Mutations;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.LocalNodeState;
+import io.skep.api.gate.SwarmInit;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.json.DockerMapper;
-import io.skep.api.system.LocalNodeState;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
 import io.skep.ca.UnlockKey;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.model.EntityKind;

@@ -1,7 +1,7 @@
 package io.skep.api.swarm;
 
-import io.skep.api.ErrorResponses;
 import io.skep.api.http.ApiException;
+import io.skep.api.resource.ErrorResponses;
 import io.skep.ca.ExternalAuthorities;
 import io.skep.ca.ExternalAuthority;
 import io.skep.ca.JoinToken;

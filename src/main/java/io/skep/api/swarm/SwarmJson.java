@@ -1,6 +1,6 @@
 package io.skep.api.swarm;
 
-import io.skep.api.SecretBox;
+import io.skep.api.gate.SecretBox;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.json.MetaJson;
 import io.skep.entity.cluster.Cluster;

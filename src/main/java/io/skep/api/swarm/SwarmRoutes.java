@@ -1,18 +1,18 @@
 package io.skep.api.swarm;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.ErrorResponses;
-import io.skep.api.Gate;
-import io.skep.api.Mutations;
-import io.skep.api.SecretBox;
-import io.skep.api.Versions;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SecretBox;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.json.ByteLists;
 import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
+import io.skep.api.resource.Versions;
 import io.skep.ca.JoinToken;
 import io.skep.ca.UnlockKey;
 import io.skep.entity.cluster.Cluster;

@@ -1,5 +1,6 @@
 package io.skep.api.system;
 
+import io.skep.api.gate.LocalNodeState;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;

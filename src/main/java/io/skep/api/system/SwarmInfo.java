@@ -2,6 +2,7 @@ package io.skep.api.system;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.skep.api.gate.LocalNodeState;
 import io.skep.api.http.ApiVersion;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

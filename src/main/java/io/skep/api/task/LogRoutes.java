@@ -1,12 +1,12 @@
 package io.skep.api.task;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.Gate;
-import io.skep.api.ObjectLookup;
-import io.skep.api.ObjectLookup.Found;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.ServiceId;

@@ -1,6 +1,6 @@
 package io.skep.api.task;
 
-import io.skep.api.ActiveSwarm;
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;

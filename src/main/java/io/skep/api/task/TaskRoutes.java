@@ -1,15 +1,15 @@
 package io.skep.api.task;
 
-import io.skep.api.FilterSet;
-import io.skep.api.Gate;
-import io.skep.api.ObjectLookup;
-import io.skep.api.ObjectLookup.Found;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.json.ByteLists;
 import io.skep.api.json.RenderCache;
+import io.skep.api.resource.FilterSet;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.api.service.NewerFields;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;

@@ -1,10 +1,10 @@
 package io.skep.api.ui;
 
 import io.skep.access.Rights;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.Gate;
-import io.skep.api.Questions;
 import io.skep.api.access.Identities;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.Questions;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;

@@ -1,8 +1,8 @@
 package io.skep.api.ui;
 
 import com.typesafe.config.Config;
-import io.skep.api.Gate;
 import io.skep.api.access.Sessions;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;

@@ -1,12 +1,12 @@
 package io.skep.api.whatif;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.api.ErrorResponses;
-import io.skep.api.ObjectLookup;
-import io.skep.api.ObjectLookup.Found;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.AsOf;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.api.service.ServiceChanges;
 import io.skep.command.admission.LimitRules;
 import io.skep.entity.service.Service;

@@ -1,7 +1,7 @@
 package io.skep.api.whatif;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.Gate;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;

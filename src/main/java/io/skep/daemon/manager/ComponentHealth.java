@@ -1,6 +1,6 @@
 package io.skep.daemon.manager;
 
-import io.skep.api.skep.Health;
+import io.skep.api.health.Health;
 import io.skep.audit.history.DisplayNames;
 import io.skep.ca.Credentials;
 import io.skep.ca.Pem;

@@ -1,8 +1,8 @@
 package io.skep.daemon.manager;
 
 import io.skep.access.Access;
-import io.skep.api.Gate;
-import io.skep.api.InternalRequest;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;

@@ -1,12 +1,12 @@
 package io.skep.daemon.manager;
 
-import io.skep.api.LostAnswer;
-import io.skep.api.event.SwarmHistory;
+import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.Handler;
+import io.skep.api.idempotency.LostAnswer;
 import io.skep.raft.Managers;
 import io.skep.state.LiveView;
 import java.net.InetSocketAddress;

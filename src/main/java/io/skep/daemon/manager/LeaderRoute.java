@@ -1,7 +1,7 @@
 package io.skep.daemon.manager;
 
-import io.skep.api.LeaderClient;
-import io.skep.api.event.SwarmHistory;
+import io.skep.api.gate.LeaderClient;
+import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;

@@ -1,6 +1,6 @@
 package io.skep.daemon.manager;
 
-import io.skep.api.LocalNodeStatus;
+import io.skep.api.gate.LocalNodeStatus;
 import io.skep.command.Commands;
 import io.skep.daemon.StartupException;
 import io.skep.diagnosis.health.Elections;

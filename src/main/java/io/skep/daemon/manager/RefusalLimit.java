@@ -1,6 +1,6 @@
 package io.skep.daemon.manager;
 
-import io.skep.api.RefusalLog;
+import io.skep.api.gate.RefusalLog;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;

@@ -1,6 +1,6 @@
 package io.skep.daemon.manager;
 
-import io.skep.api.LocalNodeStatus;
+import io.skep.api.gate.LocalNodeStatus;
 import io.skep.ca.Identity;
 import io.skep.ca.Roster;
 import io.skep.ca.control.CertificatePolicy;

@@ -2,9 +2,9 @@ package io.skep.daemon.manager;
 
 import io.skep.access.Access;
 import io.skep.agent.engine.ContainerLogs;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.Questions;
-import io.skep.api.event.SwarmHistory;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Questions;
+import io.skep.api.gate.SwarmHistory;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.retention.Retention;

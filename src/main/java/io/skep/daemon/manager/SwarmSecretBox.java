@@ -1,6 +1,6 @@
 package io.skep.daemon.manager;
 
-import io.skep.api.SecretBox;
+import io.skep.api.gate.SecretBox;
 import io.skep.ca.PayloadKeys;
 import io.skep.ca.SecretCipher;
 import io.skep.entity.config.ConfigEvent;

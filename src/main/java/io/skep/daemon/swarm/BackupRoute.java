@@ -3,7 +3,7 @@ package io.skep.daemon.swarm;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.api.Gate;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;

@@ -1,8 +1,8 @@
 package io.skep.daemon.swarm;
 
-import io.skep.api.LocalNodeStatus;
+import io.skep.api.gate.LocalNodeState;
+import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
-import io.skep.api.system.LocalNodeState;
 import org.jspecify.annotations.Nullable;
 
 /**

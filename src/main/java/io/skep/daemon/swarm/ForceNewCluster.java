@@ -1,6 +1,6 @@
 package io.skep.daemon.swarm;
 
-import io.skep.api.ErrorResponses;
+import io.skep.api.resource.ErrorResponses;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterCommand.StartBranch;

@@ -1,6 +1,6 @@
 package io.skep.daemon.swarm;
 
-import io.skep.api.LocalNodeStatus;
+import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
 import io.skep.ca.PkiException;
 import io.skep.ca.UnlockKey;

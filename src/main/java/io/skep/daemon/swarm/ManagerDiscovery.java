@@ -1,7 +1,7 @@
 package io.skep.daemon.swarm;
 
+import io.skep.api.gate.SwarmJoin;
 import io.skep.api.http.ApiException;
-import io.skep.api.swarm.SwarmJoin;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ManagerAddress;
 import io.skep.daemon.manager.ManagerSystem;

@@ -1,7 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.agent.engine.EngineException;
-import io.skep.api.swarm.SwarmJoin;
+import io.skep.api.gate.SwarmJoin;
 import io.skep.ca.Credentials;
 import io.skep.ca.control.JoinClient.Applicant;
 import io.skep.ca.control.JoinedNode;

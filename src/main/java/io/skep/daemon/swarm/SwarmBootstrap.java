@@ -2,8 +2,8 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
+import io.skep.api.gate.SwarmInit;
 import io.skep.api.http.ApiException;
-import io.skep.api.swarm.SwarmInit;
 import io.skep.ca.CertificateAuthority;
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.Credentials;

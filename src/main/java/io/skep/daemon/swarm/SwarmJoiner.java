@@ -1,8 +1,8 @@
 package io.skep.daemon.swarm;
 
-import io.skep.api.LocalNodeStatus;
+import io.skep.api.gate.LocalNodeStatus;
+import io.skep.api.gate.SwarmJoin;
 import io.skep.api.http.ApiException;
-import io.skep.api.swarm.SwarmJoin;
 import io.skep.ca.control.JoinedNode;
 import io.skep.daemon.DaemonOptions;
 import io.skep.daemon.DataDirectory;

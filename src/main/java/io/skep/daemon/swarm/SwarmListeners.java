@@ -1,6 +1,6 @@
 package io.skep.daemon.swarm;
 
-import io.skep.api.ActiveSwarm;
+import io.skep.api.gate.ActiveSwarm;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;

@@ -2,11 +2,11 @@ package io.skep.daemon.warmup;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.LeaderClient;
-import io.skep.api.SecretBox;
 import io.skep.api.SwarmApi;
-import io.skep.api.event.SwarmHistory;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.LeaderClient;
+import io.skep.api.gate.SecretBox;
+import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;

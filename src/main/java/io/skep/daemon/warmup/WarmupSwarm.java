@@ -1,11 +1,11 @@
 package io.skep.daemon.warmup;
 
-import io.skep.api.ActiveSwarm;
-import io.skep.api.LocalNodeStatus;
-import io.skep.api.swarm.SwarmInit;
-import io.skep.api.swarm.SwarmJoin;
-import io.skep.api.swarm.SwarmLifecycle;
-import io.skep.api.system.LocalNodeState;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.LocalNodeState;
+import io.skep.api.gate.LocalNodeStatus;
+import io.skep.api.gate.SwarmInit;
+import io.skep.api.gate.SwarmJoin;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.ca.UnlockKey;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.skep.api.event.SwarmEvent;
 import io.skep.api.event.SwarmEvents;
+import io.skep.api.gate.LocalNodeState;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import io.skep.api.ActiveSwarm;
-import io.skep.api.LeaderClient;
-import io.skep.api.SecretBox;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.LeaderClient;
+import io.skep.api.gate.SecretBox;
 import io.skep.command.Commands;
 import io.skep.diagnosis.NetworkCheck;
 import io.skep.entity.service.ServiceCommand.CreateService;

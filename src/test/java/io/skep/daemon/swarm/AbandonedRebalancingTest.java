@@ -2,7 +2,7 @@ package io.skep.daemon.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.api.Questions;
+import io.skep.api.gate.Questions;
 import io.skep.api.http.ApiRequest;
 import io.skep.daemon.manager.SessionPeers;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.skep.daemon.warmup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.api.SecretBox;
+import io.skep.api.gate.SecretBox;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.daemon.DaemonOptions;
 import io.skep.daemon.Settings;

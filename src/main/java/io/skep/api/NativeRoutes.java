@@ -1,0 +1,55 @@
+package io.skep.api;
+
+import io.skep.api.access.AccessRoutes;
+import io.skep.api.audit.DiffRoutes;
+import io.skep.api.audit.HistoryRoutes;
+import io.skep.api.audit.RetentionRoutes;
+import io.skep.api.explain.ExplainRoutes;
+import io.skep.api.explain.NetworkCheckRoutes;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.http.Router;
+import io.skep.api.idempotency.Idempotency;
+import io.skep.api.node.AddressRoutes;
+import io.skep.api.node.DrainPlanRoutes;
+import io.skep.api.revision.RevisionRoutes;
+import io.skep.api.service.RebalanceRoutes;
+import io.skep.api.subscription.SubscriptionRoutes;
+import io.skep.api.swarm.TokenRoutes;
+import io.skep.api.swarm.UpgradeRoutes;
+import io.skep.api.undo.UndoRoutes;
+import io.skep.api.whatif.WhatIfRoutes;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+
+/** Routes of the native API for services and tasks. */
+public final class NativeRoutes {
+  private NativeRoutes() {}
+
+  /**
+   * Adds the routes.
+   *
+   * @param keyMemory how long the response to a request with an {@code Idempotency-Key} is
+   *     remembered
+   * @param reader runs tasks that read from disk
+   */
+  public static void add(
+      Router.Builder routes, SwarmLifecycle lifecycle, Duration keyMemory, Executor reader) {
+    Gate gate = new Gate(lifecycle);
+    new RevisionRoutes(gate, new Idempotency(gate, keyMemory), reader).addTo(routes);
+    new ExplainRoutes(gate, reader).addTo(routes);
+    new HistoryRoutes(gate, reader).addTo(routes);
+    new DiffRoutes(gate).addTo(routes);
+    new UndoRoutes(gate).addTo(routes);
+    new WhatIfRoutes(gate, reader).addTo(routes);
+    new RetentionRoutes(gate).addTo(routes);
+    new UpgradeRoutes(gate).addTo(routes);
+    new AccessRoutes(gate).addChanges(routes);
+    new RebalanceRoutes(gate).addTo(routes);
+    new DrainPlanRoutes(gate).addTo(routes);
+    new TokenRoutes(gate).addTo(routes);
+    new SubscriptionRoutes(gate).addTo(routes);
+    new NetworkCheckRoutes(gate).addTo(routes);
+    new AddressRoutes(lifecycle).addTo(routes);
+  }
+}

@@ -1,0 +1,156 @@
+package io.skep.api.audit;
+
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Router;
+import io.skep.api.http.message.Headers;
+import io.skep.audit.eventtree.EventTree;
+import io.skep.audit.eventtree.Export;
+import io.skep.audit.eventtree.SignedTree;
+import io.skep.audit.eventtree.TreeUnavailableException;
+import io.skep.audit.proof.TilePath;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * {@code /skep/v1/proof/...}, a log as in C2SP {@code tlog-tiles}, and {@code GET /skep/v1/export}.
+ *
+ * <p>They have all that was acknowledged before the request. Without a leader they have what this
+ * manager has, as an export is needed most when the swarm is broken.
+ */
+public final class ProofRoutes {
+  private static final String PREFIX = "/skep/v1/proof/";
+  private static final Duration BUILT = Duration.ofSeconds(10);
+
+  private final Gate gate;
+  private final Supplier<Optional<EventTree>> tree;
+  private final Executor reader;
+
+  /**
+   * Creates the routes.
+   *
+   * @param tree empty while this node is not a manager
+   * @param reader runs tasks that read from disk
+   */
+  public ProofRoutes(
+      SwarmLifecycle lifecycle, Supplier<Optional<EventTree>> tree, Executor reader) {
+    this.gate = new Gate(lifecycle);
+    this.tree = tree;
+    this.reader = reader;
+  }
+
+  /** Adds the routes to the table. */
+  public Router.Builder addTo(Router.Builder routes) {
+    return routes
+        .get(PREFIX + "key", request -> read(() -> text(tree().key() + "\n")))
+        .get(PREFIX + "checkpoint", signed((request, now) -> text(now.checkpoint())))
+        .get(
+            PREFIX + "add-checkpoint",
+            signed(
+                (request, now) -> text(now.forWitness(number("old", request.query().text("old"))))))
+        .get(
+            PREFIX + "events/{index}",
+            signed((request, now) -> text(now.proofOf(number("index", request.variable("index"))))))
+        .get(PREFIX + "tile/entries/{tile*}", tile((request, path) -> tree().entries(path)))
+        .get(
+            PREFIX + "tile/{level}/{tile*}",
+            tile((request, path) -> tree().tile(level(request.variable("level")), path)))
+        .get("/skep/v1/export", signed((request, now) -> export(now.export())));
+  }
+
+  private EventTree tree() {
+    return tree.get().orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
+  }
+
+  private Handler signed(BiFunction<ApiRequest, SignedTree, ApiResponse> answer) {
+    return request ->
+        gate.upToDate(request)
+            .exceptionally(withoutLeader -> null)
+            .thenCompose(known -> read(() -> answer.apply(request, signed())));
+  }
+
+  private SignedTree signed() {
+    try {
+      return tree().signed(BUILT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(503, "this manager is stopping");
+    }
+  }
+
+  private Handler tile(BiFunction<ApiRequest, TilePath, Optional<byte[]>> found) {
+    return request ->
+        read(
+            () -> {
+              TilePath path = TilePath.parse(request.variable("tile"));
+              byte[] bytes =
+                  found
+                      .apply(request, path)
+                      .orElseThrow(() -> new ApiException(404, "the tree has no tile " + path));
+              return new ApiResponse(
+                  200,
+                  Optional.of("application/octet-stream"),
+                  List.of(new Headers.Header("Cache-Control", "max-age=31536000, immutable")),
+                  new ApiResponse.Whole(ByteString.fromArrayUnsafe(bytes)));
+            });
+  }
+
+  private CompletionStage<ApiResponse> read(Supplier<ApiResponse> answer) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return answer.get();
+          } catch (IllegalArgumentException e) {
+            throw new ApiException(400, String.valueOf(e.getMessage()));
+          } catch (TreeUnavailableException e) {
+            throw new ApiException(503, String.valueOf(e.getMessage()));
+          }
+        },
+        reader);
+  }
+
+  private static ApiResponse text(String text) {
+    return ApiResponse.text(200, text).with("Cache-Control", "no-cache");
+  }
+
+  private ApiResponse export(Export export) {
+    return ApiResponse.stream(
+        200,
+        Optional.of("application/gzip"),
+        Source.unfoldAsync(
+            export,
+            rest ->
+                CompletableFuture.supplyAsync(
+                    () ->
+                        rest.next()
+                            .map(bytes -> Pair.create(rest, ByteString.fromArrayUnsafe(bytes))),
+                    reader)));
+  }
+
+  private static int level(String text) {
+    if (!text.matches("[0-9]|[1-5][0-9]|6[0-3]")) {
+      throw new IllegalArgumentException("level: " + text + " (expected: 0 to 63)");
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static long number(String name, String text) {
+    if (!text.matches("\\d{1,18}")) {
+      throw new IllegalArgumentException(name + ": '" + text + "' (expected: a number)");
+    }
+    return Long.parseLong(text);
+  }
+}

@@ -1,0 +1,37 @@
+package io.skep.api.audit;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.state.Horizon;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** {@code GET /skep/v1/retention}: from which event on the history is complete. */
+public final class RetentionRoutes {
+  private final Gate gate;
+
+  /** Creates the routes. */
+  public RetentionRoutes(Gate gate) {
+    this.gate = gate;
+  }
+
+  /** Adds the routes to the table. */
+  public Router.Builder addTo(Router.Builder routes) {
+    return routes.get("/skep/v1/retention", gate.reading(this::show));
+  }
+
+  private CompletionStage<ApiResponse> show(ApiRequest request) {
+    Horizon horizon = gate.manager().view().current().horizon();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("index", horizon.index());
+    if (horizon.index() > 0) {
+      json.put("time", horizon.time().toString());
+    }
+    json.put("removed", horizon.events());
+    return CompletableFuture.completedFuture(ApiResponse.json(200, json));
+  }
+}

@@ -1,0 +1,157 @@
+package io.skep.api.audit;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.audit.stats.Period;
+import io.skep.audit.stats.ServiceWeek;
+import io.skep.state.Horizon;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@code GET /skep/v1/stats}: how well services ran, by week. */
+public final class StatsRoutes {
+  /** By default the present week and the three before it. */
+  private static final Duration DEFAULT = Duration.ofDays(21);
+
+  private static final int WAITING = 16;
+
+  /**
+   * One question at a time, on a thread of the operating system: reading a long log takes a while,
+   * and virtual threads that compute without a pause keep all others waiting.
+   */
+  private static final ExecutorService READER =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          10,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(WAITING),
+          Thread.ofPlatform().daemon().name("stats").factory());
+
+  private final Gate gate;
+  private final Supplier<Optional<Audit>> audit;
+
+  /**
+   * Creates the routes.
+   *
+   * @param audit empty while there is no swarm
+   */
+  public StatsRoutes(SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit) {
+    this.gate = new Gate(lifecycle);
+    this.audit = audit;
+  }
+
+  /** Adds the routes to the table. */
+  public Router.Builder addTo(Router.Builder routes) {
+    return routes.get("/skep/v1/stats", gate.viewing(this::stats));
+  }
+
+  private CompletionStage<ApiResponse> stats(ApiRequest request) {
+    Audit source = audit.get().orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
+    Instant now = request.receivedAt();
+    Instant until = time(request, "until").filter(now::isAfter).orElse(now);
+    Instant since = time(request, "since").orElse(until.minus(DEFAULT));
+    if (since.isAfter(until)) {
+      throw new ApiException(400, "since: %s (expected: a time before %s)".formatted(since, until));
+    }
+    Optional<String> service = request.query().value("service");
+    request.requireClient(); // From here on the connection is watched.
+    try {
+      return CompletableFuture.supplyAsync(
+          () -> {
+            request.requireClient();
+            return read(
+                source.readFor(request), Period.of(complete(source, since), until, now), service);
+          },
+          READER);
+    } catch (RejectedExecutionException busy) {
+      throw new ApiException(503, WAITING + " other requests for statistics are waiting");
+    }
+  }
+
+  /** Leaves out weeks that began before the horizon of the history. */
+  private static Instant complete(Audit source, Instant since) {
+    Horizon horizon = source.view().current().horizon();
+    Instant first = horizon.time().plus(Duration.ofDays(7));
+    return horizon.index() > 0 && first.isAfter(since) ? first : since;
+  }
+
+  private static ApiResponse read(Audit source, Period period, Optional<String> service) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("from", period.start().toString()).put("to", period.end().toString());
+    ArrayNode weeks = json.putArray("weeks");
+    if (period.start().isBefore(period.end())) {
+      period.read(source.history(), source.view(), service).forEach(week -> weeks.add(json(week)));
+    }
+    return ApiResponse.json(200, json);
+  }
+
+  private static Optional<Instant> time(ApiRequest request, String parameter) {
+    return request
+        .query()
+        .value(parameter)
+        .map(
+            text -> {
+              try {
+                return OffsetDateTime.parse(text).toInstant();
+              } catch (DateTimeException e) {
+                throw new ApiException(
+                    400,
+                    "%s: '%s' (expected: a time such as 2026-01-31T10:00:00Z)"
+                        .formatted(parameter, text));
+              }
+            });
+  }
+
+  static ObjectNode json(ServiceWeek week) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("service", week.service());
+    json.put("week", week.monday().format(DateTimeFormatter.ISO_WEEK_DATE).substring(0, 8));
+    json.put("wantedSeconds", seconds(week.wanted()));
+    json.put("availableSeconds", seconds(week.available()));
+    json.put("completeSeconds", seconds(week.complete()));
+    if (week.wanted().isPositive()) {
+      json.put("availability", seconds(week.available()) / seconds(week.wanted()));
+      json.put("completeness", seconds(week.complete()) / seconds(week.wanted()));
+    }
+    json.put("restarts", week.restarts());
+    json.put("updates", week.updates()).put("failedUpdates", week.failedUpdates());
+    json.put("recoveries", week.recoveries());
+    put(json, "medianRecoverySeconds", week.medianRecovery());
+    put(json, "longestRecoverySeconds", week.longestRecovery());
+    if (week.failingSince() != null) {
+      json.put("failingSince", week.failingSince().toString());
+    }
+    return json;
+  }
+
+  private static void put(ObjectNode json, String field, @Nullable Duration duration) {
+    if (duration != null) {
+      json.put(field, seconds(duration));
+    }
+  }
+
+  private static double seconds(Duration duration) {
+    return duration.toMillis() / 1000.0;
+  }
+}

@@ -1,0 +1,5 @@
+/** Routes that read the log: events, causes, differences, statistics and proofs. */
+@NullMarked
+package io.skep.api.audit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,198 @@
+package io.skep.api.explain;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.LostHistory;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent.TaskAssigned;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.scheduler.PlacementReplay;
+import io.skep.scheduler.Scheduler;
+import io.skep.scheduler.Verdict;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /skep/v1/tasks/{id}/explain}: why a task was placed on its node, or why it is not
+ * placed.
+ *
+ * <p>For a placed task, the scheduler's decision is replayed from the journal, with the state at
+ * that time. For a waiting task, the current state is used.
+ */
+public final class ExplainRoutes {
+  private final Gate gate;
+  private final Executor reader;
+
+  /**
+   * Creates the routes.
+   *
+   * @param reader runs tasks that read from disk
+   */
+  public ExplainRoutes(Gate gate, Executor reader) {
+    this.gate = gate;
+    this.reader = reader;
+  }
+
+  /** Adds the routes to the table. */
+  public Router.Builder addTo(Router.Builder routes) {
+    return routes.get("/skep/v1/tasks/{id}/explain", gate.reading(this::explain));
+  }
+
+  private CompletionStage<ApiResponse> explain(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    String asked = request.variable("id");
+    return CompletableFuture.supplyAsync(
+        () -> ApiResponse.json(200, explain(swarm, asked, request)), reader);
+  }
+
+  private static ObjectNode explain(ActiveSwarm swarm, String asked, ApiRequest request) {
+    SwarmView view = swarm.view().current();
+    DisplayNames displayNames = new DisplayNames(view);
+    String id =
+        displayNames
+            .taskIn(asked)
+            .or(() -> TraceEnds.newest(view, asked))
+            .map(TaskId::value)
+            .orElse(asked);
+    ObjectLookup.Found<TaskId, Task> found = ObjectLookup.task(view, id);
+    Task task = found.value();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("task", found.id().value());
+    json.put("name", displayNames.task(found.id(), task));
+    json.put("service", task.serviceName());
+    json.put("slot", task.slot());
+    json.put("state", String.valueOf(task.state()));
+    json.put("message", task.status().message());
+    if (task.status().err() != null) {
+      json.put("error", task.status().err());
+    }
+    json.set("networks", new NetworkReasons(view).ofTask(task));
+    Optional<LoggedEvent> assigned = assigned(swarm, found.id());
+    if (assigned.isEmpty()) {
+      json.put("source", "present");
+      List<Verdict> now = Scheduler.of(view).explain(task, request.receivedAt());
+      json.set("nodes", nodes(now, null));
+      return json;
+    }
+    LoggedEvent event = assigned.get();
+    json.put("source", "journal");
+    json.set("decision", decision(event));
+    json.set("nodes", nodes(verdicts(swarm, event, request), task.nodeId()));
+    return json;
+  }
+
+  private static List<Verdict> verdicts(
+      ActiveSwarm swarm, LoggedEvent assigned, ApiRequest request) {
+    LostHistory.requireKept(swarm.view().current(), decidedAfter(assigned));
+    return PlacementReplay.verdicts(assigned, new Past(swarm, request))
+        .orElseThrow(
+            () -> new ApiException(404, "the journal no longer holds what led to this placement"));
+  }
+
+  /** Returns the last event that the scheduler knew. */
+  private static long decidedAfter(LoggedEvent event) {
+    return event.recorded().event() instanceof TaskAssigned assigned && assigned.round() != null
+        ? assigned.round().seen()
+        : event.index() - 1;
+  }
+
+  /** Past states of the swarm, computed from the nearest snapshot on this manager. */
+  private record Past(ActiveSwarm swarm, ApiRequest request) implements PlacementReplay.Past {
+    @Override
+    public SwarmView before(long index, Instant time) {
+      return swarm.view().before(index, time);
+    }
+
+    @Override
+    public Iterator<LoggedEvent> after(long index) {
+      return swarm.history().readFor(request).from(index).iterator();
+    }
+  }
+
+  private static Optional<LoggedEvent> assigned(ActiveSwarm swarm, TaskId id) {
+    return swarm
+        .history()
+        .of(EntityKind.TASK.persistenceId(id.value()))
+        .filter(event -> event.recorded().event() instanceof TaskAssigned)
+        .findFirst();
+  }
+
+  private static ObjectNode decision(LoggedEvent event) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("index", event.index());
+    json.put("time", event.recorded().meta().time().toString());
+    json.put("cause", event.recorded().meta().cause().toString());
+    if (event.recorded().event() instanceof TaskAssigned assigned) {
+      json.put("node", assigned.nodeId().value());
+      boolean exact = assigned.round() != null;
+      json.put("exact", exact);
+      if (assigned.round() != null) {
+        json.put("seen", assigned.round().seen());
+        json.put("turn", assigned.round().turn());
+      }
+    }
+    return json;
+  }
+
+  private static ArrayNode nodes(List<Verdict> verdicts, @Nullable NodeId chosen) {
+    ArrayNode array = JsonNodeFactory.instance.arrayNode();
+    int rank = 0;
+    for (Verdict verdict : verdicts) {
+      ObjectNode json = array.addObject();
+      json.put("id", verdict.node().value());
+      json.put("hostname", verdict.hostname());
+      json.put("fits", verdict.fits());
+      if (verdict.fits()) {
+        json.put("rank", ++rank);
+      }
+      json.put("chosen", verdict.node().equals(chosen));
+      ArrayNode checks = json.putArray("filters");
+      for (Verdict.Check check : verdict.checks()) {
+        ObjectNode one = checks.addObject();
+        one.put("filter", check.filter());
+        one.put("passes", check.passes());
+        if (check.reason() != null) {
+          one.put("reason", check.reason());
+        }
+      }
+      json.set("ranking", ranking(verdict));
+    }
+    return array;
+  }
+
+  /** The criteria by which nodes are ranked, most important first. */
+  private static ObjectNode ranking(Verdict verdict) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    ArrayNode branches = json.putArray("spread");
+    for (Verdict.Branch branch : verdict.branches()) {
+      branches
+          .addObject()
+          .put("preference", branch.preference())
+          .put("value", branch.value())
+          .put("tasks", branch.tasks());
+    }
+    json.put("recentFailures", verdict.recentFailures());
+    json.put("tasksOfService", verdict.tasksOfService());
+    json.put("tasks", verdict.tasks());
+    return json;
+  }
+}

@@ -1,0 +1,105 @@
+package io.skep.api.explain;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.diagnosis.NetworkFault;
+import io.skep.diagnosis.NetworkReport;
+import io.skep.diagnosis.TraceStep;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * The routes that find faults in networks. {@code GET /skep/v1/networks/check} tells what keeps
+ * nodes apart, {@code GET /skep/v1/networks/trace} what a connection meets, and {@code GET
+ * /skep/v1/networks/{id}/explain} who uses a network's addresses.
+ */
+public final class NetworkCheckRoutes {
+  private static final String ALL = "/skep/v1/networks/";
+
+  private final Gate gate;
+
+  public NetworkCheckRoutes(Gate gate) {
+    this.gate = gate;
+  }
+
+  public void addTo(Router.Builder routes) {
+    // The leader has the sessions in which nodes are asked.
+    routes.get(ALL + "check", gate.leading(this::check));
+    routes.get(ALL + "trace", gate.leading(this::trace));
+    routes.get(ALL + "{id}/explain", gate.reading(gate.ofView(NetworkCheckRoutes::explain)));
+  }
+
+  private CompletionStage<ApiResponse> check(ApiRequest request) {
+    return gate.manager()
+        .networkCheck()
+        .all()
+        .thenApply(result -> ApiResponse.json(200, json(result)));
+  }
+
+  private static ObjectNode json(NetworkReport report) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("nodes", report.nodes());
+    add(report.faults(), json.putArray("faults"));
+    add(report.unchecked(), json.putArray("unchecked"));
+    add(report.oldLayout(), json.putArray("oldLayout"));
+    return json;
+  }
+
+  private static void add(List<NetworkFault> findings, ArrayNode json) {
+    for (NetworkFault fault : findings) {
+      ObjectNode each = json.addObject().put("from", fault.from());
+      if (!fault.to().isEmpty()) {
+        each.put("to", fault.to());
+      }
+      each.put("problem", fault.problem()).put("remedy", fault.remedy());
+    }
+  }
+
+  private CompletionStage<ApiResponse> trace(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    TraceEnds ends = new TraceEnds(swarm.view().current());
+    return swarm
+        .networkCheck()
+        .trace(ends.from(named(request, "from")), ends.to(named(request, "to")))
+        .thenApply(steps -> ApiResponse.json(200, json(steps)));
+  }
+
+  private static String named(ApiRequest request, String parameter) {
+    String value = request.query().text(parameter);
+    if (value.isEmpty()) {
+      throw new ApiException(400, parameter + ": missing (expected: a task, service or container)");
+    }
+    return value;
+  }
+
+  private static ObjectNode json(List<TraceStep> steps) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("works", steps.stream().allMatch(TraceStep::works));
+    ArrayNode all = json.putArray("steps");
+    for (TraceStep step : steps) {
+      ObjectNode each = all.addObject().put("works", step.works());
+      if (!step.node().isEmpty()) {
+        each.put("node", step.node());
+      }
+      each.put("text", step.text());
+    }
+    return json;
+  }
+
+  private static CompletionStage<ApiResponse> explain(
+      ApiRequest request, Supplier<SwarmView> view) {
+    NetworkReasons reasons = new NetworkReasons(view.get());
+    return CompletableFuture.completedFuture(
+        ApiResponse.json(200, reasons.ofNetwork(request.variable("id"))));
+  }
+}

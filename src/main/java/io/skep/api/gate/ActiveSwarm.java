@@ -1,0 +1,54 @@
+package io.skep.api.gate;
+
+import io.skep.ca.ExternalAuthorities;
+import io.skep.command.Commands;
+import io.skep.diagnosis.NetworkCheck;
+import io.skep.model.IdSource;
+import io.skep.model.limit.Limits;
+import io.skep.protocol.TaskLogs;
+import io.skep.state.LiveView;
+
+/** The parts of the daemon that serve the API while this node is a manager. */
+public record ActiveSwarm(
+    LiveView view,
+    Commands commands,
+    TaskLogs logs,
+    NetworkCheck networkCheck,
+    SwarmHistory history,
+    SecretBox secrets,
+    ExternalAuthorities external,
+    RefusalLog refusals,
+    LeaderClient leader,
+    IdSource ids,
+    Questions questions) {
+  /** A manager with the default limits. */
+  public ActiveSwarm(
+      LiveView view,
+      Commands commands,
+      TaskLogs logs,
+      NetworkCheck networkCheck,
+      SwarmHistory history,
+      SecretBox secrets,
+      ExternalAuthorities external,
+      RefusalLog refusals,
+      LeaderClient leader,
+      IdSource ids) {
+    this(
+        view,
+        commands,
+        logs,
+        networkCheck,
+        history,
+        secrets,
+        external,
+        refusals,
+        leader,
+        ids,
+        new Questions(Limits.DEFAULT));
+  }
+
+  /** The limits of this manager. */
+  public Limits limits() {
+    return questions.limits();
+  }
+}

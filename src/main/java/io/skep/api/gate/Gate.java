@@ -1,0 +1,248 @@
+package io.skep.api.gate;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.AsOf;
+import io.skep.api.http.Handler;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Checks that this daemon can answer requests for swarm objects, and routes them to the leader
+ * where needed.
+ */
+public final class Gate {
+  private static final int UNAVAILABLE = 503;
+  public static final String NO_MANAGER =
+      "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to"
+          + " connect this node to swarm and try again.";
+  static final String LOCKED =
+      "Swarm is encrypted and needs to be unlocked before it can be used. Please use \"docker"
+          + " swarm unlock\" to unlock it.";
+  static final String WORKER =
+      "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster"
+          + " state. Please run this command on a manager node or promote the current node to a"
+          + " manager.";
+  static final String EXISTS =
+      "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and"
+          + " join another one.";
+  static final String NONE = "This node is not part of a swarm";
+
+  /**
+   * A client that sends this header with {@link #ALLOWED} accepts outdated data. The response then
+   * carries the same header with the reason why the data may be outdated.
+   */
+  private static final String STALE = "X-Skep-Stale";
+
+  private static final String ALLOWED = "allowed";
+
+  /** How long requests wait on a manager that has just started and is still reading its log. */
+  private static final Duration READING = Duration.ofSeconds(10);
+
+  private static final long LOOK_AGAIN_MILLIS = 50;
+
+  private final SwarmLifecycle lifecycle;
+
+  /** Creates the gate to the swarm of this daemon. */
+  public Gate(SwarmLifecycle lifecycle) {
+    this.lifecycle = lifecycle;
+  }
+
+  /**
+   * Returns the swarm. If this node is not a manager, throws {@link ApiException} 503 with Swarm's
+   * message.
+   */
+  public ActiveSwarm manager() {
+    return lifecycle.manager().orElseThrow(() -> new ApiException(UNAVAILABLE, whyNot()));
+  }
+
+  /**
+   * Wraps a handler that reads from the view: the current one, or that of the moment which the
+   * request names. The response then says which event was the last.
+   */
+  public Handler ofView(ViewHandler handler) {
+    return request ->
+        AsOf.of(request.query(), request.headers())
+            .map(moment -> ofPast(handler, request, moment))
+            .orElseGet(() -> handler.handle(request, () -> manager().view().current()));
+  }
+
+  /**
+   * Returns the view of a moment. Fails with {@link ApiException} 404 if there was no swarm then,
+   * and 400 if the moment has not come yet.
+   */
+  public CompletionStage<SwarmView> view(AsOf moment, ApiRequest request) {
+    return PastViews.at(manager(), moment, request);
+  }
+
+  /**
+   * Returns the index of the last event at a moment. Fails with {@link ApiException} 400 if the
+   * moment has not come yet.
+   */
+  public CompletionStage<Long> index(AsOf moment, ApiRequest request) {
+    return PastViews.index(manager(), moment, request);
+  }
+
+  private CompletionStage<ApiResponse> ofPast(
+      ViewHandler handler, ApiRequest request, AsOf moment) {
+    return view(moment, request)
+        .thenCompose(
+            view ->
+                handler
+                    .handle(request, () -> view)
+                    .thenApply(answer -> answer.with(AsOf.HEADER, Long.toString(view.index()))));
+  }
+
+  /**
+   * Wraps a handler so that it runs on the leader. On a node that is not a manager, it runs locally
+   * and reports the error.
+   */
+  public Handler leading(Handler handler) {
+    return request -> begun(() -> led(handler, request));
+  }
+
+  private CompletionStage<ApiResponse> led(Handler handler, ApiRequest request) {
+    ActiveSwarm swarm = lifecycle.manager().orElse(null);
+    return swarm == null ? handler.handle(request) : swarm.leader().lead(request, handler);
+  }
+
+  /** Waits while a manager is starting, instead of refusing the request. */
+  private CompletionStage<ApiResponse> begun(Supplier<CompletionStage<ApiResponse>> answer) {
+    return isBeginning()
+        ? begun(System.nanoTime() + READING.toNanos()).thenCompose(known -> answer.get())
+        : answer.get();
+  }
+
+  private CompletionStage<Void> begun(long deadline) {
+    return !isBeginning() || System.nanoTime() - deadline > 0
+        ? CompletableFuture.completedStage(null)
+        : CompletableFuture.runAsync(
+                () -> {},
+                CompletableFuture.delayedExecutor(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS))
+            .thenCompose(later -> begun(deadline));
+  }
+
+  private boolean isBeginning() {
+    return lifecycle.manager().isEmpty()
+        && lifecycle.localStatus().error().equals(LocalNodeStatus.UNREAD_WORDS);
+  }
+
+  /**
+   * Wraps a handler that reads from this manager's view. It runs once the view includes all changes
+   * acknowledged before the request; if the view cannot catch up, the leader answers.
+   */
+  public Handler reading(Handler handler) {
+    return request -> begun(() -> asked(handler, request, leader -> leader.read(request, handler)));
+  }
+
+  /**
+   * Like {@link #reading}, for handlers that only this daemon can run. If the view cannot catch up,
+   * the request is refused.
+   */
+  public Handler viewing(Handler handler) {
+    return request ->
+        lifecycle.manager().isEmpty()
+            ? upToDate(lifecycle).thenCompose(there -> handler.handle(request))
+            : asked(
+                handler,
+                request,
+                leader -> leader.upToDate().thenCompose(there -> handler.handle(request)));
+  }
+
+  private CompletionStage<ApiResponse> asked(
+      Handler handler,
+      ApiRequest request,
+      Function<LeaderClient, CompletionStage<ApiResponse>> whole) {
+    ActiveSwarm swarm = lifecycle.manager().orElse(null);
+    if (swarm == null) {
+      return handler.handle(request);
+    }
+    return takesStale(request)
+        ? marked(handler, request, swarm.leader())
+        : whole
+            .apply(swarm.leader())
+            .exceptionallyCompose(
+                failure ->
+                    isOver(lifecycle, swarm)
+                        ? asked(handler, request, whole)
+                        : CompletableFuture.failedStage(failure));
+  }
+
+  /**
+   * Whether this node has stopped managing that swarm, or manages it in another way, since the
+   * request began. A read must then be repeated.
+   */
+  public static boolean isOver(SwarmLifecycle lifecycle, ActiveSwarm swarm) {
+    return lifecycle.manager().filter(swarm::equals).isEmpty();
+  }
+
+  /**
+   * Completes once this manager's view includes all changes acknowledged before this call.
+   * Completes at once if this node is not a manager, or if the client accepts outdated data.
+   */
+  public CompletionStage<Void> upToDate(ApiRequest request) {
+    return takesStale(request) ? CompletableFuture.completedStage(null) : upToDate(lifecycle);
+  }
+
+  /**
+   * Like {@link #upToDate(ApiRequest)}, without a request. Fails if this manager has not read its
+   * log yet.
+   */
+  public static CompletionStage<Void> upToDate(SwarmLifecycle lifecycle) {
+    ActiveSwarm swarm = lifecycle.manager().orElse(null);
+    if (swarm != null) {
+      return swarm.leader().upToDate();
+    }
+    String error = lifecycle.localStatus().error();
+    return error.startsWith(LocalNodeStatus.UNREAD_WORDS)
+        ? CompletableFuture.failedStage(new ApiException(UNAVAILABLE, error))
+        : CompletableFuture.completedStage(null);
+  }
+
+  private static boolean takesStale(ApiRequest request) {
+    return request.headers().value(STALE).filter(ALLOWED::equalsIgnoreCase).isPresent();
+  }
+
+  private static CompletionStage<ApiResponse> marked(
+      Handler handler, ApiRequest request, LeaderClient leader) {
+    String stale = leader.stale().orElse(null);
+    CompletionStage<ApiResponse> answer = handler.handle(request);
+    return stale == null ? answer : answer.thenApply(fresh -> fresh.with(STALE, stale));
+  }
+
+  /** Whether this daemon is a worker in a swarm. */
+  public boolean isWorker() {
+    return lifecycle.manager().isEmpty() && whyNot().equals(WORKER);
+  }
+
+  private String whyNot() {
+    return switch (lifecycle.state()) {
+      case LOCKED -> LOCKED;
+      case ACTIVE -> {
+        String error = lifecycle.localStatus().error();
+        yield error.startsWith(LocalNodeStatus.UNREAD_WORDS) ? error : WORKER;
+      }
+      case INACTIVE, PENDING, ERROR -> NO_MANAGER;
+    };
+  }
+
+  /** Throws {@link ApiException} 503 if this daemon is in a swarm. */
+  public void requireNone() {
+    if (lifecycle.state() != LocalNodeState.INACTIVE) {
+      throw new ApiException(UNAVAILABLE, EXISTS);
+    }
+  }
+
+  /** Throws {@link ApiException} 503 if this daemon is not in a swarm. */
+  public void requireAny() {
+    if (lifecycle.state() == LocalNodeState.INACTIVE) {
+      throw new ApiException(UNAVAILABLE, NONE);
+    }
+  }
+}

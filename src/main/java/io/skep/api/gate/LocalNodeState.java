@@ -1,0 +1,17 @@
+package io.skep.api.gate;
+
+import java.util.Locale;
+
+/** The state of this node in regard to a swarm, with Docker's names. */
+public enum LocalNodeState {
+  INACTIVE,
+  PENDING,
+  ACTIVE,
+  ERROR,
+  LOCKED;
+
+  /** The name in the API. */
+  public String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

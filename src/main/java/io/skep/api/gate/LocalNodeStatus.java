@@ -1,0 +1,50 @@
+package io.skep.api.gate;
+
+import io.skep.model.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The status of this daemon as a node of a swarm.
+ *
+ * @param node the node's id; empty outside a swarm and while the swarm is locked
+ * @param address the advertised address; empty outside a swarm
+ * @param error what is wrong; empty if nothing is
+ * @param managers the managers that this node knows
+ */
+public record LocalNodeStatus(
+    Optional<NodeId> node, String address, String error, List<Manager> managers) {
+  /** The status of a daemon that is not in a swarm. */
+  public static final LocalNodeStatus OUTSIDE =
+      new LocalNodeStatus(Optional.empty(), "", "", List.of());
+
+  /** The error of a locked swarm. */
+  public static final String LOCKED_WORDS = Gate.LOCKED;
+
+  /** The start of the error of a manager that has not read its log yet. */
+  public static final String UNREAD_WORDS = "This manager has not read the events of its swarm yet";
+
+  /** The error when a daemon in a swarm is to join or create another one. */
+  public static final String INSIDE_WORDS = Gate.EXISTS;
+
+  /** The error when a daemon outside a swarm is to leave one. */
+  public static final String OUTSIDE_WORDS = Gate.NONE;
+
+  /** The status of a node in a swarm without an error and without known managers. */
+  public static LocalNodeStatus of(NodeId node, String address) {
+    return new LocalNodeStatus(Optional.of(node), address, "", List.of());
+  }
+
+  /** Copies the list. */
+  public LocalNodeStatus {
+    managers = List.copyOf(managers);
+  }
+
+  /**
+   * A manager of the swarm.
+   *
+   * @param node its id; empty if only its address is known
+   * @param address host and port of its control port
+   */
+  public record Manager(String node, String address) {}
+}

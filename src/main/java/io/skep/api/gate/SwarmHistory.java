@@ -1,0 +1,76 @@
+package io.skep.api.gate;
+
+import io.skep.api.http.ApiRequest;
+import io.skep.audit.history.EventHistory;
+import io.skep.journal.Pages;
+import io.skep.state.LoggedEvent;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The swarm's event log, as far back as it is kept. May read from disk, so actors must not call it.
+ */
+@FunctionalInterface
+public interface SwarmHistory {
+  /** Page size for reading all events. */
+  int PAGE = 1000;
+
+  /**
+   * Returns events after an index, in order.
+   *
+   * @param index 0 to start with the first event
+   * @param limit most events to return, at least 1
+   * @return empty if there are no newer events
+   */
+  List<LoggedEvent> after(long index, int limit);
+
+  /**
+   * Returns all events of one entity by its persistence id, oldest first and read lazily; empty if
+   * it never existed.
+   */
+  default Stream<LoggedEvent> of(String persistenceId) {
+    return all().filter(event -> event.persistenceId().equals(persistenceId));
+  }
+
+  /** Returns all events in order, read lazily. */
+  default Stream<LoggedEvent> all() {
+    return from(0);
+  }
+
+  /** Returns all events after an index in order, read lazily. */
+  default Stream<LoggedEvent> from(long index) {
+    return Pages.stream(() -> after(index, PAGE), last -> after(last.index(), PAGE));
+  }
+
+  /** Returns the same history, whose reads end with an ApiException once the client has left. */
+  default SwarmHistory readFor(ApiRequest request) {
+    SwarmHistory all = this;
+    return new SwarmHistory() {
+      @Override
+      public List<LoggedEvent> after(long index, int limit) {
+        request.requireClient();
+        return all.after(index, limit);
+      }
+
+      @Override
+      public Stream<LoggedEvent> of(String persistenceId) {
+        return all.of(persistenceId).peek(event -> request.requireClient());
+      }
+    };
+  }
+
+  /** Reads from the journal. */
+  static SwarmHistory of(EventHistory eventHistory) {
+    return new SwarmHistory() {
+      @Override
+      public List<LoggedEvent> after(long index, int limit) {
+        return eventHistory.after(index, limit);
+      }
+
+      @Override
+      public Stream<LoggedEvent> of(String persistenceId) {
+        return eventHistory.of(persistenceId);
+      }
+    };
+  }
+}

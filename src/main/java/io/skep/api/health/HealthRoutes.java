@@ -1,0 +1,75 @@
+package io.skep.api.health;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** {@code GET /skep/v1/health} and {@code GET /skep/v1/metrics}. */
+public final class HealthRoutes {
+  private final Health health;
+  private final Metrics metrics;
+  private final Supplier<List<String>> warnings;
+
+  /** Serves the health and the metrics of a daemon that has no warnings. */
+  public HealthRoutes(Health health, Metrics metrics) {
+    this(health, metrics, List::of);
+  }
+
+  /**
+   * Serves the health and the metrics of this daemon.
+   *
+   * @param warnings what an operator should know, although the node works; they leave the status ok
+   */
+  public HealthRoutes(Health health, Metrics metrics, Supplier<List<String>> warnings) {
+    this.warnings = warnings;
+    this.health = health;
+    this.metrics = metrics;
+  }
+
+  /** Adds the routes to the table. */
+  public Router.Builder addTo(Router.Builder routes) {
+    return routes
+        .get("/skep/v1/health", this::health)
+        .get("/skep/v1/metrics", metrics::show)
+        .get("/skep/v1/openapi.json", HealthRoutes::openApi);
+  }
+
+  /**
+   * The response has the status of each component. All problems are also joined in {@code message},
+   * the field for errors in Docker's API.
+   */
+  private CompletionStage<ApiResponse> health(ApiRequest request) {
+    return health
+        .parts()
+        .thenApply(
+            parts -> {
+              List<String> wrong =
+                  parts.values().stream().filter(words -> !words.equals(Health.OK)).toList();
+              ObjectNode json = JsonNodeFactory.instance.objectNode();
+              json.put("status", wrong.isEmpty() ? Health.OK : "degraded");
+              if (!wrong.isEmpty()) {
+                json.put("message", String.join("\n", wrong));
+              }
+              ObjectNode each = json.putObject("parts");
+              parts.forEach(each::put);
+              warnings.get().forEach(warning -> json.withArrayProperty("warnings").add(warning));
+              return ApiResponse.json(wrong.isEmpty() ? 200 : 503, json);
+            });
+  }
+
+  private static CompletionStage<ApiResponse> openApi(ApiRequest request) {
+    return CompletableFuture.completedFuture(
+        new ApiResponse(
+            200,
+            Optional.of("application/json"),
+            List.of(),
+            new ApiResponse.Whole(OpenApi.document())));
+  }
+}

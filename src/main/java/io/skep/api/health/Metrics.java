@@ -1,0 +1,296 @@
+package io.skep.api.health;
+
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.skep.api.health.MetricsSource.Managing;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Router;
+import io.skep.entity.node.NodeState;
+import io.skep.model.json.ApiString;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.node.Reachability;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Prometheus metrics of this daemon. Only managers export metrics of the swarm, each from its
+ * own view. So the values may differ between managers, for example in a network partition.
+ */
+public final class Metrics {
+  private static final double[] SECONDS = {
+    0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
+  };
+
+  private static final Set<String> NODE_STATES = ApiString.all(NodeState.values());
+
+  private final PrometheusRegistry registry = new PrometheusRegistry();
+  private final MetricsSource measured;
+  private final TaskMetrics taskMetrics;
+  private final Histogram requests =
+      Histogram.builder()
+          .name("skep_request_duration_seconds")
+          .help("Time until the API began to respond, without requests forwarded to the engine")
+          .labelNames("method", "code")
+          .withoutExemplars()
+          .classicOnly()
+          .classicUpperBounds(SECONDS)
+          .register(registry);
+  private final Histogram writes =
+      Histogram.builder()
+          .name("skep_journal_write_duration_seconds")
+          .help("Time until an event written by this manager was committed")
+          .withoutExemplars()
+          .classicOnly()
+          .classicUpperBounds(SECONDS)
+          .register(registry);
+
+  /** Registers all metrics. */
+  public Metrics(MetricsSource measured) {
+    this.measured = measured;
+    this.taskMetrics = new TaskMetrics(registry, measured);
+    JvmMetrics.builder().register(registry);
+    gauge("skep_journal_last_index", "Index of the last committed event", Managing::lastIndex);
+    gauge("skep_view_index", "Index of the last event in the view", it -> it.view().index());
+    gauge(
+        "skep_history_horizon_index",
+        "Index of the event from which on the history is complete; 0 if all of it is",
+        it -> it.view().horizon().index());
+    gauge(
+        "skep_history_removed_events",
+        "Events of removed objects that have lost their content",
+        it -> it.view().horizon().events());
+    gauge("skep_services", "Services in the swarm", it -> it.view().services().size());
+    gauge("skep_leader", "1 if this manager leads the swarm, else 0", it -> it.leads() ? 1 : 0);
+    gauge(
+        "skep_majority",
+        "1 if a leader has a majority, as far as this manager knows; else 0, and"
+            + " the swarm cannot be changed",
+        it -> it.majority() ? 1 : 0);
+    replay();
+    nodes();
+    tasks();
+    managers();
+    clocks();
+    certificates();
+    CounterWithCallback.builder()
+        .name("skep_network_repairs_total")
+        .help("Network settings of this host that others had changed and this daemon corrected")
+        .callback(sample -> sample.call((double) measured.networkRepairs()))
+        .register(registry);
+  }
+
+  private void gauge(String name, String help, ToDoubleFunction<Managing> value) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .callback(
+            sample -> measured.managing().ifPresent(it -> sample.call(value.applyAsDouble(it))))
+        .register(registry);
+  }
+
+  private void replay() {
+    gauge(
+        "skep_replay_difference",
+        "1 if the log gave another state than this manager has, since its start; else 0",
+        it -> it.replay().difference().isPresent() ? 1 : 0);
+    counter(
+        "skep_replay_events_total",
+        "Events that were applied again to check this manager's state",
+        it -> it.replay().events());
+    counter(
+        "skep_replay_seconds_total",
+        "Time that this check took",
+        it -> it.replay().taken().toNanos() / 1e9);
+  }
+
+  private void counter(String name, String help, ToDoubleFunction<Managing> value) {
+    CounterWithCallback.builder()
+        .name(name)
+        .help(help)
+        .callback(
+            sample -> measured.managing().ifPresent(it -> sample.call(value.applyAsDouble(it))))
+        .register(registry);
+  }
+
+  private void nodes() {
+    if (!measured.nodesByState()) {
+      gauge("skep_nodes", "Nodes in the swarm", it -> it.view().nodes().size());
+      return;
+    }
+    GaugeWithCallback.builder()
+        .name("skep_nodes")
+        .help("Nodes in the swarm by state")
+        .labelNames("state")
+        .callback(
+            sample ->
+                measured
+                    .managing()
+                    .ifPresent(
+                        it -> NODE_STATES.forEach(state -> sample.call(nodes(it, state), state))))
+        .register(registry);
+  }
+
+  private static double nodes(Managing managing, String state) {
+    return managing.view().nodes().values().stream()
+        .filter(node -> node.value().status().state().equals(state))
+        .count();
+  }
+
+  private void tasks() {
+    GaugeWithCallback.builder()
+        .name("skep_tasks")
+        .help("Tasks in the swarm by observed state")
+        .labelNames("state")
+        .callback(sample -> measured.managing().ifPresent(it -> tasks(it, sample)))
+        .register(registry);
+  }
+
+  private static void tasks(Managing managing, GaugeWithCallback.Callback sample) {
+    Map<TaskState, Integer> counts = new EnumMap<>(TaskState.class);
+    managing
+        .view()
+        .tasks()
+        .values()
+        .forEach(task -> counts.merge(task.value().state(), 1, Integer::sum));
+    for (TaskState state : TaskState.values()) {
+      sample.call(counts.getOrDefault(state, 0), state.toString());
+    }
+  }
+
+  private void managers() {
+    GaugeWithCallback.builder()
+        .name("skep_managers")
+        .help("Managers by reachability; only the leader knows that of all managers")
+        .labelNames("reachability")
+        .callback(
+            sample ->
+                measured
+                    .managing()
+                    .ifPresent(
+                        it -> {
+                          for (var each : Reachability.values()) {
+                            long count =
+                                it.managers().stream()
+                                    .filter(one -> one.reachability() == each)
+                                    .count();
+                            sample.call((double) count, each.toString());
+                          }
+                        }))
+        .register(registry);
+  }
+
+  private void clocks() {
+    GaugeWithCallback.builder()
+        .name("skep_clock_ahead_seconds")
+        .help("How far a node's clock is ahead of the leader's; exported by the leader only")
+        .labelNames("node")
+        .callback(
+            sample ->
+                measured
+                    .managing()
+                    .ifPresent(
+                        it ->
+                            it.ahead()
+                                .forEach(
+                                    (node, ahead) -> sample.call(ahead.toMillis() / 1000.0, node))))
+        .register(registry);
+  }
+
+  private void certificates() {
+    GaugeWithCallback.builder()
+        .name("skep_certificate_expiry_timestamp_seconds")
+        .help("Expiry of this node's certificate and of the swarm's root, in seconds since 1970")
+        .labelNames("certificate")
+        .callback(
+            sample ->
+                measured
+                    .certificates()
+                    .forEach((which, end) -> sample.call((double) end.getEpochSecond(), which)))
+        .register(registry);
+  }
+
+  /** Records how long it took until a write to the journal was durable, in nanoseconds. */
+  public void wrote(long nanos) {
+    writes.observe(seconds(nanos));
+  }
+
+  /** Records how long tasks took to be placed and started; for the events of the own term. */
+  public void decided(SwarmView view, List<LoggedEvent> events) {
+    events.forEach(event -> taskMetrics.observe(view, event));
+  }
+
+  private static double seconds(long nanos) {
+    return (double) nanos / TimeUnit.SECONDS.toNanos(1);
+  }
+
+  /** Returns the same routes, with their response times measured. */
+  public Router timed(Router routes) {
+    return Router.builder().include(routes, this::timed).build();
+  }
+
+  private Handler timed(String method, Handler handler) {
+    return request -> {
+      long begun = System.nanoTime();
+      try {
+        return handler
+            .handle(request)
+            .whenComplete((answer, failure) -> answered(method, begun, answer, failure));
+      } catch (RuntimeException refused) {
+        answered(method, begun, null, refused);
+        throw refused;
+      }
+    };
+  }
+
+  private void answered(
+      String method, long begun, @Nullable ApiResponse answer, @Nullable Throwable failure) {
+    int code = answer == null ? code(failure) : answer.status();
+    requests
+        .labelValues(method, Integer.toString(code))
+        .observe(seconds(System.nanoTime() - begun));
+  }
+
+  private static int code(@Nullable Throwable failure) {
+    Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
+    return why instanceof ApiException refusal ? refusal.status() : 500;
+  }
+
+  /** Responds with all metrics in the text format of Prometheus. */
+  public CompletionStage<ApiResponse> show(ApiRequest request) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
+    try {
+      writer.write(text, registry.scrape());
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return CompletableFuture.completedFuture(
+        new ApiResponse(
+            200,
+            Optional.of(writer.getContentType()),
+            List.of(),
+            new ApiResponse.Whole(ByteString.fromArray(text.toByteArray()))));
+  }
+}

@@ -1,0 +1,52 @@
+package io.skep.api.health;
+
+import io.skep.raft.Managers;
+import io.skep.state.SwarmView;
+import io.skep.state.checkpoint.ReplayCheck;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Values that are read at each scrape of the metrics; methods must not block. */
+public interface MetricsSource {
+  /** The values of a manager; empty if this node is not a manager. */
+  Optional<Managing> managing();
+
+  /** The expiry times of this node's certificates, by their purpose; empty outside a swarm. */
+  Map<String, Instant> certificates();
+
+  /** How many network settings of this host were corrected since the start. */
+  long networkRepairs();
+
+  /** Whether {@code skep_nodes} has a series for each state, or one for all as in 0.1.0. */
+  default boolean nodesByState() {
+    return true;
+  }
+
+  /**
+   * Values that only managers have.
+   *
+   * @param lastIndex index of the last committed event
+   * @param leads whether this manager is the active leader
+   * @param majority whether there is a leader with a majority, as far as this manager knows
+   * @param ahead how far each node's clock is ahead of the leader's, by node name; empty if another
+   *     manager leads
+   * @param replay the results of the comparison of the view with the log
+   */
+  record Managing(
+      SwarmView view,
+      long lastIndex,
+      boolean leads,
+      boolean majority,
+      List<Managers.Manager> managers,
+      Map<String, Duration> ahead,
+      ReplayCheck.Status replay) {
+    /** Copies the list and the map. */
+    public Managing {
+      managers = List.copyOf(managers);
+      ahead = Map.copyOf(ahead);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.skep.api.health;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.apache.pekko.util.ByteString;
+
+/** The OpenAPI description of the native API, a resource next to this class. */
+final class OpenApi {
+  private OpenApi() {}
+
+  static ByteString document() {
+    try (InputStream in = OpenApi.class.getResourceAsStream("openapi.json")) {
+      if (in == null) {
+        throw new IllegalStateException("openapi.json is not in the jar");
+      }
+      return ByteString.fromArray(in.readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.skep.api.idempotency;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.skep.api.gate.SwarmHistory;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.service.ServiceChanges;
+import io.skep.model.EntityKind;
+import io.skep.state.LoggedEvent;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Recovers the response to a request whose leader failed before it could respond. All events that
+ * result from a request name it as their cause, so the log shows whether it was executed.
+ *
+ * <p>This is conclusive only after a later leader has written the first entry of its term: events
+ * of the earlier term that are missing by then will never appear.
+ */
+public final class LostAnswer {
+  private static final Executor READER = Thread::startVirtualThread;
+  private static final Set<EntityKind> GONE_WITHOUT_A_BODY =
+      Set.of(EntityKind.SECRET, EntityKind.CONFIG, EntityKind.NETWORK);
+
+  private LostAnswer() {}
+
+  /**
+   * Handles a request that was sent to an earlier leader before. If it took effect then, returns
+   * the matching response; otherwise executes it now. Must be called on a leader whose view is up
+   * to date.
+   *
+   * @param request with the id under which the earlier leader knew it
+   * @param after the index of an event from before the request was made
+   */
+  public static CompletionStage<ApiResponse> find(
+      SwarmHistory history, ApiRequest request, long after, Handler handler) {
+    if (request.headers().value(Idempotency.KEY).isPresent()) {
+      return handler.handle(request); // the key prevents a second execution
+    }
+    return CompletableFuture.supplyAsync(() -> effect(history, request, after), READER)
+        .thenCompose(
+            done ->
+                done.isPresent()
+                    ? CompletableFuture.completedFuture(done.get())
+                    : handler.handle(request));
+  }
+
+  /**
+   * The response that matches the effects of the request after this index; empty if there are none.
+   */
+  static Optional<ApiResponse> effect(SwarmHistory history, ApiRequest request, long after) {
+    String cause = "command:" + request.id() + " ";
+    return history
+        .from(after)
+        .filter(event -> event.recorded().meta().cause().value().startsWith(cause))
+        .filter(event -> event.kind() != EntityKind.REQUEST && event.kind() != EntityKind.REFUSAL)
+        .findFirst()
+        .map(event -> answer(request, event));
+  }
+
+  private static ApiResponse answer(ApiRequest request, LoggedEvent effect) {
+    if (request.path().startsWith("/skep/")) {
+      throw new ApiException(
+          503, "the request was carried out, but its response was lost when the leader failed");
+    }
+    if (request.path().endsWith("/create")) {
+      return effect.kind() == EntityKind.NETWORK
+          ? ApiResponse.json(201, new MadeNetwork(effect.id(), ""))
+          : ApiResponse.json(201, new Made(effect.id()));
+    }
+    if (request.method().equals("DELETE")) {
+      return ApiResponse.empty(GONE_WITHOUT_A_BODY.contains(effect.kind()) ? 204 : 200);
+    }
+    return effect.kind() == EntityKind.SERVICE ? ServiceChanges.updated() : ApiResponse.empty(200);
+  }
+
+  private record Made(@JsonProperty("ID") String id) {}
+
+  private record MadeNetwork(
+      @JsonProperty("Id") String id, @JsonProperty("Warning") String warning) {}
+}

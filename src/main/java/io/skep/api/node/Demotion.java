@@ -1,0 +1,54 @@
+package io.skep.api.node;
+
+import io.skep.entity.node.Node;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import io.skep.state.ViewListener;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Waits until a demoted manager has left the Raft group. */
+public final class Demotion {
+  /**
+   * Longer than leaving the group usually takes. After it, removing the node is refused with the
+   * reason.
+   */
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private Demotion() {}
+
+  /**
+   * Completes when a demoted manager has left the Raft group, or after ten seconds; at once for any
+   * other node. So a client can demote a manager and remove it right after.
+   */
+  public static CompletionStage<Void> ended(LiveView live, NodeId id) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    ViewListener listener =
+        (view, events) -> {
+          if (!isUnderWay(view, id)) {
+            ended.complete(null);
+          }
+        };
+    if (!isUnderWay(live.listen(listener), id)) {
+      ended.complete(null);
+    }
+    return ended
+        .completeOnTimeout(null, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((done, failure) -> live.unlisten(listener));
+  }
+
+  private static boolean isUnderWay(SwarmView view, NodeId id) {
+    return view.node(id).map(Versioned::value).filter(Demotion::isUnderWay).isPresent();
+  }
+
+  private static boolean isUnderWay(Node node) {
+    NodeSpec spec = node.spec();
+    return node.managerStatus() != null && !NodeRole.MANAGER.is(spec.role());
+  }
+}

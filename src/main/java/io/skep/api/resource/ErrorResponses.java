@@ -1,0 +1,77 @@
+package io.skep.api.resource;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.entity.CommandResult;
+import io.skep.model.Cause;
+import io.skep.model.Meta;
+import io.skep.model.Rejection;
+import io.skep.model.spec.fault.SpecFault;
+import java.util.Optional;
+
+/** Maps refused commands and invalid specs to HTTP statuses and Docker's error messages. */
+public final class ErrorResponses {
+  private ErrorResponses() {}
+
+  /** The metadata of the commands that a request leads to: principal, time and cause. */
+  public static Meta meta(ApiRequest request) {
+    return new Meta(
+        request.receivedAt(),
+        request.principal(),
+        Cause.command(request.id(), request.method() + " " + request.path()));
+  }
+
+  /** Returns if the command was carried out; otherwise throws {@link ApiException}. */
+  public static void requireDone(CommandResult commandResult) {
+    switch (commandResult) {
+      case CommandResult.Done done -> {}
+      case CommandResult.Refused refused -> throw of(refused.why());
+      case CommandResult.Unavailable unavailable ->
+          throw new ApiException(503, unavailable.reason());
+    }
+  }
+
+  /**
+   * Like {@link #requireDone}, for removals. If several clients remove an object at once, its
+   * entity reports success to all of them, taking the later ones for repetitions. Here only one
+   * request succeeds; the others are refused with {@code gone}.
+   */
+  public static void requireRemoved(CommandResult commandResult, Rejection gone) {
+    requireDone(commandResult);
+    if (commandResult instanceof CommandResult.Done done && !done.changed()) {
+      throw of(gone);
+    }
+  }
+
+  /** Throws {@link ApiException} if there is a reason to refuse. */
+  public static void require(Optional<? extends Rejection> fault) {
+    fault.ifPresent(
+        found -> {
+          throw of(found);
+        });
+  }
+
+  /** The error response that Swarm's managers, or the engine in front of them, would send. */
+  public static ApiException of(Rejection why) {
+    boolean byManager = !(why instanceof SpecFault fault) || fault.byManager();
+    boolean bare = !byManager || why.code() == Rejection.Code.UNAVAILABLE;
+    return new ApiException(status(why.code()), bare ? why.message() : words(why));
+  }
+
+  private static String words(Rejection why) {
+    return "rpc error: code = " + why.code().words() + " desc = " + why.message();
+  }
+
+  private static int status(Rejection.Code code) {
+    return switch (code) {
+      case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
+      case UNAUTHENTICATED -> 401;
+      case PERMISSION_DENIED -> 403;
+      case NOT_FOUND -> 404;
+      case ALREADY_EXISTS -> 409;
+      case UNKNOWN -> 500;
+      case UNIMPLEMENTED -> 501;
+      case UNAVAILABLE -> 503;
+    };
+  }
+}

@@ -1,0 +1,70 @@
+package io.skep.api.resource;
+
+import io.skep.api.http.ApiException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The {@code filters} parameter of a list request. An object must pass every kind of filter. Within
+ * one kind any value may match, except for labels, which must all match.
+ */
+public record FilterSet(Map<String, List<String>> values) {
+  /** Returns this set; throws {@link ApiException} 400 if it has an unknown kind of filter. */
+  public FilterSet accepting(Set<String> known) {
+    for (String kind : values.keySet()) {
+      if (!known.contains(kind)) {
+        throw new ApiException(400, "Invalid filter '" + kind + "'");
+      }
+    }
+    return this;
+  }
+
+  public boolean has(String kind) {
+    return values.containsKey(kind);
+  }
+
+  public List<String> of(String kind) {
+    return values.getOrDefault(kind, List.of());
+  }
+
+  /** Whether the text starts with one of the values; true if there is no filter of this kind. */
+  public boolean prefix(String kind, Supplier<String> text) {
+    List<String> wanted = of(kind);
+    return wanted.isEmpty() || any(wanted, text.get()::startsWith);
+  }
+
+  /** Whether the text equals one of the values; true if there is no filter of this kind. */
+  public boolean exact(String kind, Supplier<String> text) {
+    List<String> wanted = of(kind);
+    return wanted.isEmpty() || any(wanted, text.get()::equals);
+  }
+
+  /**
+   * Whether the text equals one of the values, ignoring case; true if there is no filter of this
+   * kind.
+   */
+  public boolean word(String kind, Supplier<String> text) {
+    List<String> wanted = of(kind);
+    return wanted.isEmpty() || any(wanted, text.get()::equalsIgnoreCase);
+  }
+
+  private static boolean any(List<String> wanted, Predicate<String> test) {
+    return wanted.stream().anyMatch(test);
+  }
+
+  /** Whether the labels include all that are asked for, as {@code key} or {@code key=value}. */
+  public boolean labels(String kind, Map<String, String> labels) {
+    return of(kind).stream().allMatch(wanted -> hasLabel(labels, wanted));
+  }
+
+  private static boolean hasLabel(Map<String, String> labels, String wanted) {
+    int equals = wanted.indexOf('=');
+    String key = equals < 0 ? wanted : wanted.substring(0, equals);
+    String value = equals < 0 ? "" : wanted.substring(equals + 1);
+    String actual = labels.get(key);
+    return actual != null && (value.isEmpty() || value.equals(actual));
+  }
+}

@@ -1,0 +1,52 @@
+package io.skep.api.resource;
+
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.model.EntityKind;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Runs requests that change the swarm, and records refusals in the audit trail. */
+public final class Mutations {
+  private Mutations() {}
+
+  /**
+   * Runs a mutation. If it is refused, with an exception or a failed stage, records that and passes
+   * the refusal on. Refused dry runs are not recorded.
+   *
+   * @param kind the kind of object
+   * @param id its id, or the name that the client used
+   */
+  public static CompletionStage<ApiResponse> run(
+      ActiveSwarm swarm,
+      ApiRequest request,
+      EntityKind kind,
+      String id,
+      Supplier<CompletionStage<ApiResponse>> mutation) {
+    return started(mutation)
+        .whenComplete(
+            (answer, failure) -> {
+              if (unwrapped(failure) instanceof ApiException refusal && !request.isDryRun()) {
+                swarm.refusals().refused(ErrorResponses.meta(request), kind, id, refusal.words());
+              }
+            });
+  }
+
+  private static CompletionStage<ApiResponse> started(
+      Supplier<CompletionStage<ApiResponse>> mutation) {
+    try {
+      return mutation.get();
+    } catch (ApiException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+  }
+
+  private static @org.jspecify.annotations.Nullable Throwable unwrapped(
+      @org.jspecify.annotations.Nullable Throwable failure) {
+    return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+}

@@ -1,0 +1,61 @@
+package io.skep.api.resource;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.state.Versioned;
+import java.math.BigInteger;
+import java.util.regex.Pattern;
+
+/**
+ * Checks the {@code version} parameter of updates.
+ *
+ * <p>Swarm accepts only the version of the object's latest write. Skep accepts every version since
+ * the last change of the desired state, because later status changes do not conflict with an
+ * update.
+ */
+public final class Versions {
+  private static final Pattern DIGITS = Pattern.compile("[0-9]{1,40}");
+  private static final BigInteger RANGE = BigInteger.ONE.shiftLeft(Long.SIZE);
+
+  private Versions() {}
+
+  /**
+   * Parses the parameter.
+   *
+   * @param kind the kind of object for the error message: service, node, swarm
+   */
+  public static long parse(ApiRequest request, String kind) {
+    String text = request.query().text("version");
+    if (!DIGITS.matcher(text).matches()) {
+      throw bad(kind, text, "invalid syntax");
+    }
+    BigInteger number = new BigInteger(text);
+    if (number.compareTo(RANGE) >= 0) {
+      throw bad(kind, text, "value out of range");
+    }
+    return number.bitLength() < Long.SIZE ? number.longValue() : Long.MAX_VALUE;
+  }
+
+  private static ApiException bad(String kind, String text, String why) {
+    return new ApiException(
+        400,
+        "invalid %s version '%s': strconv.ParseUint: parsing \"%s\": %s"
+            .formatted(kind, text, text, why));
+  }
+
+  /**
+   * Throws {@link ApiException} if the desired state has changed since this version, or if the
+   * version does not exist yet.
+   */
+  public static void require(Versioned<?> entry, long version) {
+    if (version < entry.desiredIndex() || version > entry.index()) {
+      throw outOfSequence();
+    }
+  }
+
+  private static ApiException outOfSequence() {
+    return ErrorResponses.of(
+        new SpecFault(true, io.skep.model.Rejection.Code.UNKNOWN, "update out of sequence"));
+  }
+}

@@ -1,0 +1,149 @@
+package io.skep.api.service;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.Questions;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.CommandResult;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.model.LeftData;
+import io.skep.model.Meta;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.limit.Limit;
+import io.skep.model.spec.DataPolicy;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.Rebalancing;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** {@code POST /skep/v1/rebalance}; see {@link Rebalancing}. */
+public final class RebalanceRoutes {
+  private final Gate gate;
+
+  public RebalanceRoutes(Gate gate) {
+    this.gate = gate;
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes.post(
+        "/skep/v1/rebalance",
+        gate.leading(
+            request ->
+                gate.manager()
+                    .questions()
+                    .answer(Questions.Kind.PLANS, request, () -> rebalance(request))));
+  }
+
+  private ApiResponse rebalance(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView start = swarm.view().current();
+    List<ServiceId> named =
+        request
+            .json()
+            .path("services")
+            .valueStream()
+            .map(name -> ObjectLookup.service(start, name.asText()).id())
+            .distinct()
+            .toList();
+    Meta meta = ErrorResponses.meta(request);
+    DisplayNames names = new DisplayNames(start);
+    ObjectNode result = Json.object();
+    ArrayNode moves = result.putArray("moves");
+    ObjectNode skipped = result.putObject("skipped");
+    SwarmView view = start;
+    for (ServiceId id : named.isEmpty() ? new TreeMap<>(start.serviceNames()).values() : named) {
+      request.requireClient();
+      Service service = start.service(id).orElseThrow().value();
+      Optional<String> obstacle = obstacle(service, !named.isEmpty());
+      Effort effort = swarm.questions().effort(request);
+      Rebalancing plan =
+          obstacle.isPresent() || service.spec().replicas().isEmpty()
+              ? null
+              : Rebalancing.of(view, id, meta, () -> new TaskId(swarm.ids().next()), effort)
+                  .orElse(null);
+      if (plan == null && !effort.goesOn().getAsBoolean()) {
+        obstacle =
+            Optional.of("its plan takes too long; see the setting " + Limit.PLAN_TIME.setting());
+      }
+      if (plan != null && !request.isDryRun()) {
+        obstacle =
+            update(
+                swarm,
+                id,
+                new UpdateService(plan.spec(), service.revision(), service.registryAuth()),
+                meta);
+      }
+      if (obstacle.isPresent()) {
+        skipped.put(service.name(), obstacle.get());
+      } else if (plan != null) {
+        plan.moves()
+            .forEach(
+                move ->
+                    moves
+                        .addObject()
+                        .put("task", service.name() + "." + move.slot())
+                        .put("from", names.node(move.from()))
+                        .put("to", names.node(move.to())));
+        for (Rebalancing.Move move : plan.moves()) {
+          if (!move.leftBehind().isEmpty()) {
+            result
+                .withArrayProperty("warnings")
+                .add(service.name() + "." + move.slot() + " " + LeftData.words(move.leftBehind()));
+          }
+        }
+        view = plan.end();
+      }
+    }
+    return ApiResponse.json(200, result);
+  }
+
+  /** Returns why it was refused, so that the other services can go on. */
+  private static Optional<String> update(
+      ActiveSwarm swarm, ServiceId id, UpdateService command, Meta meta) {
+    CommandResult result = ApiException.await(swarm.commands().service(id, command, meta));
+    if (result instanceof CommandResult.Refused refused) {
+      return Optional.of(refused.why().message());
+    }
+    ErrorResponses.requireDone(result);
+    return Optional.empty();
+  }
+
+  private static Optional<String> obstacle(Service service, boolean isNamed) {
+    if (!service.hasSettled()) {
+      return Optional.of("its update is not complete");
+    }
+    if (service.spec().label("io.skep.approval").isPresent()) {
+      return Optional.of("its changes need approval");
+    }
+    boolean writes =
+        DockerMapper.tree(service.spec())
+            .at("/TaskTemplate/ContainerSpec/Mounts")
+            .valueStream()
+            .filter(mount -> !mount.path("Source").asText().endsWith(".sock"))
+            .anyMatch(mount -> mount.has("Source") && !mount.path("ReadOnly").asBoolean());
+    DataPolicy policy = DataPolicy.of(service.spec());
+    if (writes && policy instanceof DataPolicy.Never) {
+      return Optional.of("it has the label " + DataPolicy.LABEL + "=never");
+    }
+    return writes
+            && !isNamed
+            && !(policy instanceof DataPolicy.Freely)
+            && service.spec().replicas().isPresent()
+        ? Optional.of("its data would stay behind; name it to move it anyway")
+        : Optional.empty();
+  }
+}

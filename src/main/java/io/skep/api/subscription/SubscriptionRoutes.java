@@ -1,0 +1,250 @@
+package io.skep.api.subscription;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Query;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
+import io.skep.audit.webhook.SigningKey;
+import io.skep.entity.subscription.Subscription;
+import io.skep.entity.subscription.SubscriptionCommand;
+import io.skep.entity.subscription.SubscriptionCommand.Acknowledge;
+import io.skep.entity.subscription.SubscriptionCommand.CreateSubscription;
+import io.skep.entity.subscription.SubscriptionCommand.Redeliver;
+import io.skep.entity.subscription.SubscriptionCommand.RemoveSubscription;
+import io.skep.model.EntityKind;
+import io.skep.model.ObjectRejection.NotFound;
+import io.skep.model.SealedBytes;
+import io.skep.model.SubscriptionId;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * {@code /skep/v1/subscriptions}: named subscriptions to events, whose position is kept in the log.
+ * The secret of a webhook is returned only once, when it is created.
+ */
+public final class SubscriptionRoutes {
+  public static final String PATH = "/skep/v1/subscriptions";
+
+  private final Gate gate;
+  private final SecureRandom random = new SecureRandom();
+
+  public SubscriptionRoutes(Gate gate) {
+    this.gate = gate;
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes
+        .get(PATH, gate.leading(this::list))
+        .post(PATH, gate.leading(this::create))
+        .get(PATH + "/{id}", gate.leading(this::inspect))
+        .delete(PATH + "/{id}", gate.leading(this::remove))
+        .post(PATH + "/{id}/ack", gate.leading(this::acknowledge))
+        .post(PATH + "/{id}/redeliver", gate.leading(this::redeliver));
+  }
+
+  /** Returns a subscription by its name or id; throws {@link ApiException} 404 if there is none. */
+  public static Found<SubscriptionId, Subscription> find(SwarmView view, String asked) {
+    return ObjectLookup.find(
+        EntityKind.SUBSCRIPTION,
+        asked,
+        view.shared().subscriptions(),
+        SubscriptionId::value,
+        (id, subscription) -> subscription.name().equals(asked));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    ArrayNode all = json.putArray("subscriptions");
+    swarm.view().current().shared().subscriptions().entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .forEach(each -> all.add(show(swarm, each.getKey(), each.getValue().value())));
+    return CompletableFuture.completedFuture(ApiResponse.json(200, json));
+  }
+
+  private CompletionStage<ApiResponse> inspect(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    Found<SubscriptionId, Subscription> found =
+        find(swarm.view().current(), request.variable("id"));
+    return CompletableFuture.completedFuture(
+        ApiResponse.json(200, show(swarm, found.id(), found.value())));
+  }
+
+  private static ObjectNode show(ActiveSwarm swarm, SubscriptionId id, Subscription subscription) {
+    long cursor = Math.max(subscription.progress().cursor(), swarm.commands().acknowledged(id));
+    return SubscriptionJson.of(id, subscription, cursor);
+  }
+
+  private CompletionStage<ApiResponse> create(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    String name = request.json().path("name").asText();
+    return Mutations.run(
+        swarm, request, EntityKind.SUBSCRIPTION, name, () -> create(swarm, request));
+  }
+
+  private CompletionStage<ApiResponse> create(ActiveSwarm swarm, ApiRequest request) {
+    SubscriptionRequest sent = SubscriptionRequest.read(request.json(), random);
+    SubscriptionId id = new SubscriptionId(swarm.ids().next());
+    SealedBytes secret = sent.key().map(key -> sealed(swarm, id, key)).orElse(null);
+    long now = swarm.view().current().index();
+    long after = sent.after().orElse(now);
+    if (after > now) {
+      throw new ApiException(400, "after: " + after + " (expected: at most " + now + ")");
+    }
+    return carryOut(swarm, id, new CreateSubscription(sent.spec(), after, secret), request)
+        .thenApply(
+            done -> {
+              Subscription made = find(swarm.view().current(), id.value()).value();
+              ObjectNode json = show(swarm, id, made);
+              sent.key().ifPresent(key -> json.put("secret", key.text()));
+              return ApiResponse.json(201, json);
+            });
+  }
+
+  private static SealedBytes sealed(ActiveSwarm swarm, SubscriptionId id, SigningKey key) {
+    return swarm
+        .secrets()
+        .sealPayload(
+            EntityKind.SUBSCRIPTION.persistenceId(id.value()),
+            key.text().getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private CompletionStage<ApiResponse> remove(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    String asked = request.variable("id");
+    return Mutations.run(
+        swarm,
+        request,
+        EntityKind.SUBSCRIPTION,
+        asked,
+        () -> {
+          SubscriptionId id = find(swarm.view().current(), asked).id();
+          return swarm
+              .commands()
+              .subscription(id, new RemoveSubscription(), ErrorResponses.meta(request))
+              .thenApply(
+                  result -> {
+                    ErrorResponses.requireRemoved(
+                        result, new NotFound(EntityKind.SUBSCRIPTION, id.value()));
+                    return ApiResponse.empty(204);
+                  });
+        });
+  }
+
+  private CompletionStage<ApiResponse> redeliver(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    String asked = request.variable("id");
+    return Mutations.run(
+        swarm,
+        request,
+        EntityKind.SUBSCRIPTION,
+        asked,
+        () -> {
+          Found<SubscriptionId, Subscription> found = find(swarm.view().current(), asked);
+          ErrorResponses.require(found.value().lostSecret(found.id(), swarm.secrets()));
+          return carryOut(swarm, found.id(), new Redeliver(), request)
+              .thenApply(done -> ApiResponse.empty(204));
+        });
+  }
+
+  /**
+   * Acknowledges all events up to {@code ?index=}. Refusals are not recorded, as a client in a loop
+   * would fill the log with them.
+   */
+  private CompletionStage<ApiResponse> acknowledge(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SubscriptionId id = find(swarm.view().current(), request.variable("id")).id();
+    String text = request.query().text("index");
+    if (!text.matches("\\d{1,18}")) {
+      throw new ApiException(400, "index: " + text + " (expected: the index of an event)");
+    }
+    long index = Long.parseLong(text);
+    return known(swarm, index)
+        .thenCompose(there -> carryOut(swarm, id, new Acknowledge(index, false), request))
+        .thenApply(done -> ApiResponse.empty(204));
+  }
+
+  /** Refuses the index of an event that does not exist yet, as the subscriber would miss it. */
+  private static CompletionStage<Void> known(ActiveSwarm swarm, long index) {
+    if (index <= swarm.view().current().index()) {
+      return CompletableFuture.completedStage(null);
+    }
+    return swarm
+        .leader()
+        .upToDate()
+        .thenAccept(
+            there -> {
+              long last = swarm.view().current().index();
+              if (index > last) {
+                throw new ApiException(
+                    400, "index: " + index + " (expected: at most " + last + ")");
+              }
+            });
+  }
+
+  /**
+   * Asks the leader up to which index the subscriber of this request has all events. Fails with
+   * {@link ApiException} if there is no such subscription.
+   */
+  public static CompletionStage<Long> cursor(Gate gate, ApiRequest events) {
+    ApiRequest inspect =
+        new ApiRequest(
+            events.id(),
+            events.principal(),
+            events.receivedAt(),
+            events.version(),
+            events.versioned(),
+            "GET",
+            events.path().replaceFirst("/events$", ""),
+            events.variables(),
+            "",
+            Query.NONE,
+            events.headers(),
+            ByteString.emptyByteString());
+    return gate.leading(new SubscriptionRoutes(gate)::inspect)
+        .handle(inspect)
+        .thenApply(SubscriptionRoutes::cursor);
+  }
+
+  private static long cursor(ApiResponse inspected) {
+    if (!(inspected.body() instanceof ApiResponse.Whole whole)) {
+      throw new IllegalStateException("a subscription: a stream (expected: a short answer)");
+    }
+    try {
+      JsonNode json = Json.tree(whole.bytes());
+      if (inspected.status() != 200) {
+        throw new ApiException(inspected.status(), json.path("message").asText());
+      }
+      return json.path("cursor").asLong();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static CompletionStage<Void> carryOut(
+      ActiveSwarm swarm, SubscriptionId id, SubscriptionCommand command, ApiRequest request) {
+    return swarm
+        .commands()
+        .subscription(id, command, ErrorResponses.meta(request))
+        .thenAccept(ErrorResponses::requireDone);
+  }
+}

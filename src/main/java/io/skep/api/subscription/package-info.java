@@ -1,0 +1,5 @@
+/** Routes for subscriptions to events. */
+@NullMarked
+package io.skep.api.subscription;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package io.skep.api.swarm;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmHistory;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.command.admission.FormatRules;
+import io.skep.entity.cluster.ClusterCommand;
+import io.skep.model.Release;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.UpgradeStatus;
+import io.skep.state.WayBack;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /skep/v1/upgrade}: the versions of all nodes, and the step after which none can go back.
+ */
+public final class UpgradeRoutes {
+  private final Gate gate;
+
+  /** What the log of the swarm with this history has shown so far, so that it is read once. */
+  private record Searched(SwarmHistory history, WayBack found) {}
+
+  private volatile @Nullable Searched searched;
+
+  /**
+   * The response.
+   *
+   * @param oldestVersion the oldest release that can read the swarm's events
+   * @param closedBy the event that the release of the swarm's format cannot read, if there is one
+   * @param suspended what does not happen until the upgrade is finished
+   */
+  private record Status(
+      @JsonUnwrapped UpgradeStatus upgrade,
+      String oldestVersion,
+      @JsonInclude(JsonInclude.Include.NON_NULL) WayBack.@Nullable Obstacle closedBy,
+      List<String> suspended) {}
+
+  public UpgradeRoutes(Gate gate) {
+    this.gate = gate;
+  }
+
+  public void addTo(Router.Builder routes) {
+    routes
+        .get("/skep/v1/upgrade", gate.viewing(this::status))
+        .post("/skep/v1/upgrade/finish", gate.viewing(this::finish));
+  }
+
+  private CompletionStage<ApiResponse> status(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    return CompletableFuture.supplyAsync(
+        () -> ApiResponse.json(200, statusOf(swarm, request)), Thread::startVirtualThread);
+  }
+
+  private Status statusOf(ActiveSwarm swarm, ApiRequest request) {
+    SwarmView view = swarm.view().current();
+    WayBack way =
+        view.format() == Release.FIRST.format()
+            ? search(swarm.history(), view.index(), request)
+            : WayBack.OPEN;
+    return new Status(
+        UpgradeStatus.of(view),
+        way.oldest(view.format()).version(),
+        way.closedBy().orElse(null),
+        FormatRules.suspended(view));
+  }
+
+  private WayBack search(SwarmHistory history, long last, ApiRequest request) {
+    Searched before = searched;
+    WayBack way =
+        before != null && before.history().equals(history) ? before.found() : WayBack.OPEN;
+    while (way.closedBy().isEmpty() && way.read() < last) {
+      request.requireClient();
+      List<LoggedEvent> page = history.after(way.read(), SwarmHistory.PAGE);
+      if (page.isEmpty()) {
+        break;
+      }
+      way = way.after(page);
+      searched = new Searched(history, way);
+    }
+    return way;
+  }
+
+  /** Checks before the leader is asked, which may be of a release without this route. */
+  private CompletionStage<ApiResponse> finish(ApiRequest request) {
+    List<String> behind = UpgradeStatus.of(gate.manager().view().current()).behind();
+    if (!behind.isEmpty()) {
+      throw new ApiException(
+          409,
+          "not upgraded yet: %s (expected: Skep %s on all nodes; remove those that are gone)"
+              .formatted(String.join(", ", behind), Release.CURRENT.version()));
+    }
+    return gate.leading(this::raise).handle(request);
+  }
+
+  private CompletionStage<ApiResponse> raise(ApiRequest request) {
+    return gate.manager()
+        .commands()
+        .cluster(
+            new ClusterCommand.FinishUpgrade(Release.CURRENT.format()),
+            ErrorResponses.meta(request))
+        .thenAccept(ErrorResponses::requireDone)
+        .thenCompose(done -> status(request));
+  }
+}

@@ -1,0 +1,180 @@
+package io.skep.api.gate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.GoldenSwarm;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApiVersion;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Query;
+import io.skep.api.http.message.Headers;
+import io.skep.api.swarm.SwarmInfoSection;
+import io.skep.ca.UnlockKey;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+
+/**
+ * When a manager becomes a worker, waiting read requests such as {@code docker info} and {@code
+ * docker service ls} are answered according to the new role.
+ */
+final class GateTest {
+  private final CompletableFuture<Void> waiting = new CompletableFuture<>();
+  private final Demoted node = new Demoted(waiting);
+  private final Gate gate = new Gate(node);
+
+  private static ApiRequest request() {
+    return new ApiRequest(
+        "r",
+        Principal.user("root", 0),
+        Instant.EPOCH,
+        ApiVersion.MAXIMUM,
+        true,
+        "GET",
+        "/services",
+        Map.of(),
+        "",
+        Query.parse(""),
+        new Headers(List.of()),
+        ByteString.emptyByteString());
+  }
+
+  private void demote() {
+    node.manages = false;
+    waiting.completeExceptionally(new ApiException(503, "ceased"));
+  }
+
+  private ApiResponse services() {
+    var _ = gate.manager();
+    return ApiResponse.text(200, "services");
+  }
+
+  @Test
+  void aReadThatWaitedIsRefusedAsAWorkerRefusesIt() {
+    Handler services = request -> CompletableFuture.completedFuture(services());
+    var answer = gate.reading(services).handle(request()).toCompletableFuture();
+    assertThat(answer).isNotDone();
+    demote();
+    assertThatThrownBy(answer::join).hasMessageContaining(Gate.WORKER);
+  }
+
+  @Test
+  void infoSpeaksOfTheWorkerThatTheNodeIsNow() {
+    CompletableFuture<JsonNode> info =
+        new SwarmInfoSection(node).block(ApiVersion.MAXIMUM).toCompletableFuture();
+    assertThat(info).isNotDone();
+    demote();
+    assertThat(info.join().path("ControlAvailable").asBoolean()).isFalse();
+    assertThat(info.join().path("Error").asText()).isEmpty();
+  }
+
+  @Test
+  void whileItManagesItSaysWhatIsWrong() {
+    var info = new SwarmInfoSection(node).block(ApiVersion.MAXIMUM).toCompletableFuture();
+    waiting.completeExceptionally(new ApiException(503, "ceased"));
+    assertThat(info.join().path("Error").asText()).isEqualTo("ceased");
+  }
+
+  /** A manager whose reads wait for a leader until it becomes a worker. */
+  private static final class Demoted implements SwarmLifecycle {
+    private final ActiveSwarm swarm;
+    private boolean manages = true;
+
+    Demoted(CompletionStage<Void> upToDate) {
+      ActiveSwarm alone = GoldenSwarm.founded().manager().orElseThrow();
+      this.swarm =
+          new ActiveSwarm(
+              alone.view(),
+              alone.commands(),
+              alone.logs(),
+              alone.networkCheck(),
+              alone.history(),
+              alone.secrets(),
+              alone.external(),
+              alone.refusals(),
+              new Waiting(upToDate),
+              alone.ids());
+    }
+
+    @Override
+    public CompletionStage<?> settled() {
+      return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public LocalNodeState state() {
+      return LocalNodeState.ACTIVE;
+    }
+
+    @Override
+    public Optional<ActiveSwarm> manager() {
+      return Optional.of(swarm).filter(each -> manages);
+    }
+
+    @Override
+    public void listen(Consumer<ActiveSwarm> newcomers) {}
+
+    @Override
+    public void unlisten(Consumer<ActiveSwarm> newcomers) {}
+
+    @Override
+    public LocalNodeStatus localStatus() {
+      return LocalNodeStatus.of(new NodeId("n1"), "10.0.0.1");
+    }
+
+    @Override
+    public CompletionStage<NodeId> init(SwarmInit request, Meta meta) {
+      throw new UnsupportedOperationException("init");
+    }
+
+    @Override
+    public CompletionStage<NodeId> forceNewCluster(SwarmInit request, Meta meta) {
+      throw new UnsupportedOperationException("forceNewCluster");
+    }
+
+    @Override
+    public CompletionStage<Void> join(SwarmJoin request, Meta meta) {
+      throw new UnsupportedOperationException("join");
+    }
+
+    @Override
+    public CompletionStage<Void> unlock(UnlockKey key) {
+      throw new UnsupportedOperationException("unlock");
+    }
+
+    @Override
+    public CompletionStage<Void> leave(boolean force, Meta meta) {
+      throw new UnsupportedOperationException("leave");
+    }
+  }
+
+  private record Waiting(CompletionStage<Void> upToDate) implements LeaderClient {
+    @Override
+    public CompletionStage<ApiResponse> lead(ApiRequest request, Handler here) {
+      return upToDate.thenCompose(there -> here.handle(request));
+    }
+
+    @Override
+    public CompletionStage<ApiResponse> read(ApiRequest request, Handler here) {
+      return lead(request, here);
+    }
+
+    @Override
+    public Optional<String> stale() {
+      return Optional.empty();
+    }
+  }
+}
