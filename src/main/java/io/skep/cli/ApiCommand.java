@@ -2,6 +2,9 @@ package io.skep.cli;
 
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;

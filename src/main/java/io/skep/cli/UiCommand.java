@@ -1,6 +1,8 @@
 package io.skep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

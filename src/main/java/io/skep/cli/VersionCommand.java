@@ -2,6 +2,8 @@ package io.skep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
 import io.skep.model.Release;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;

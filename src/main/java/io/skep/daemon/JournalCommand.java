@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skep.cli.ProgressLine;
+import io.skep.cli.output.ProgressLine;
 import io.skep.daemon.Settings.JournalKind;
 import io.skep.daemon.swarm.JournalMove;
 import io.skep.journal.EventUnreadableException;

@@ -1,9 +1,9 @@
 package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skep.cli.CommandFailed;
-import io.skep.cli.ProgressLine;
-import io.skep.cli.Since;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Since;
+import io.skep.cli.output.ProgressLine;
 import io.skep.daemon.swarm.SwarmRestore;
 import io.skep.daemon.swarm.SwarmRestore.Restored;
 import io.skep.journal.EventUnreadableException;

@@ -1,0 +1,313 @@
+package io.skep.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import io.skep.ca.AtomicFile;
+import io.skep.ca.CertificateRequest;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Lifetime;
+import io.skep.cli.client.Paths;
+import io.skep.cli.output.Table;
+import io.skep.text.TextFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep access}. */
+@Command(
+    name = "access",
+    description = {
+      "Manage access control. The root user of a manager is always admin.",
+      "A RULE is VERBS:KINDS[:LABELS], such as read,update:service:team=a.",
+      "Verbs: read, logs, create, update, delete, use, exec, privileged, approve, or *.",
+      "Kinds: service, node, network, secret, config, swarm, history, access,"
+          + " container, image, volume, host, or *."
+    })
+public final class AccessCommand {
+  private static final String PATH = "/skep/v1/access";
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "show this help")
+  boolean help;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Command(
+      description =
+          "Turn access control on, permanently. Requests that no role allows are then"
+              + " denied, also for users of the socket other than root.")
+  void enable(@Mixin ApiClientOptions options) {
+    change(
+        options,
+        "/enable",
+        Map.of(),
+        "Access control is on. Next: skep access grant NAME viewer|operator|admin");
+  }
+
+  @Command(description = "List roles, grants, access tokens and client certificates.")
+  void ls(@Mixin ApiClientOptions options) {
+    JsonNode policy = get(options, "");
+    options.print(
+        spec,
+        policy,
+        out -> {
+          out.println("Access control is " + (policy.path("enabled").asBoolean() ? "on." : "off."));
+          out.println(
+              "A second person is needed for: the label io.skep.approval=required "
+                  + words(policy.path("protection")));
+          for (Table table :
+              List.of(
+                  pairs(policy.path("roles"), "ROLE", "RULES"),
+                  pairs(policy.path("grants"), "SUBJECT", "ROLES"),
+                  Table.of(policy.path("credentials"), "id", "subject", "type", "expires"))) {
+            out.println();
+            table.print(out);
+          }
+        });
+  }
+
+  @Command(description = "Show your identity and your permissions.")
+  void whoami(@Mixin ApiClientOptions options) {
+    JsonNode self = get(options, "/self");
+    options.print(
+        spec,
+        self,
+        out -> out.println(self.path("subject").asText() + ": " + words(self.path("rules"))));
+  }
+
+  @Command(description = "Create a role or replace its rules. Without rules, remove the role.")
+  void role(
+      @Mixin ApiClientOptions options,
+      @Parameters(index = "0", paramLabel = "ROLE", description = "the name of the role")
+          String role,
+      @Parameters(
+              index = "1..*",
+              arity = "0..*",
+              paramLabel = "RULE",
+              description = "the rules, each VERBS:KINDS[:LABELS]")
+          @Nullable List<String> rules) {
+    change(options, "/roles", Map.of("role", role, "rules", orNone(rules)), role);
+  }
+
+  @Command(description = "Replace the roles of a user or group. Without roles, revoke them all.")
+  void grant(
+      @Mixin ApiClientOptions options,
+      @Parameters(
+              index = "0",
+              paramLabel = "SUBJECT",
+              description = "the user or group: NAME, unix:USER, oidc:NAME or group:NAME")
+          String subject,
+      @Parameters(
+              index = "1..*",
+              arity = "0..*",
+              paramLabel = "ROLE",
+              description = "the roles, such as viewer, operator or admin")
+          @Nullable List<String> roles) {
+    change(options, "/grants", Map.of("subject", subject, "roles", orNone(roles)), subject);
+  }
+
+  @Command(
+      description =
+          "Create an access token for SKEP_TOKEN or 'Authorization: Bearer'. It is shown"
+              + " only once.")
+  void token(@Mixin ApiClientOptions options, @Mixin Holder holder) {
+    JsonNode issued =
+        post(
+            options,
+            "/credentials",
+            Map.of("subject", holder.name, "ttlSeconds", holder.seconds()));
+    options.print(spec, issued, out -> out.println(issued.path("token").asText()));
+  }
+
+  @Command(
+      description =
+          "Write a client certificate to a directory for DOCKER_CERT_PATH. An existing"
+              + " private key in the directory is reused.")
+  void certificate(
+      @Mixin ApiClientOptions options,
+      @Mixin Holder holder,
+      @Option(
+              names = {"-o", "--out"},
+              required = true,
+              paramLabel = "DIR",
+              description = "the directory for ca.pem, cert.pem and key.pem")
+          Path folder) {
+    try {
+      // Kept, so that the same request can be repeated after its approval.
+      Path request = folder.resolve("request.pem");
+      if (Files.notExists(folder.resolve("key.pem"))) {
+        CertificateRequest fresh = CertificateRequest.create(new SecureRandom());
+        save(request, fresh.request());
+        save(folder.resolve("key.pem"), fresh.key());
+      }
+      JsonNode issued =
+          post(
+              options,
+              "/credentials",
+              Map.of(
+                  "subject",
+                  holder.name,
+                  "ttlSeconds",
+                  holder.seconds(),
+                  "request",
+                  TextFile.readAscii(request)));
+      save(folder.resolve("ca.pem"), issued.path("ca").asText());
+      save(folder.resolve("cert.pem"), issued.path("certificate").asText());
+      options.print(
+          spec,
+          issued,
+          out ->
+              out.println(
+                  "export DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH=" + folder.toAbsolutePath()));
+    } catch (IOException e) {
+      throw new CommandFailed("--out: " + e);
+    }
+  }
+
+  @Command(description = "Print the CA certificate with which clients verify the managers.")
+  void ca(@Mixin ApiClientOptions options) {
+    JsonNode ca = get(options, "").path("ca");
+    if (ca.isNull()) {
+      throw new CommandFailed("access control is off: run 'skep access enable'");
+    }
+    options.print(spec, ca, out -> out.print(ca.asText()));
+  }
+
+  @Command(
+      name = "rotate-ca",
+      description =
+          "Replace the CA of clients, as after a restore from an export. All client"
+              + " certificates end; tokens stay valid.")
+  void rotateCa(
+      @Mixin ApiClientOptions options,
+      @Option(names = "--force", description = "also if client certificates are still valid")
+          boolean force) {
+    JsonNode rotated = post(options, "/rotate-ca?force=" + force, Map.of());
+    options.print(
+        spec,
+        rotated,
+        out -> {
+          out.println("The CA is replaced. Give all remote clients the new one: skep access ca");
+          if (!rotated.path("revoked").isEmpty()) {
+            out.println("These users need new certificates: " + words(rotated.path("revoked")));
+          }
+        });
+  }
+
+  @Command(
+      description = "Revoke an access token or client certificate, and close its open streams.")
+  void revoke(
+      @Mixin ApiClientOptions options,
+      @Parameters(paramLabel = "ID", description = "the ID that 'skep access ls' shows")
+          String id) {
+    try (ApiClient api = options.connect()) {
+      options.print(
+          spec,
+          api.call(Request.Method.DELETE, PATH + "/credentials/" + Paths.part(id), ""),
+          out -> out.println(id));
+    }
+  }
+
+  @Command(
+      description = "Replace the rules that say which requests need a second person's approval.")
+  void protect(
+      @Mixin ApiClientOptions options,
+      @Parameters(
+              arity = "0..*",
+              paramLabel = "RULE",
+              description = "the rules, such as delete:node; none removes all rules")
+          @Nullable List<String> rules) {
+    change(options, "/protection", Map.of("rules", orNone(rules)), "Protected: " + orNone(rules));
+  }
+
+  @Command(description = "List the requests that need a second person's approval.")
+  void approvals(@Mixin ApiClientOptions options) {
+    JsonNode all = get(options, "/approvals");
+    options.print(spec, all, Table.of(all, "id", "subject", "approver", "request")::print);
+  }
+
+  @Command(description = "Approve another person's request. The approval is valid for an hour.")
+  void approve(
+      @Mixin ApiClientOptions options,
+      @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
+          String id) {
+    JsonNode approved = post(options, "/approvals/" + Paths.part(id), Map.of());
+    options.print(
+        spec,
+        approved,
+        out ->
+            out.println(
+                approved.path("subject").asText()
+                    + " may now: "
+                    + approved.path("request").asText()));
+  }
+
+  /** Who gets a credential, and for how long. */
+  static final class Holder {
+    @Parameters(paramLabel = "NAME", description = "the user to whom the credential is issued")
+    String name = "";
+
+    @Option(
+        names = "--ttl",
+        paramLabel = "TIME",
+        defaultValue = "90d",
+        description = "how long the credential is valid (default: 90d)")
+    String ttl = "";
+
+    long seconds() {
+      return Lifetime.of("ttl", ttl).toSeconds();
+    }
+  }
+
+  private static void save(Path file, String text) throws IOException {
+    AtomicFile.replace(file, text.getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
+  }
+
+  private static List<String> orNone(@Nullable List<String> given) {
+    return given == null ? List.of() : given;
+  }
+
+  private static String words(JsonNode list) {
+    return list.valueStream().map(JsonNode::asText).collect(Collectors.joining(" "));
+  }
+
+  private static Table pairs(JsonNode lists, String... titles) {
+    Table table = new Table(titles);
+    lists.forEachEntry((name, list) -> table.add(name, words(list)));
+    return table;
+  }
+
+  private static JsonNode get(ApiClientOptions options, String path) {
+    try (ApiClient api = options.connect()) {
+      return api.get(PATH + path);
+    }
+  }
+
+  /** Sorts the fields, as an approval is for the same body. */
+  private static JsonNode post(ApiClientOptions options, String path, Map<String, ?> body) {
+    try (ApiClient api = options.connect()) {
+      return api.post(PATH + path, ApiClient.JSON.valueToTree(new TreeMap<>(body)));
+    }
+  }
+
+  private void change(ApiClientOptions options, String path, Map<String, ?> body, String done) {
+    options.print(spec, post(options, path, body), out -> out.println(done));
+  }
+}

@@ -1,0 +1,86 @@
+package io.skep.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.PastMoment;
+import io.skep.cli.client.Paths;
+import io.skep.cli.output.Table;
+import java.io.PrintWriter;
+import java.time.Clock;
+import java.time.ZoneId;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code skep diff}: shows what differs between two moments of the swarm. */
+@Command(
+    name = "diff",
+    description = "Show how nodes, services, tasks and other objects differ between two moments.")
+public final class DiffCommand implements Callable<Integer> {
+  private static final String WHEN =
+      "the first moment: a duration ago (10m, '2 hours ago'), a time"
+          + " (2026-01-31T10:00:00Z) or an event's index";
+
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Option(names = "--from", paramLabel = "WHEN", required = true, description = WHEN)
+  String from = "";
+
+  @Option(
+      names = "--to",
+      paramLabel = "WHEN",
+      description = "the second moment, in the same forms (default: now)")
+  @Nullable String to;
+
+  @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")
+  @Nullable String service;
+
+  @Option(names = "--node", paramLabel = "NAME", description = "only this node and its tasks")
+  @Nullable String node;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final Clock clock = Clock.system(ZoneId.systemDefault());
+
+  @Override
+  public Integer call() {
+    try (ApiClient apiClient =
+        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      StringBuilder path = new StringBuilder("/skep/v1/diff?from=");
+      path.append(Paths.part(PastMoment.of(from, clock)));
+      append(path, "to", to == null ? null : PastMoment.of(to, clock));
+      append(path, "service", service);
+      append(path, "node", node);
+      JsonNode answer = apiClient.get(path.toString());
+      PrintWriter out = spec.commandLine().getOut();
+      if (apiClientOptions.json) {
+        out.println(answer.toPrettyString());
+      } else if (answer.path("changes").isEmpty()) {
+        out.println("no difference");
+      } else {
+        Table table = new Table("WHAT", "NAME", "HOW", "DIFFERENCE");
+        for (JsonNode change : answer.path("changes")) {
+          table.add(
+              change.path("kind").asText(),
+              change.path("name").asText(),
+              change.path("how").asText(),
+              change.path("changed").asText());
+        }
+        table.print(out);
+      }
+      out.flush();
+      return 0;
+    }
+  }
+
+  private static void append(StringBuilder path, String name, @Nullable String value) {
+    if (value != null) {
+      path.append('&').append(name).append('=').append(Paths.part(value));
+    }
+  }
+}

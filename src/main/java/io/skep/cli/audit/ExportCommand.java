@@ -1,0 +1,176 @@
+package io.skep.cli.audit;
+
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.audit.proof.ExportVerifier;
+import io.skep.audit.proof.ExportVerifier.Verified;
+import io.skep.audit.proof.ForgedException;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.migration.ComposeFile;
+import io.skep.cli.migration.SwarmObjects;
+import io.skep.cli.output.ProgressLine;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.apache.hc.core5.http.ConnectionClosedException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code skep export}: saves all events in a file that {@code skep verify} checks. */
+@Command(
+    name = "export",
+    description = {
+      "Save all events of the swarm in a signed file that 'skep verify' can check.",
+      "The file contains what 'docker inspect' shows, such as environment variables,"
+          + " but not the content of secrets."
+    })
+public final class ExportCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Option(
+      names = {"-o", "--out"},
+      paramLabel = "FILE",
+      description =
+          "the file to write; an existing file is replaced only when the new one is"
+              + " complete and verified")
+  @Nullable Path file;
+
+  @Option(
+      names = "--compose",
+      description = "export the current services instead, as a file for 'docker stack deploy'")
+  boolean compose;
+
+  @Option(names = "--stack", paramLabel = "NAME", description = "with --compose: only this stack")
+  String stack = "";
+
+  @Option(
+      names = "--allow-stale",
+      description = "with --compose: if the swarm cannot answer, use what this manager last knew")
+  boolean allowStale;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    if (file != null && isBackup(file)) {
+      throw new CommandFailed(
+          "--out: "
+              + file
+              + " is a backup, which an export must not replace (expected: another name)");
+    }
+    if (compose) {
+      return compose();
+    }
+    if (file == null || !stack.isEmpty() || allowStale) {
+      throw new CommandFailed(
+          "wrong options (expected: --out FILE, or --compose [--stack NAME] [--out FILE]"
+              + " [--allow-stale])");
+    }
+    Path target = file.toAbsolutePath();
+    try {
+      Path part =
+          Files.createTempFile(
+              Objects.requireNonNull(target.getParent()), "." + target.getFileName(), ".part");
+      part.toFile().deleteOnExit(); // also if the command is interrupted
+      Verified verified = save(part);
+      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      VerifyCommand.print(spec, apiClientOptions.json, verified);
+      return 0;
+    } catch (ConnectionClosedException e) {
+      throw new CommandFailed(
+          "nothing was saved in " + file + ": the manager broke the export off; see 'skep health'");
+    } catch (IOException e) {
+      throw new CommandFailed("nothing was saved in " + file + ": " + e);
+    }
+  }
+
+  private static boolean isBackup(Path file) {
+    byte[] mark = "age-encryption.org/".getBytes(StandardCharsets.US_ASCII);
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return Arrays.equals(in.readNBytes(mark.length), mark);
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  private int compose() {
+    try (ApiClient api = apiClientOptions.connect()) {
+      Set<String> stale = new LinkedHashSet<>();
+      if (allowStale) {
+        api.allowStale(stale::add);
+      }
+      ComposeFile services = new ComposeFile(SwarmObjects.read(api), stack, file);
+      if (file == null) {
+        String yaml = services.yaml();
+        apiClientOptions.print(spec, services.json(), out -> out.print(yaml));
+      } else {
+        services.save();
+      }
+      stale.forEach(
+          why -> spec.commandLine().getErr().println("warning: this may be outdated: " + why));
+      services.notes().forEach(spec.commandLine().getErr()::println);
+      return 0;
+    } catch (IOException e) {
+      throw new CommandFailed("--out: " + e);
+    }
+  }
+
+  private Verified save(Path part) throws IOException {
+    try (ApiClient apiClient =
+            ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv());
+        Response response = apiClient.open("/skep/v1/export");
+        OutputStream out = Files.newOutputStream(part);
+        InputStream in = new Copying(response.getBody(), out);
+        ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
+      Verified verified =
+          ExportVerifier.verify(
+              in, List.of(), null, (events, all) -> progress.events("saved", events, all));
+      in.transferTo(OutputStream.nullOutputStream());
+      return verified;
+    } catch (ForgedException e) {
+      throw new CommandFailed("nothing was saved in " + file + ": " + e.getMessage());
+    }
+  }
+
+  /** Writes all that is read to a second place. */
+  private static final class Copying extends FilterInputStream {
+    private final OutputStream copy;
+
+    Copying(InputStream in, OutputStream copy) {
+      super(in);
+      this.copy = copy;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      int read = super.read(bytes, offset, length);
+      copy.write(bytes, offset, Math.max(0, read));
+      return read;
+    }
+  }
+}

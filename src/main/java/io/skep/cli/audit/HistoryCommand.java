@@ -1,0 +1,49 @@
+package io.skep.cli.audit;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.Paths;
+import io.skep.cli.output.EventLine;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep history}: shows what happened to one object. */
+@Command(
+    name = "history",
+    description = "Show what happened to a service, task, node, network, secret, config or swarm.")
+public final class HistoryCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Parameters(index = "0", paramLabel = "KIND", description = "the kind of object, such as service")
+  String kind = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      defaultValue = "swarm",
+      description = "the object's name or ID; a removed object needs its full ID")
+  String name = "";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    try (ApiClient apiClient =
+        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      String path = "/skep/v1/history/" + Paths.part(kind) + "/" + Paths.part(name);
+      PrintWriter out = spec.commandLine().getOut();
+      if (apiClientOptions.json) {
+        apiClient.print(path, out);
+      } else {
+        apiClient.forEach(path, event -> out.println(EventLine.of(event)));
+      }
+      out.flush();
+      return 0;
+    }
+  }
+}

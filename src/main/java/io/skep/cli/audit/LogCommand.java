@@ -1,0 +1,178 @@
+package io.skep.cli.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.ServerSentEvents;
+import io.skep.cli.client.Since;
+import io.skep.cli.output.EventLine;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code skep log}: shows the events of the swarm in order, and new ones as they happen. */
+@Command(
+    name = "log",
+    description = "Show the swarm's events in order: when, who, and what changed.")
+public final class LogCommand implements Callable<Integer> {
+
+  /**
+   * With {@code --follow}: how long to wait for a daemon that went away, and the pause between
+   * attempts.
+   */
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description =
+          "only events from this time on: a duration ago (10m) or a time (2026-01-31T10:00:00Z)")
+  @Nullable String since;
+
+  @Option(names = "--until", paramLabel = "TIME", description = "only events up to this time")
+  @Nullable String until;
+
+  @Option(
+      names = "--request",
+      paramLabel = "ID",
+      description =
+          "only the events of this request and their consequences; --json shows the ID in 'cause'")
+  @Nullable String request;
+
+  @Option(
+      names = "--commands",
+      description = "only the commands of users, without their consequences")
+  boolean commands;
+
+  @Option(names = "--refused", description = "only commands that were refused")
+  boolean refused;
+
+  @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")
+  @Nullable String service;
+
+  @Option(
+      names = "--object",
+      paramLabel = "NAME",
+      description = "only the service, task, node, network, secret or config with this name or ID")
+  @Nullable String object;
+
+  @Option(
+      names = "--principal",
+      paramLabel = "WHO",
+      description = "only the events of this user, node or component of Skep")
+  @Nullable String principal;
+
+  @Option(
+      names = "--after",
+      paramLabel = "INDEX",
+      defaultValue = "0",
+      description = "only events after this index (the first column)")
+  long after;
+
+  @Option(
+      names = {"-f", "--follow"},
+      description = "keep running and show new events")
+  boolean follow;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final Clock clock = Clock.system(ZoneId.systemDefault());
+  private boolean anythingRead;
+
+  @Override
+  public Integer call() {
+    Instant lastHeard = clock.instant();
+    try (ApiClient apiClient =
+        ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      do {
+        try {
+          read(apiClient);
+          lastHeard = clock.instant();
+        } catch (CommandFailed e) {
+          boolean gone = e.status() == 0 || e.status() == 503;
+          boolean hopeless = lastHeard.plus(PATIENCE).isBefore(clock.instant());
+          if (!follow || !anythingRead || !gone || hopeless) {
+            throw e;
+          }
+        }
+        if (follow) {
+          LockSupport.parkNanos(RETRY.toNanos());
+        }
+      } while (follow);
+    }
+    return 0;
+  }
+
+  /**
+   * Reads until the stream ends, and remembers the last event, so that the next call continues
+   * after it.
+   */
+  private void read(ApiClient apiClient) {
+    try (Response response = apiClient.open(path())) {
+      anythingRead = true;
+      var _ = ServerSentEvents.read(response.getBody(), this::print);
+    } catch (IOException e) {
+      if (!follow) {
+        throw new CommandFailed("the log broke off after index " + after + ": " + e.getMessage());
+      }
+    }
+  }
+
+  private void print(String id, String data) {
+    try {
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(apiClientOptions.json ? data : EventLine.of(ApiClient.JSON.readTree(data)));
+      out.flush();
+      if (!id.isEmpty()) {
+        after = Long.parseLong(id);
+      }
+    } catch (JsonProcessingException | NumberFormatException e) {
+      throw new CommandFailed("not an event: " + id + " " + data);
+    }
+  }
+
+  private String path() {
+    StringBuilder path = new StringBuilder("/skep/v1/events?after=").append(after);
+    append(path, "follow", follow ? "true" : null);
+    append(path, "told", apiClientOptions.json ? null : "true");
+    append(path, "service", service);
+    append(path, "object", object);
+    append(path, "principal", principal);
+    append(path, "since", since == null ? null : moment(since));
+    append(path, "until", until == null ? null : moment(until));
+    append(path, "request", request);
+    append(path, "commands", commands ? "true" : null);
+    append(path, "refused", refused ? "true" : null);
+    return path.toString();
+  }
+
+  private String moment(String text) {
+    return Since.parse(text, clock.instant(), clock.getZone()).toString();
+  }
+
+  private static void append(StringBuilder path, String name, @Nullable String value) {
+    if (value != null) {
+      path.append('&').append(name).append('=');
+      path.append(URLEncoder.encode(value, StandardCharsets.UTF_8));
+    }
+  }
+}

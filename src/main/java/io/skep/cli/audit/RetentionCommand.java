@@ -1,0 +1,47 @@
+package io.skep.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code skep retention}: shows how far back the history is complete. */
+@Command(
+    name = "retention",
+    description = {
+      "Show how far back the history is complete.",
+      "The managers' settings under skep.retention decide how long it is kept."
+    })
+public final class RetentionCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    try (ApiClient apiClient =
+        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      JsonNode horizon = apiClient.get("/skep/v1/retention");
+      PrintWriter out = spec.commandLine().getOut();
+      if (apiClientOptions.json) {
+        out.println(horizon.toPrettyString());
+      } else if (horizon.path("index").asLong() == 0) {
+        out.println("The history is complete.");
+      } else {
+        out.printf(
+            "The history is complete from event %d of %s on.%n"
+                + "%d earlier events of removed objects have lost their content.%n",
+            horizon.path("index").asLong(),
+            horizon.path("time").asText(),
+            horizon.path("removed").asLong());
+      }
+      out.flush();
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.skep.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.Paths;
+import io.skep.cli.client.Since;
+import io.skep.cli.output.Moment;
+import io.skep.cli.output.Table;
+import java.io.PrintWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code skep stats}: shows how well services ran, by week. */
+@Command(
+    name = "stats",
+    description = {
+      "Show the availability, restarts and updates of services, by week.",
+      "By default, this week and the three before it are shown."
+    },
+    footer = {
+      "",
+      "AVAILABLE  The share of time with at least one running task, counted while",
+      "           the service should have had one. A task runs if 'docker service ls'",
+      "           counts it, so not while its node is down.",
+      "COMPLETE   The share of the same time in which all desired tasks ran.",
+      "RESTARTS   Tasks that replaced one that failed, ended, was rejected or lost its",
+      "           node. Updates, drains and changed constraints do not count.",
+      "UPDATES    Finished rolling updates. Paused or rolled-back ones count as failed.",
+      "RECOVERY   The median and the longest time from a failure that left too few",
+      "           tasks until all ran again, counted in the week of the failure.",
+      "",
+      "Time during which a service is scaled to 0 does not count. For jobs, only",
+      "restarts are shown. Weeks begin on Monday, 00:00 UTC.",
+    })
+public final class StatsCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Option(names = "--service", paramLabel = "NAME", description = "only this service")
+  @Nullable String service;
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "begin with the week of this time: a duration ago (60d) or a date (2026-01-31)")
+  @Nullable String since;
+
+  @Option(names = "--until", paramLabel = "TIME", description = "end with the week of this time")
+  @Nullable String until;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final Clock clock = Clock.system(ZoneId.systemDefault());
+
+  @Override
+  public Integer call() {
+    // Without a limit for the answer, as reading years of events takes longer than other requests.
+    try (ApiClient apiClient =
+        ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      JsonNode answer = apiClient.get(path());
+      PrintWriter out = spec.commandLine().getOut();
+      if (apiClientOptions.json) {
+        out.println(answer.toPrettyString());
+      } else if (answer.path("weeks").isEmpty()) {
+        out.println("no service ran then");
+      } else {
+        Table table =
+            new Table(
+                "SERVICE", "WEEK", "AVAILABLE", "COMPLETE", "RESTARTS", "UPDATES", "RECOVERY");
+        answer.path("weeks").forEach(week -> add(table, week));
+        table.print(out);
+      }
+      out.flush();
+      return 0;
+    }
+  }
+
+  private String path() {
+    List<String> query = new ArrayList<>();
+    if (service != null) {
+      query.add("service=" + Paths.part(service));
+    }
+    if (since != null) {
+      query.add("since=" + Since.parse(since, clock.instant(), clock.getZone()));
+    }
+    if (until != null) {
+      query.add("until=" + Since.parse(until, clock.instant(), clock.getZone()));
+    }
+    return "/skep/v1/stats" + (query.isEmpty() ? "" : "?") + String.join("&", query);
+  }
+
+  private static void add(Table table, JsonNode week) {
+    long failed = week.path("failedUpdates").asLong();
+    table.add(
+        week.path("service").asText(),
+        week.path("week").asText(),
+        percent(week.path("availability")),
+        percent(week.path("completeness")),
+        week.path("restarts").asText(),
+        week.path("updates").asText() + (failed == 0 ? "" : ", " + failed + " failed"),
+        recovery(week));
+  }
+
+  /** Rounds down, so that 100 % means always. */
+  static String percent(JsonNode share) {
+    return share.isMissingNode()
+        ? "-"
+        : String.format(Locale.ROOT, "%.3f %%", Math.floor(share.asDouble() * 100_000) / 1000);
+  }
+
+  private static String recovery(JsonNode week) {
+    List<String> words = new ArrayList<>();
+    if (week.path("recoveries").asLong() > 0) {
+      words.add(duration(week.path("medianRecoverySeconds").asDouble()));
+    }
+    if (week.path("recoveries").asLong() > 1) {
+      words.add("at most " + duration(week.path("longestRecoverySeconds").asDouble()));
+    }
+    if (week.has("failingSince")) {
+      String time = week.path("failingSince").asText();
+      words.add("failing since " + Moment.brief(time, Instant.now(), ZoneId.systemDefault()));
+    }
+    return words.isEmpty() ? "-" : String.join(", ", words);
+  }
+
+  /** Returns the two largest units: {@code 4.2s}, {@code 3m10s}, {@code 2d5h}. */
+  static String duration(double seconds) {
+    Duration whole = Duration.ofSeconds(Math.round(seconds));
+    if (whole.toMinutes() == 0) {
+      return String.format(Locale.ROOT, "%.1fs", seconds);
+    }
+    if (whole.toHours() == 0) {
+      return whole.toMinutes() + "m" + whole.toSecondsPart() + "s";
+    }
+    return whole.toDays() == 0
+        ? whole.toHours() + "h" + whole.toMinutesPart() + "m"
+        : whole.toDays() + "d" + whole.toHoursPart() + "h";
+  }
+}

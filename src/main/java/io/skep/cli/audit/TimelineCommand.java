@@ -1,0 +1,189 @@
+package io.skep.cli.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Paths;
+import io.skep.cli.client.ServerSentEvents;
+import io.skep.cli.client.Since;
+import io.skep.cli.output.Moment;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code skep timeline}: shows what happened around a moment. Each event is below the one that
+ * caused it.
+ */
+@Command(
+    name = "timeline",
+    description = {
+      "Show what happened around a moment, each event below the one that caused it.",
+      "By default, the moment is the last failure of a task or node in the past day."
+    })
+public final class TimelineCommand implements Callable<Integer> {
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final String EVENT = "event:";
+
+  /** How many levels are indented; a task that fails again and again makes thousands. */
+  private static final int DEEPEST = 10;
+
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = "the moment: a duration ago (10m) or a time (2026-01-31T10:00:00Z)")
+  @Nullable String at;
+
+  @Option(
+      names = "--before",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description = "how long before the moment to begin (default: ${DEFAULT-VALUE})")
+  int before;
+
+  @Option(
+      names = "--after",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description = "how long after the moment to end (default: ${DEFAULT-VALUE})")
+  int after;
+
+  @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")
+  @Nullable String service;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  private final Clock clock = Clock.system(ZoneId.systemDefault());
+
+  @Override
+  public Integer call() throws IOException {
+    try (ApiClient apiClient =
+        ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      Instant moment =
+          at == null ? lastFailure(apiClient) : Since.parse(at, clock.instant(), clock.getZone());
+      List<JsonNode> events = new ArrayList<>();
+      read(apiClient, moment.minusSeconds(before), moment.plusSeconds(after), events::add);
+      PrintWriter out = spec.commandLine().getOut();
+      if (apiClientOptions.json) {
+        events.forEach(out::println);
+      } else if (events.isEmpty()) {
+        out.println("nothing happened then");
+      } else {
+        lines(events).forEach(out::println);
+      }
+      out.flush();
+      return 0;
+    }
+  }
+
+  private Instant lastFailure(ApiClient apiClient) throws IOException {
+    Instant now = clock.instant();
+    AtomicReference<String> last = new AtomicReference<>("");
+    read(
+        apiClient,
+        now.minus(DAY),
+        now,
+        event -> {
+          if (isFailure(event.at("/told/what").asText())) {
+            last.set(event.path("time").asText());
+          }
+        });
+    if (last.get().isEmpty()) {
+      throw new CommandFailed("nothing has failed within a day; use --at TIME");
+    }
+    return Instant.parse(last.get());
+  }
+
+  /** Whether the change of a state is for the worse. */
+  public static boolean isFailure(String what) {
+    return what.matches(".*-> (failed|rejected|orphaned|down|paused|rollback_started)\\b.*");
+  }
+
+  private void read(ApiClient apiClient, Instant from, Instant to, Consumer<JsonNode> each)
+      throws IOException {
+    StringBuilder path = new StringBuilder("/skep/v1/events?told=true&since=").append(from);
+    path.append("&until=").append(to);
+    if (service != null) {
+      path.append("&service=").append(Paths.part(service));
+    }
+    try (Response response = apiClient.open(path.toString())) {
+      ServerSentEvents.read(response.getBody(), (id, data) -> each.accept(parsed(data)));
+    }
+  }
+
+  private static JsonNode parsed(String event) {
+    try {
+      return ApiClient.JSON.readTree(event);
+    } catch (JsonProcessingException e) {
+      throw new CommandFailed("not an event: " + event);
+    }
+  }
+
+  /** Arranges events below their causes; those without one among them stay in order. */
+  public static List<String> lines(List<JsonNode> events) {
+    Map<Long, JsonNode> known = new TreeMap<>();
+    events.forEach(event -> known.put(event.path("index").asLong(), event));
+    Map<Long, Set<Long>> effects = new TreeMap<>();
+    Set<Long> first = new TreeSet<>();
+    known.forEach(
+        (index, event) -> {
+          String cause = event.path("cause").asText();
+          long by = cause.startsWith(EVENT) ? Long.parseLong(cause.substring(EVENT.length())) : 0;
+          if (known.containsKey(by)) {
+            effects.computeIfAbsent(by, missing -> new TreeSet<>()).add(index);
+          } else {
+            first.add(index);
+          }
+        });
+    List<String> lines = new ArrayList<>();
+    first.forEach(index -> add(lines, known, effects, index, 0));
+    return lines;
+  }
+
+  private static void add(
+      List<String> lines,
+      Map<Long, JsonNode> known,
+      Map<Long, Set<Long>> effects,
+      long index,
+      int depth) {
+    JsonNode event = known.get(index);
+    if (event == null) {
+      return;
+    }
+    lines.add(
+        "%7d  %s  %s%s  %s"
+            .formatted(
+                index,
+                Moment.whole(event.path("time").asText()),
+                "  ".repeat(Math.min(depth, DEEPEST)),
+                event.at("/told/subject").asText(),
+                event.at("/told/what").asText())
+            .stripTrailing());
+    effects
+        .getOrDefault(index, Set.of())
+        .forEach(effect -> add(lines, known, effects, effect, depth + 1));
+  }
+}

@@ -1,0 +1,153 @@
+package io.skep.cli.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Paths;
+import io.skep.cli.client.ServerSentEvents;
+import io.skep.cli.output.Moment;
+import io.skep.cli.output.Table;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep undo}: takes back what earlier commands changed. */
+@Command(
+    name = "undo",
+    description = {
+      "Revert the changes of earlier requests, and keep all other changes.",
+      "Without a REQUEST, list the requests of the past day."
+    })
+public final class UndoCommand implements Callable<Integer> {
+  private static final String COMMAND = "command:";
+
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Parameters(
+      paramLabel = "REQUEST",
+      arity = "0..*",
+      description =
+          "the IDs of the requests; 'docker stack deploy' sends one request for each object")
+  List<String> requests = List.of();
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "make the changes; without it, they are only shown")
+  boolean yes;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    try (ApiClient apiClient =
+        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      int exit = requests.isEmpty() ? list(apiClient, out) : undo(apiClient, out);
+      out.flush();
+      return exit;
+    }
+  }
+
+  private int list(ApiClient apiClient, PrintWriter out) throws IOException {
+    Table table = new Table("REQUEST", "TIME", "BY", "WHAT", "CHANGE");
+    String since = Long.toString(System.currentTimeMillis() / 1000 - 24 * 3600);
+    String path = "/skep/v1/events?commands=true&told=true&since=" + since;
+    try (Response response = apiClient.open(path)) {
+      ServerSentEvents.read(
+          response.getBody(),
+          (id, data) -> {
+            JsonNode event = parsed(data);
+            String cause = event.path("cause").asText();
+            table.add(
+                cause.substring(COMMAND.length()).split(" ", 2)[0],
+                Moment.whole(event.path("time").asText()),
+                event.at("/told/by").asText(),
+                event.at("/told/subject").asText(),
+                event.at("/told/what").asText());
+          });
+    }
+    table.print(out);
+    return 0;
+  }
+
+  private static JsonNode parsed(String event) {
+    try {
+      return ApiClient.JSON.readTree(event);
+    } catch (JsonProcessingException e) {
+      throw new CommandFailed("not an event: " + event);
+    }
+  }
+
+  private int undo(ApiClient apiClient, PrintWriter out) throws IOException {
+    String wanted =
+        requests.stream().map(id -> "request=" + Paths.part(id)).collect(Collectors.joining("&"));
+    JsonNode plan = apiClient.get("/skep/v1/undo?" + wanted);
+    if (apiClientOptions.json) {
+      out.println(plan.toPrettyString());
+    } else {
+      plan.path("steps").forEach(step -> out.println(words(step)));
+    }
+    if (!plan.path("conflicts").isEmpty()) {
+      if (!apiClientOptions.json) {
+        plan.path("conflicts").forEach(each -> out.println("conflict: " + each.asText()));
+      }
+      out.flush();
+      throw new CommandFailed("nothing was done, because of conflicts");
+    }
+    if (plan.path("steps").isEmpty()) {
+      out.println("nothing to do: it has been taken back already");
+    } else if (yes) {
+      run(apiClient, plan.path("steps"));
+      out.println("done");
+    } else {
+      out.println("Nothing was done yet; add --yes to do it.");
+    }
+    return 0;
+  }
+
+  private static String words(JsonNode step) {
+    String changed = step.path("changed").asText();
+    return "%s %s %s%s"
+        .formatted(
+            step.path("action").asText(),
+            step.path("kind").asText(),
+            step.path("name").asText(),
+            changed.isEmpty() ? "" : ": " + changed);
+  }
+
+  /** Sends the requests. Those after a new object name it by its new id. */
+  private static void run(ApiClient apiClient, JsonNode steps) throws IOException {
+    Map<String, String> renewed = new HashMap<>();
+    for (JsonNode step : steps) {
+      String body = step.path("body").toString();
+      for (Map.Entry<String, String> id : renewed.entrySet()) {
+        body = body.replace(id.getKey(), id.getValue());
+      }
+      Request.Method method = Request.Method.valueOf(step.path("method").asText());
+      try (Response response = apiClient.send(method, step.path("path").asText(), body)) {
+        if (step.path("action").asText().equals("create")) {
+          JsonNode made = ApiClient.JSON.readTree(response.getBody());
+          String id = made.path("ID").asText(made.path("Id").asText());
+          renewed.put(step.path("id").asText(), id);
+        }
+      } catch (CommandFailed e) {
+        throw new CommandFailed(
+            words(step) + ": " + e.getMessage() + "; the steps before are done");
+      }
+    }
+  }
+}

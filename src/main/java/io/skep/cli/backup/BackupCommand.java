@@ -1,0 +1,168 @@
+package io.skep.cli.backup;
+
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.backup.BackupPlace.Kind;
+import io.skep.cli.backup.BackupPlace.Saved;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.text.AgeKeys;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep backup}. */
+@Command(
+    name = "backup",
+    description = {
+      "Save the swarm's events, secrets and keys in an encrypted file for 'skep restore'.",
+      "Without a recipient, a new secret key is created and printed once. Store it on"
+          + " another host."
+    })
+public final class BackupCommand implements Callable<Integer> {
+  private static final String STALE = "X-Skep-Stale";
+
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "the file to write, or a directory in which a file with a timestamp in its name"
+              + " is created. An existing file is kept under another name")
+  Path place = Path.of("");
+
+  @Option(
+      names = {"-r", "--recipient"},
+      paramLabel = "KEY",
+      description = "encrypt for this age public key (age1...); may be repeated")
+  List<String> recipients = new ArrayList<>();
+
+  @Option(
+      names = {"-R", "--recipients-file"},
+      paramLabel = "FILE",
+      description = "encrypt for the public keys in this file, one per line")
+  @Nullable Path recipientsFile;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description = "delete all but the newest N backups in the directory, or of this FILE")
+  @Nullable Integer keep;
+
+  @Option(
+      names = "--allow-stale",
+      description =
+          "if this manager reaches no leader, save the events that it has. No earlier backup is"
+              + " deleted then")
+  boolean allowStale;
+
+  @Override
+  public Integer call() throws GeneralSecurityException {
+    if (keep != null && keep < 1) {
+      throw new CommandFailed("--keep: " + keep + " (expected: at least 1)");
+    }
+    if (recipientsFile != null) {
+      recipients.addAll(read(recipientsFile));
+    }
+    BackupPlace target = new BackupPlace(place);
+    ObjectNode result = ApiClient.JSON.createObjectNode();
+    if (recipients.isEmpty()) {
+      KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
+      recipients.add(pair.getPublic().toString());
+      result.put("recipient", recipients.getFirst()).put("key", pair.getPrivate().toString());
+    }
+    try (ApiClient api = ApiClient.streaming(options.uri(System.getenv()), System.getenv());
+        Response response =
+            api.send(
+                Request.Method.POST,
+                "/skep/v1/backup",
+                ApiClient.JSON.writeValueAsString(Map.of("recipients", recipients)),
+                allowStale ? Map.of(STALE, "allowed") : Map.of())) {
+      boolean stale = response.getHeader(STALE) != null;
+      Saved saved = target.save(response.getBody(), kind(stale, result.has("key")), Instant.now());
+      result
+          .put("file", saved.file().toString())
+          .put("events", Long.parseLong(String.valueOf(response.getHeader("X-Skep-Events"))))
+          .put("stale", stale);
+      // The key comes first: whatever fails later, the backup must not be left without it.
+      options.print(spec, result, out -> print(result, out));
+      if (keep != null && !stale) {
+        target.prune(saved, keep);
+      }
+      warn(stale, saved.earlier());
+      return 0;
+    } catch (IOException e) {
+      throw new CommandFailed("backup to " + place + ": " + e);
+    }
+  }
+
+  private static List<String> read(Path file) {
+    if (!Files.isReadable(file)) {
+      throw new CommandFailed(
+          "--recipients-file: cannot read "
+              + file
+              + " (expected: a file with one public key, age1..., per line)");
+    }
+    try {
+      return AgeKeys.recipients(file);
+    } catch (IOException e) {
+      throw new CommandFailed("--recipients-file: " + e.getMessage());
+    }
+  }
+
+  private Kind kind(boolean stale, boolean hasNewKey) {
+    if (stale) {
+      return Kind.STALE;
+    }
+    return hasNewKey || keep != null ? Kind.SINGLE : Kind.ROUTINE;
+  }
+
+  /** The standard output may be a key file, so this goes to the standard error. */
+  private void warn(boolean stale, @Nullable Path earlier) {
+    PrintWriter err = spec.commandLine().getErr();
+    if (stale) {
+      err.println(
+          "skep: warning: this manager reaches no leader, so the backup may lack acknowledged"
+              + " changes; no earlier backup was deleted");
+    }
+    if (earlier != null && keep == null && !earlier.toString().endsWith(BackupPlace.PREVIOUS)) {
+      err.println(
+          "skep: the earlier file is kept as "
+              + earlier
+              + " (--keep N limits the earlier backups)");
+    }
+    err.flush();
+  }
+
+  /** The output is a key file, as age-keygen writes it. */
+  private static void print(JsonNode result, PrintWriter out) {
+    out.printf(
+        "# %d events saved in %s%n", result.path("events").asLong(), result.path("file").asText());
+    if (result.has("key")) {
+      out.println("# Only the key below opens it, and it is not shown again.");
+      out.println("# public key: " + result.path("recipient").asText());
+      out.println(result.path("key").asText());
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.skep.cli.backup;
+
+import io.skep.cli.client.CommandFailed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The file or directory that a backup is saved in, and the earlier backups there. */
+final class BackupPlace {
+  /** Ends the name of the backup that a routine one has replaced. */
+  static final String PREVIOUS = ".previous";
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
+  private static final String ANY_TIME = "\\d{8}T[\\d.]{10}Z";
+  private static final byte[] AGE = "age-encryption.org/".getBytes(StandardCharsets.US_ASCII);
+
+  private final Path place;
+  private final Path folder;
+  private final boolean isFolder;
+
+  /** What kind of backup is saved. */
+  enum Kind {
+    /** A later one is for the same keys and contains it, so one earlier backup is enough. */
+    ROUTINE,
+    /** It replaces no other. */
+    SINGLE,
+    /** It may lack events, so it replaces no other and does not count among those to keep. */
+    STALE
+  }
+
+  /**
+   * Where the backups are.
+   *
+   * @param earlier the new name of the file that was there; null if there was none
+   */
+  record Saved(Path file, @Nullable Path earlier) {}
+
+  /** Throws {@link CommandFailed} if no backup can be saved there. */
+  BackupPlace(Path place) {
+    this.place = place.toAbsolutePath();
+    this.isFolder = Files.isDirectory(place);
+    this.folder = isFolder ? this.place : Objects.requireNonNull(this.place.getParent());
+    if (!isFolder && Files.exists(place) && !Files.isRegularFile(place)) {
+      throw new CommandFailed(place + " is no regular file (expected: a file or a directory)");
+    }
+    if (!Files.isDirectory(folder)) {
+      throw new CommandFailed("backup to " + place + ": no such directory: " + folder);
+    }
+  }
+
+  /** Saves a backup. Nothing changes until it is whole and on the disk. */
+  Saved save(InputStream backup, Kind kind, Instant now) throws IOException {
+    Path file = isFolder ? unused("skep-", now, kind == Kind.STALE ? ".stale.age" : ".age") : place;
+    Path part = Files.createTempFile(folder, ".skep-", ".part");
+    part.toFile().deleteOnExit(); // if the command is interrupted
+    try (FileChannel out = FileChannel.open(part, StandardOpenOption.WRITE);
+        FileChannel entries = FileChannel.open(folder)) {
+      backup.transferTo(Channels.newOutputStream(out));
+      out.force(true);
+      Path earlier = Files.exists(file) && Files.size(file) > 0 ? setAside(kind) : null;
+      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+      entries.force(true);
+      return new Saved(file, earlier);
+    } finally {
+      Files.deleteIfExists(part);
+    }
+  }
+
+  private Path setAside(Kind kind) throws IOException {
+    String name = place.getFileName() + ".";
+    Instant written = Files.getLastModifiedTime(place).toInstant();
+    Path aside;
+    if (!isBackup(place)) {
+      aside = unused(name, written, ".replaced");
+    } else if (kind == Kind.ROUTINE) {
+      aside = folder.resolve(place.getFileName() + PREVIOUS);
+      Files.deleteIfExists(aside);
+    } else {
+      aside = unused(name, written, "");
+    }
+    try {
+      // Unlike a move, this leaves no moment in which the name has no backup.
+      return Files.createLink(aside, place);
+    } catch (FileSystemException | UnsupportedOperationException withoutLinks) {
+      return Files.move(place, aside);
+    }
+  }
+
+  private static boolean isBackup(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return Arrays.equals(in.readNBytes(AGE.length), AGE);
+    }
+  }
+
+  private Path unused(String prefix, Instant time, String suffix) {
+    return Stream.iterate(time, each -> each.plusMillis(1))
+        .map(each -> folder.resolve(prefix + TIME.format(each) + suffix))
+        .filter(each -> !Files.exists(each))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Deletes all but so many backups. The new one stays even if the clock has gone back. */
+  void prune(Saved saved, int keep) throws IOException {
+    Pattern names =
+        Pattern.compile(
+            isFolder
+                ? "skep-" + ANY_TIME + "\\.age"
+                : Pattern.quote(place.getFileName() + ".") + ANY_TIME);
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path old :
+          files
+              .filter(each -> names.matcher(String.valueOf(each.getFileName())).matches())
+              .filter(each -> !each.equals(saved.file()))
+              .sorted(Comparator.reverseOrder())
+              .skip(keep - 1L)
+              .toList()) {
+        Files.delete(old);
+      }
+    }
+  }
+}

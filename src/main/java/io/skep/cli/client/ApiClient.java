@@ -1,0 +1,305 @@
+package io.skep.cli.client;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import com.github.dockerjava.transport.SSLConfig;
+import io.skep.ca.PemContext;
+import io.skep.ca.PkiException;
+import io.skep.text.TextFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP client for a daemon's API. Responses other than success are thrown as {@link
+ * CommandFailed}.
+ */
+public final class ApiClient implements AutoCloseable {
+
+  public static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final String STALE = "X-Skep-Stale";
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+
+  private final URI host;
+  private final DockerHttpClient client;
+  private final Map<String, String> environment;
+  private @Nullable Consumer<String> onStale;
+
+  private ApiClient(URI host, DockerHttpClient client, Map<String, String> environment) {
+    this.host = host;
+    this.client = client;
+    this.environment = environment;
+  }
+
+  /**
+   * Creates a client for complete responses.
+   *
+   * @param environment names the folder with the client's TLS certificates, as for {@code docker}
+   */
+  public static ApiClient at(URI host, Map<String, String> environment) {
+    return open(host, environment, ANSWER_LIMIT);
+  }
+
+  /** Creates a client for streaming responses, without a timeout on reads. */
+  public static ApiClient streaming(URI host, Map<String, String> environment) {
+    return open(host, environment, Duration.ZERO);
+  }
+
+  private static ApiClient open(URI host, Map<String, String> environment, Duration silence) {
+    ApacheDockerHttpClient client =
+        new ApacheDockerHttpClient.Builder()
+            .dockerHost(host)
+            .sslConfig("tcp".equals(host.getScheme()) ? certificates(environment) : null)
+            .connectionTimeout(CONNECT_LIMIT)
+            .responseTimeout(silence)
+            .build();
+    return new ApiClient(host, client, environment);
+  }
+
+  private static @Nullable SSLConfig certificates(Map<String, String> environment) {
+    String verify = environment.getOrDefault("DOCKER_TLS_VERIFY", "");
+    if (verify.isEmpty()) {
+      return null;
+    }
+    Path folder =
+        Path.of(
+            environment.getOrDefault(
+                "DOCKER_CERT_PATH", System.getProperty("user.home") + "/.docker"));
+    try {
+      SSLContext context =
+          PemContext.of(pem(folder, "ca"), pem(folder, "cert"), pem(folder, "key"));
+      return () -> context;
+    } catch (IOException | PkiException e) {
+      throw new CommandFailed("DOCKER_CERT_PATH: " + folder + ": " + e.getMessage());
+    }
+  }
+
+  private static String pem(Path folder, String name) throws IOException {
+    Path file = folder.resolve(name + ".pem");
+    return Files.exists(file) ? TextFile.readAscii(file) : "";
+  }
+
+  /** Accepts outdated responses from now on; the listener hears why one may be outdated. */
+  public void allowStale(Consumer<String> listener) {
+    onStale = listener;
+  }
+
+  /** Sends a GET request and returns the JSON of the response. */
+  public JsonNode get(String path) {
+    return read(path, JSON::readTree);
+  }
+
+  /**
+   * Sends a GET request and passes on the elements of the first array in the response, one by one,
+   * since together they may not fit into the heap.
+   */
+  public void forEach(String path, Consumer<JsonNode> consumer) {
+    var _ =
+        read(
+            path,
+            body -> {
+              JsonParser in = JSON.createParser(body);
+              JsonToken token = in.nextToken();
+              while (token != null && token != JsonToken.START_ARRAY) {
+                token = in.nextToken();
+              }
+              while (in.nextToken() == JsonToken.START_OBJECT) {
+                consumer.accept(in.readValueAsTree());
+              }
+              return in;
+            });
+  }
+
+  /** Sends a GET request and prints the JSON of the response, indented, as it arrives. */
+  public void print(String path, PrintWriter out) {
+    var _ =
+        read(
+            path,
+            body -> {
+              JsonParser in = JSON.createParser(body);
+              JsonGenerator indented = JSON.createGenerator(out).useDefaultPrettyPrinter();
+              in.nextToken();
+              indented.copyCurrentStructure(in);
+              indented.flush();
+              return in;
+            });
+    out.println();
+  }
+
+  private interface BodyReader<T> {
+    T read(InputStream body) throws IOException;
+  }
+
+  private <T> T read(String path, BodyReader<T> reader) {
+    try (Response response = open(path)) {
+      return reader.read(response.getBody());
+    } catch (JsonProcessingException e) {
+      throw new CommandFailed(host + path + " did not answer with JSON: " + e.getOriginalMessage());
+    } catch (IOException e) {
+      throw lost(e);
+    }
+  }
+
+  /**
+   * Sends a GET request and returns the JSON of the response, whatever its status, if it has this
+   * field. Otherwise the same as {@link #get(String)}.
+   */
+  public JsonNode get(String path, String field) {
+    try (Response response = execute(Request.builder().method(Request.Method.GET).path(path))) {
+      byte[] body = response.getBody().readAllBytes();
+      JsonNode answer = JSON.readTree(body);
+      if (answer.has(field)) {
+        return answer;
+      }
+      throw new CommandFailed(reason(response.getStatusCode(), body), response.getStatusCode());
+    } catch (JsonProcessingException e) {
+      throw new CommandFailed(host + path + " did not answer with JSON: " + e.getOriginalMessage());
+    } catch (IOException e) {
+      throw lost(e);
+    }
+  }
+
+  /** Sends a GET request and returns the response for streaming; the caller closes it. */
+  public Response open(String path) {
+    return succeeded(execute(Request.builder().method(Request.Method.GET).path(path)));
+  }
+
+  /** Sends a request with a JSON body, which may be empty; the caller closes the response. */
+  public Response send(Request.Method method, String path, String body) {
+    return send(method, path, body, Map.of());
+  }
+
+  /** The same with further headers. */
+  public Response send(
+      Request.Method method, String path, String body, Map<String, String> headers) {
+    Request.Builder request = Request.builder().method(method).path(path);
+    headers.forEach(request::putHeader);
+    if (!body.isEmpty()) {
+      request.putHeader("Content-Type", "application/json");
+      request.bodyBytes(body.getBytes(StandardCharsets.UTF_8));
+    }
+    return succeeded(execute(request));
+  }
+
+  /**
+   * Sends a request with a JSON body and returns the JSON of the response, which may be missing.
+   */
+  public JsonNode call(Request.Method method, String path, String body) {
+    try (Response response = send(method, path, body)) {
+      return JSON.readTree(response.getBody());
+    } catch (IOException e) {
+      throw lost(e);
+    }
+  }
+
+  public JsonNode post(String path, JsonNode body) {
+    return call(Request.Method.POST, path, body.toString());
+  }
+
+  private Response succeeded(Response response) {
+    int status = response.getStatusCode();
+    if (status >= 200 && status < 300) {
+      return response;
+    }
+    try (response;
+        InputStream body = response.getBody()) {
+      throw new CommandFailed(reason(status, body.readAllBytes()), status);
+    } catch (IOException e) {
+      throw lost(e);
+    }
+  }
+
+  private Response execute(Request.Builder request) {
+    String token = TextFile.trimmed(environment.getOrDefault("SKEP_TOKEN", ""));
+    if (!token.isEmpty()) {
+      request.putHeader("Authorization", "Bearer " + token);
+    }
+    String moment = environment.getOrDefault(PastMoment.VARIABLE, "");
+    if (!moment.isEmpty()) {
+      request.putHeader(PastMoment.HEADER, moment);
+    }
+    if (onStale != null) {
+      request.putHeader(STALE, "allowed");
+    }
+    try {
+      Response response = client.execute(request.build());
+      if (onStale != null) {
+        Optional.ofNullable(response.getHeader(STALE)).ifPresent(onStale);
+      }
+      return response;
+    } catch (RuntimeException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw lost(cause);
+      }
+      throw e;
+    }
+  }
+
+  private CommandFailed lost(IOException cause) {
+    return new CommandFailed(
+        "cannot connect to the Skep daemon at "
+            + host
+            + ": "
+            + cause.getMessage()
+            + ". "
+            + advice());
+  }
+
+  private String advice() {
+    try {
+      if ("unix".equals(host.getScheme()) && !Files.isWritable(Path.of(host.getPath()))) {
+        return "It is open to the group %s; root can add you by: skep context --user %s"
+            .formatted(
+                Files.getAttribute(Path.of(host.getPath()), "posix:group"),
+                System.getProperty("user.name"));
+      }
+      return "Is it running?";
+    } catch (IOException noSocket) {
+      return "Is it running?";
+    }
+  }
+
+  /**
+   * The error message of a response: {@code message} if the body has Docker's format, else the body
+   * itself.
+   */
+  static String reason(int status, byte[] body) {
+    String text = new String(body, StandardCharsets.UTF_8).strip();
+    try {
+      JsonNode message = JSON.readTree(text).path("message");
+      return message.isTextual() ? message.asText() : status + ": " + text;
+    } catch (JsonProcessingException e) {
+      return status + ": " + text;
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      client.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.skep.cli.client;
+
+import java.io.Serial;
+
+/** A command was refused or failed. The message is a single line for the user. */
+public final class CommandFailed extends RuntimeException {
+  @Serial private static final long serialVersionUID = 1;
+
+  /** The HTTP status of the response, 0 if there was none. */
+  private final int status;
+
+  public CommandFailed(String message) {
+    this(message, 0);
+  }
+
+  public CommandFailed(String message, int status) {
+    super(message.lines().findFirst().orElse("failed"));
+    this.status = status;
+  }
+
+  public int status() {
+    return status;
+  }
+}

@@ -1,0 +1,48 @@
+package io.skep.cli.client;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.function.BiConsumer;
+
+/**
+ * Parses a stream of server-sent events (WHATWG HTML, section 9.2): blocks of {@code id:} and
+ * {@code data:} lines, each followed by an empty line. An incomplete block at the end of the stream
+ * is dropped.
+ */
+public final class ServerSentEvents {
+
+  private ServerSentEvents() {}
+
+  /**
+   * Passes id and data of each event to the consumer until the stream ends.
+   *
+   * @return the last id, which may come without data; empty if there was none
+   */
+  public static String read(InputStream stream, BiConsumer<String, String> each)
+      throws IOException {
+    BufferedReader lines =
+        new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8));
+    String id = "";
+    StringBuilder data = new StringBuilder();
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      int colon = line.indexOf(':');
+      String field = colon < 0 ? line : line.substring(0, colon);
+      String value = colon < 0 ? "" : line.substring(colon + 1);
+      value = value.startsWith(" ") ? value.substring(1) : value;
+      if (line.isEmpty()) {
+        if (!data.isEmpty()) {
+          each.accept(id, data.substring(0, data.length() - 1));
+          data.setLength(0);
+        }
+      } else if ("id".equals(field)) {
+        id = value;
+      } else if ("data".equals(field)) {
+        data.append(value).append('\n');
+      }
+    }
+    return id;
+  }
+}

@@ -1,0 +1,80 @@
+package io.skep.cli.client;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.validation.UnknownKey;
+import io.skep.text.TextFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A file with the spec of a service, or with what {@code docker service inspect} prints. */
+public final class SpecFile {
+  private static final String EXPECTED = " (expected: the spec of one service, as a JSON object)";
+
+  private SpecFile() {}
+
+  /**
+   * Returns the spec. A key that is almost a known one is refused. Any other unknown key may be of
+   * a later Docker, and only causes a warning.
+   *
+   * @throws CommandFailed with the file's name and what is wrong
+   */
+  public static ObjectNode read(Path file, PrintWriter warnings) {
+    JsonNode json = parse(file);
+    JsonNode one = json.isArray() && json.size() == 1 ? json.path(0) : json;
+    if (!((one.has("Spec") ? one.path("Spec") : one) instanceof ObjectNode spec)) {
+      throw new CommandFailed(file + " has no spec" + EXPECTED);
+    }
+    if (spec.isEmpty()) {
+      throw new CommandFailed(file + " is empty" + EXPECTED);
+    }
+    List<String> mistyped = new ArrayList<>();
+    for (UnknownKey key : UnknownKey.inService(spec)) {
+      String words = "unknown key " + printable(key.path());
+      if (key.meant() == null) {
+        warnings.println("skep: warning: " + file + ": " + words + " is ignored");
+      } else {
+        mistyped.add(words + " (expected: " + key.meant() + ")");
+      }
+    }
+    warnings.flush();
+    if (!mistyped.isEmpty()) {
+      throw new CommandFailed(file + ": " + String.join("; ", mistyped));
+    }
+    return spec;
+  }
+
+  private static JsonNode parse(Path file) {
+    try {
+      String text = TextFile.read(file);
+      return ApiClient.JSON
+          .reader()
+          .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+          .readTree(text.isBlank() ? "{}" : text);
+    } catch (JsonProcessingException e) {
+      JsonLocation place = e.getLocation();
+      // Jackson goes on with advice about its own settings.
+      String reason = e.getOriginalMessage().split(" \\((start marker|bound as|not recognized)")[0];
+      throw new CommandFailed(
+          file
+              + (place == null ? "" : ": line " + place.getLineNr())
+              + ": "
+              + printable(reason)
+              + EXPECTED);
+    } catch (IOException e) {
+      throw new CommandFailed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static String printable(String text) {
+    return text.replaceAll("\\p{C}", "?");
+  }
+}

@@ -1,0 +1,5 @@
+/** The connection to the daemon, and the arguments that many commands share. */
+@NullMarked
+package io.skep.cli.client;
+
+import org.jspecify.annotations.NullMarked;

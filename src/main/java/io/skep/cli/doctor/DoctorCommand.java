@@ -1,0 +1,104 @@
+package io.skep.cli.doctor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Table;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code skep doctor}. */
+@Command(
+    name = "doctor",
+    description = {
+      "Check engine, kernel, ports, clocks, disks, certificates, quorum and versions.",
+      "Each finding says how to fix it. The exit code is 1 if a check reports an error."
+    })
+public final class DoctorCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--bundle",
+      paramLabel = "FILE",
+      description = "also write a support bundle, a zip file that contains no secrets")
+  @Nullable Path bundle;
+
+  @Override
+  public Integer call() {
+    try (ApiClient api = options.connect()) {
+      ObjectNode report = examine(api);
+      options.print(
+          spec, report, Table.of(report.path("checks"), "check", "status", "detail")::print);
+      if (bundle != null) {
+        SupportBundle.write(bundle, api, report);
+      }
+      return report.path("checks").findValuesAsText("status").contains("error") ? 1 : 0;
+    }
+  }
+
+  private static ObjectNode examine(ApiClient api) {
+    ObjectNode report = ApiClient.JSON.createObjectNode();
+    try {
+      report.setAll((ObjectNode) api.get("/skep/v1/doctor"));
+    } catch (CommandFailed e) {
+      add(
+          report,
+          "daemon",
+          "error",
+          e.getMessage()
+              + switch (e.status()) {
+                case 0 ->
+                    " See \"systemctl status skep\" and \"skep config check\"; users need the group skep.";
+                case 404 ->
+                    ": this is a Docker Engine or an older Skep. Check --host and DOCKER_HOST.";
+                default -> "";
+              });
+    }
+    if (report.path("manager").asBoolean()) {
+      examineNetwork(api, report);
+    }
+    return report;
+  }
+
+  private static void examineNetwork(ApiClient api, ObjectNode report) {
+    try {
+      JsonNode found = api.get("/skep/v1/networks/check");
+      found.path("faults").forEach(each -> add(report, "network", "error", words(each)));
+      found.path("unchecked").forEach(each -> add(report, "network", "warning", words(each)));
+      if (found.path("faults").isEmpty() && found.path("unchecked").isEmpty()) {
+        add(report, "network", "ok", "containers on all nodes reach each other");
+      }
+      found.path("oldLayout").forEach(each -> add(report, "layout", "warning", words(each)));
+    } catch (CommandFailed e) {
+      add(report, "network", "warning", "not checked: " + e.getMessage());
+    }
+  }
+
+  private static String words(JsonNode finding) {
+    return "%s%s: %s: %s"
+        .formatted(
+            finding.path("from").asText(),
+            finding.has("to") ? " to " + finding.path("to").asText() : "",
+            finding.path("problem").asText(),
+            finding.path("remedy").asText());
+  }
+
+  private static void add(ObjectNode report, String check, String status, String detail) {
+    report
+        .withArray("checks")
+        .addObject()
+        .put("check", check)
+        .put("status", status)
+        .put("detail", detail);
+  }
+}

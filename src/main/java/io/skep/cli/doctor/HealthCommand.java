@@ -1,0 +1,46 @@
+package io.skep.cli.doctor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code skep health}: shows whether this node works; the exit code is 1 if it does not. */
+@Command(
+    name = "health",
+    description = {
+      "Check the components that this node needs, and show how to fix unhealthy ones.",
+      "The exit code is 1 if a component is unhealthy."
+    })
+public final class HealthCommand implements Callable<Integer> {
+  private static final String OK = "ok";
+
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    try (ApiClient apiClient =
+        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      JsonNode health = apiClient.get("/skep/v1/health", "parts");
+      PrintWriter out = spec.commandLine().getOut();
+      if (apiClientOptions.json) {
+        out.println(health.toPrettyString());
+      } else {
+        health
+            .path("parts")
+            .properties()
+            .forEach(part -> out.printf("%-12s %s%n", part.getKey(), part.getValue().asText()));
+        health.path("warnings").forEach(each -> out.printf("%-12s %s%n", "warning", each.asText()));
+      }
+      out.flush();
+      return health.path("status").asText().equals(OK) ? 0 : 1;
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Services as a file for {@code docker stack deploy}. Networks, volumes, secrets and configs keep
+ * their names.
+ */
+public final class ComposeFile implements ComposeService.Declarations {
+  private final SwarmObjects swarm;
+  private final String stack;
+  private final @Nullable Path file;
+  private final ObjectNode document = ApiClient.JSON.createObjectNode().put("version", "3.9");
+  private final Map<Path, byte[]> configs = new TreeMap<>();
+  private final Set<String> notes = new TreeSet<>();
+
+  /**
+   * Translates the services of a stack.
+   *
+   * @param stack empty for all services
+   * @param file where it will be saved, with the content of configs beside it; null if it is only
+   *     printed
+   */
+  public ComposeFile(SwarmObjects swarm, String stack, @Nullable Path file) {
+    this.swarm = swarm;
+    this.stack = stack;
+    this.file = file;
+    ObjectNode services = document.putObject("services");
+    swarm
+        .services()
+        .forEach(
+            (name, service) -> {
+              if (isOwn(service.path("Spec"))) {
+                ComposeService translated = new ComposeService(service.path("Spec"), this);
+                String key =
+                    name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
+                // Docker's client adds this alias.
+                translated
+                    .json()
+                    .path("networks")
+                    .forEach(
+                        network ->
+                            network
+                                .withArrayProperty("aliases")
+                                .removeIf(alias -> alias.asText().equals(key)));
+                services.set(key, translated.json());
+                if (translated.needsNewFormat()) {
+                  document.put("version", "3.13"); // Only then, as older clients refuse it.
+                }
+                translated
+                    .lost()
+                    .forEach(
+                        field ->
+                            notes.add("service " + name + ": a Compose file cannot have " + field));
+              }
+            });
+    if (services.isEmpty()) {
+      throw new CommandFailed(
+          stack.isEmpty() ? "the swarm has no services" : "nothing found in stack: " + stack);
+    }
+  }
+
+  /** What the user has to do by hand. */
+  public Set<String> notes() {
+    return notes;
+  }
+
+  public JsonNode json() {
+    return escaped(document.deepCopy());
+  }
+
+  public String yaml() throws IOException {
+    return new YAMLMapper().writeValueAsString(json());
+  }
+
+  /**
+   * Writes the file and the configs. Only the owner may read new ones, as variables may be secret.
+   */
+  public void save() throws IOException {
+    Map<Path, byte[]> all = new TreeMap<>(configs);
+    all.put(Objects.requireNonNull(file), yaml().getBytes(StandardCharsets.UTF_8));
+    for (Map.Entry<Path, byte[]> each : all.entrySet()) {
+      if (Files.notExists(each.getKey())) {
+        Files.createFile(
+            each.getKey(),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      }
+      Files.write(each.getKey(), each.getValue());
+    }
+  }
+
+  /** Keeps Docker's client from taking dollar signs for variables. */
+  private static JsonNode escaped(JsonNode value) {
+    if (value instanceof ObjectNode object) {
+      object.properties().forEach(each -> each.setValue(escaped(each.getValue())));
+    } else if (value instanceof ArrayNode array) {
+      for (int i = 0; i < array.size(); i++) {
+        array.set(i, escaped(array.path(i)));
+      }
+    }
+    return value.isTextual() ? TextNode.valueOf(value.asText().replace("$", "$$")) : value;
+  }
+
+  private boolean isOwn(JsonNode spec) {
+    return stack.isEmpty() || spec.path("Labels").path(SwarmObjects.STACK).asText().equals(stack);
+  }
+
+  private ObjectNode declare(String kind, String name) {
+    return document.withObjectProperty(kind + "s").putObject(key(name)).put("name", name);
+  }
+
+  /** The name of a volume may be a template. */
+  private static String key(String name) {
+    return name.replaceAll("[^a-zA-Z0-9._-]", "_");
+  }
+
+  private String external(String kind, String name) {
+    declare(kind, name).put("external", true);
+    notes.add(kind + " " + name + " must exist before the file is deployed");
+    return key(name);
+  }
+
+  @Override
+  public String network(JsonNode attachment) {
+    String name = swarm.networkName(attachment);
+    JsonNode network = swarm.networks().get(name);
+    if (network == null || !isOwn(network) || !network.path("Driver").asText().equals("overlay")) {
+      return external("network", name);
+    }
+    ComposeNetwork.translate(network, declare("network", name))
+        .forEach(field -> notes.add("network " + name + ": a Compose file cannot have " + field));
+    return key(name);
+  }
+
+  @Override
+  public String volume(JsonNode mount) {
+    String name = mount.path("Source").asText();
+    ComposeService.move(
+        mount.path("VolumeOptions"),
+        document.withObjectProperty("volumes").withObjectProperty(key(name)).put("name", name),
+        "Labels=labels",
+        "DriverConfig/Name=driver",
+        "DriverConfig/Options=driver_opts");
+    return key(name);
+  }
+
+  @Override
+  public String secret(String name) {
+    return external("secret", name);
+  }
+
+  @Override
+  public String config(String name) {
+    JsonNode config = swarm.configs().get(name);
+    if (file == null || config == null) {
+      return external("config", name);
+    }
+    String beside = file.getFileName() + "." + key(name);
+    configs.put(
+        file.resolveSibling(beside), Base64.getDecoder().decode(config.at("/Spec/Data").asText()));
+    ComposeService.move(
+        config.path("Spec").deepCopy(),
+        declare("config", name).put("file", "./" + beside),
+        "Labels=labels",
+        "Templating/Name=template_driver");
+    return key(name);
+  }
+}

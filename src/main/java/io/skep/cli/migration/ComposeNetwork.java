@@ -1,0 +1,79 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.IpBlock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Translates an overlay network to the Compose format, as far as {@code docker stack} reads it. */
+final class ComposeNetwork {
+  /** Such subnets were chosen by the swarm, and the next one may use them otherwise. */
+  private static final Pattern OF_DEFAULT_POOL = Pattern.compile("10\\.0\\.\\d+\\.0/24");
+
+  /** An option that the managers set themselves. */
+  private static final String SERIAL = "com.docker.network.ipam.serial";
+
+  private ComposeNetwork() {}
+
+  /** Fills in a network's declaration; returns the settings that the format cannot say. */
+  static List<String> translate(JsonNode network, ObjectNode to) {
+    ComposeService.move(
+        network.deepCopy(),
+        to,
+        "Driver=driver",
+        "Options=driver_opts",
+        "Internal=internal",
+        "Attachable=attachable",
+        "Labels=labels");
+    List<String> lost = new ArrayList<>();
+    if (network.path("EnableIPv6").asBoolean()) {
+      lost.add("EnableIPv6 true");
+    }
+    if (!network.path("EnableIPv4").asBoolean(true) && network.path("EnableIPv6").asBoolean()) {
+      lost.add("EnableIPv4 false");
+    }
+    JsonNode ipam = network.path("IPAM");
+    String driver = ipam.path("Driver").asText("");
+    if (!driver.isEmpty() && !driver.equals("default")) {
+      to.withObjectProperty("ipam").put("driver", driver);
+    }
+    ipam.path("Options")
+        .forEachEntry(
+            (key, value) -> {
+              if (!key.equals(SERIAL)) {
+                lost.add("IPAM/Options " + key + "=" + value.asText());
+              }
+            });
+    for (JsonNode pool : ipam.path("Config")) {
+      String subnet = pool.path("Subnet").asText("");
+      if (!subnet.isEmpty()) {
+        List<String> chosen = chosen(pool, subnet);
+        lost.addAll(chosen);
+        if (!chosen.isEmpty() || !OF_DEFAULT_POOL.matcher(subnet).matches()) {
+          to.withArray("/ipam/config").addObject().put("subnet", subnet);
+        }
+      }
+    }
+    return lost;
+  }
+
+  /** The settings of a pool that do not follow from its subnet. */
+  private static List<String> chosen(JsonNode pool, String subnet) {
+    List<String> settings = new ArrayList<>();
+    String gateway = pool.path("Gateway").asText("").replaceFirst("/.*", "");
+    if (!gateway.isEmpty()
+        && !gateway.equals(IpBlock.text(IpBlock.plus(IpBlock.first(subnet), 1)))) {
+      settings.add("Gateway " + gateway);
+    }
+    String range = pool.path("IPRange").asText("");
+    if (!range.isEmpty()) {
+      settings.add("IPRange " + range);
+    }
+    pool.path("AuxiliaryAddresses")
+        .forEachEntry(
+            (name, address) -> settings.add("AuxiliaryAddresses " + name + "=" + address.asText()));
+    return settings;
+  }
+}

@@ -1,0 +1,307 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.skep.cli.client.ApiClient;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Translates the spec of a service to the Compose format. Each field is taken out of a copy of the
+ * spec, so what is left in the end is what the format cannot say.
+ */
+final class ComposeService {
+  private static final String TASK = "/TaskTemplate";
+  private static final String CONTAINER = TASK + "/ContainerSpec";
+
+  /** Set by Docker or its client when a stack is deployed. */
+  private static final Pattern IMPLIED =
+      Pattern.compile(
+          "/Name|/TaskTemplate/(ForceUpdate|Runtime|Placement/Platforms.*)|.*/(Secret|Config)ID");
+
+  private final ObjectNode rest;
+  private final ObjectNode service = ApiClient.JSON.createObjectNode();
+
+  /** Declares the objects that a service uses, and returns their keys in the file. */
+  interface Declarations {
+    String network(JsonNode attachment);
+
+    /** Takes the options that it uses out of the mount. */
+    String volume(JsonNode mount);
+
+    String secret(String name);
+
+    String config(String name);
+  }
+
+  ComposeService(JsonNode spec, Declarations declared) {
+    this.rest = spec.deepCopy();
+    container(rest.at(CONTAINER));
+    references(rest.at(CONTAINER), declared);
+    deploy(service.withObjectProperty("deploy"));
+    move(rest.at(TASK + "/LogDriver"), service, "Name=logging/driver", "Options=logging/options");
+    for (JsonNode port : rest.at("/EndpointSpec/Ports")) {
+      move(
+          port,
+          service.withArrayProperty("ports").addObject(),
+          "TargetPort=target",
+          "PublishedPort=published",
+          "Protocol=protocol",
+          "PublishMode=mode");
+    }
+  }
+
+  ObjectNode json() {
+    return service;
+  }
+
+  /** Whether it has fields that format 3.9 lacks, and 3.13 has. */
+  boolean needsNewFormat() {
+    return service.path("healthcheck").has("start_interval")
+        || service.path("networks").valueStream().anyMatch(each -> each.has("driver_opts"));
+  }
+
+  /** The paths of the fields that were not translated. */
+  List<String> lost() {
+    return lost("", rest).toList();
+  }
+
+  private static Stream<String> lost(String path, JsonNode value) {
+    if (value.isContainerNode()) {
+      return value.isArray()
+          ? value.valueStream().flatMap(each -> lost(path, each)).distinct()
+          : value
+              .propertyStream()
+              .flatMap(each -> lost(path + "/" + each.getKey(), each.getValue()));
+    }
+    return Set.of("", "null", "false", "0", "default").contains(value.asText())
+            || IMPLIED.matcher(path).matches()
+        ? Stream.empty()
+        : Stream.of(path.substring(1));
+  }
+
+  private void container(JsonNode from) {
+    if (from.at("/Healthcheck/StartInterval").asLong() == 0) {
+      take(from, "Healthcheck/StartInterval"); // The default is not worth a newer format.
+    }
+    // Not OomScoreAdj: Docker's client (28.2) accepts oom_score_adj, but drops it.
+    move(
+        from,
+        service,
+        "Image=image",
+        "Command=entrypoint",
+        "Args=command",
+        "Env=environment",
+        "Labels=labels",
+        "Hostname=hostname",
+        "Dir=working_dir",
+        "User=user",
+        "Init=init",
+        "StopSignal=stop_signal",
+        "TTY=tty",
+        "OpenStdin=stdin_open",
+        "ReadOnly=read_only",
+        "Sysctls=sysctls",
+        "CapabilityAdd=cap_add",
+        "CapabilityDrop=cap_drop",
+        "DNSConfig/Nameservers=dns",
+        "DNSConfig/Search=dns_search",
+        "Healthcheck/Test=healthcheck/test",
+        "Healthcheck/Retries=healthcheck/retries");
+    move(
+        from,
+        service,
+        ComposeService::duration,
+        "StopGracePeriod=stop_grace_period",
+        "Healthcheck/Interval=healthcheck/interval",
+        "Healthcheck/Timeout=healthcheck/timeout",
+        "Healthcheck/StartPeriod=healthcheck/start_period",
+        "Healthcheck/StartInterval=healthcheck/start_interval");
+    for (JsonNode line : take(from, "Hosts")) {
+      String[] words = line.asText().split("\\s+");
+      Stream.of(words)
+          .skip(1)
+          .forEach(name -> service.withArrayProperty("extra_hosts").add(name + ":" + words[0]));
+    }
+    for (JsonNode limit : take(from, "Ulimits")) {
+      move(
+          limit,
+          service.withObjectProperty("ulimits").putObject(limit.path("Name").asText()),
+          "Soft=soft",
+          "Hard=hard");
+    }
+  }
+
+  private void references(JsonNode container, Declarations declared) {
+    for (JsonNode attachment : SwarmObjects.attachments(rest)) {
+      move(
+          attachment,
+          service.withObjectProperty("networks").putObject(declared.network(attachment)),
+          "Aliases=aliases",
+          "DriverOpts=driver_opts");
+      take(attachment, "Target");
+    }
+    for (JsonNode mount : container.path("Mounts")) {
+      ObjectNode to = service.withArrayProperty("volumes").addObject();
+      if (mount.path("Type").asText().equals("volume") && mount.has("Source")) {
+        ((ObjectNode) mount).put("Source", declared.volume(mount));
+      }
+      move(
+          mount,
+          to,
+          "Type=type",
+          "Source=source",
+          "Target=target",
+          "ReadOnly=read_only",
+          "Consistency=consistency",
+          "BindOptions/Propagation=bind/propagation",
+          "VolumeOptions/NoCopy=volume/nocopy",
+          "TmpfsOptions/SizeBytes=tmpfs/size");
+    }
+    container
+        .path("Secrets")
+        .forEach(each -> file(each, "secrets", declared.secret(take(each, "SecretName").asText())));
+    container
+        .path("Configs")
+        .valueStream()
+        .filter(each -> each.has("File"))
+        .forEach(each -> file(each, "configs", declared.config(take(each, "ConfigName").asText())));
+  }
+
+  private void file(JsonNode reference, String kind, String source) {
+    move(
+        reference.path("File"),
+        service.withArrayProperty(kind).addObject().put("source", source),
+        "Name=target",
+        "UID=uid",
+        "GID=gid",
+        "Mode=mode");
+  }
+
+  private void deploy(ObjectNode to) {
+    rest.path("Mode")
+        .forEachEntry(
+            (mode, options) ->
+                to.put("mode", mode.replace("Job", "-job").toLowerCase(Locale.ROOT)));
+    JsonNode job = rest.at("/Mode/ReplicatedJob");
+    if (job.path("MaxConcurrent").equals(job.path("TotalCompletions"))) {
+      take(job, "MaxConcurrent");
+    }
+    move(
+        rest,
+        to,
+        "Mode/Replicated/Replicas=replicas",
+        "Mode/ReplicatedJob/TotalCompletions=replicas",
+        "Labels=labels",
+        "EndpointSpec/Mode=endpoint_mode");
+    for (String kind : List.of("Update", "Rollback")) {
+      JsonNode from = rest.path(kind + "Config");
+      if (!from.isEmpty()) {
+        ObjectNode config = to.putObject(kind.toLowerCase(Locale.ROOT) + "_config");
+        move(
+            from,
+            config,
+            "Parallelism=parallelism",
+            "FailureAction=failure_action",
+            "MaxFailureRatio=max_failure_ratio",
+            "Order=order");
+        move(from, config, ComposeService::duration, "Delay=delay", "Monitor=monitor");
+      }
+    }
+    JsonNode restart = rest.at(TASK + "/RestartPolicy");
+    move(
+        restart,
+        to,
+        "Condition=restart_policy/condition",
+        "MaxAttempts=restart_policy/max_attempts");
+    move(
+        restart,
+        to,
+        ComposeService::duration,
+        "Delay=restart_policy/delay",
+        "Window=restart_policy/window");
+    JsonNode placement = rest.at(TASK + "/Placement");
+    move(
+        placement,
+        to,
+        "Constraints=placement/constraints",
+        "MaxReplicas=placement/max_replicas_per_node");
+    placement
+        .path("Preferences")
+        .forEach(
+            each ->
+                move(
+                    each,
+                    to.withArray("/placement/preferences").addObject(),
+                    "Spread/SpreadDescriptor=spread"));
+    resources(rest.at(TASK + "/Resources"), to);
+  }
+
+  private static void resources(JsonNode from, ObjectNode to) {
+    move(
+        from,
+        to,
+        nanos ->
+            TextNode.valueOf(
+                BigDecimal.valueOf(nanos.asLong(), 9).stripTrailingZeros().toPlainString()),
+        "Limits/NanoCPUs=resources/limits/cpus",
+        "Reservations/NanoCPUs=resources/reservations/cpus");
+    move(
+        from,
+        to,
+        bytes -> TextNode.valueOf(bytes.asText()),
+        "Limits/MemoryBytes=resources/limits/memory",
+        "Reservations/MemoryBytes=resources/reservations/memory");
+    move(from, to, "Limits/Pids=resources/limits/pids");
+    for (JsonNode each : from.findValues("DiscreteResourceSpec")) {
+      move(
+          each,
+          to.withArray("/resources/reservations/generic_resources")
+              .addObject()
+              .putObject("discrete_resource_spec"),
+          "Kind=kind",
+          "Value=value");
+    }
+  }
+
+  private static JsonNode duration(JsonNode nanos) {
+    return TextNode.valueOf(
+        BigDecimal.valueOf(nanos.asLong(), 9).stripTrailingZeros().toPlainString() + "s");
+  }
+
+  /** Moves the fields that are set; each is given as {@code path/in/source=path/in/target}. */
+  static void move(JsonNode from, ObjectNode to, String... fields) {
+    move(from, to, UnaryOperator.identity(), fields);
+  }
+
+  private static void move(
+      JsonNode from, ObjectNode to, UnaryOperator<JsonNode> convert, String... fields) {
+    for (String field : fields) {
+      String[] paths = field.split("=");
+      JsonNode value = take(from, paths[0]);
+      if (value instanceof ObjectNode map) {
+        map.remove(List.of(SwarmObjects.STACK, "com.docker.stack.image", SwarmObjects.VXLAN_IDS));
+      }
+      if (value.isContainerNode() ? !value.isEmpty() : !value.asText("").isEmpty()) {
+        JsonPointer place = JsonPointer.compile("/" + paths[1]);
+        to.withObject(place.head()).set(place.last().getMatchingProperty(), convert.apply(value));
+      }
+    }
+  }
+
+  private static JsonNode take(JsonNode from, String path) {
+    JsonPointer place = JsonPointer.compile("/" + path);
+    JsonNode value = from.at(place);
+    if (from.at(place.head()) instanceof ObjectNode parent) {
+      parent.remove(place.last().getMatchingProperty());
+    }
+    return value;
+  }
+}

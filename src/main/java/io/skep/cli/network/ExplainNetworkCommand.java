@@ -1,0 +1,60 @@
+package io.skep.cli.network;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.Paths;
+import io.skep.cli.output.Table;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep explain network}: shows who uses the addresses of a network. */
+@Command(
+    name = "network",
+    description = "Show the free addresses of a network and what uses the others.")
+public final class ExplainNetworkCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Parameters(paramLabel = "NETWORK", description = "the network's name or an ID prefix")
+  String network = "";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    try (ApiClient apiClient =
+        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      JsonNode answer = apiClient.get("/skep/v1/networks/" + Paths.part(network) + "/explain");
+      PrintWriter out = spec.commandLine().getOut();
+      if (apiClientOptions.json) {
+        out.println(answer.toPrettyString());
+      } else {
+        print(out, answer);
+      }
+      out.flush();
+      return 0;
+    }
+  }
+
+  private static void print(PrintWriter out, JsonNode answer) {
+    for (JsonNode subnet : answer.path("subnets")) {
+      out.printf(
+          "%s: %s, gateway %s, %d addresses free%n",
+          answer.path("name").asText(),
+          subnet.path("subnet").asText(),
+          subnet.path("gateway").asText(),
+          subnet.path("free").asLong());
+    }
+    answer.path("warnings").forEach(warning -> out.println("Warning: " + warning.asText()));
+    Table table = new Table("ADDRESS", "USED BY");
+    for (JsonNode user : answer.path("users")) {
+      table.add(user.path("address").asText(), user.path("user").asText());
+    }
+    table.print(out);
+  }
+}

@@ -1,0 +1,5 @@
+/** Commands that check and explain networks. */
+@NullMarked
+package io.skep.cli.network;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,21 @@
+package io.skep.cli.output;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/** Formats an event of the log as one line, with column widths that fit most values. */
+public final class EventLine {
+  private EventLine() {}
+
+  /** Returns {@code INDEX TIME PRINCIPAL OBJECT CHANGE}. */
+  public static String of(JsonNode event) {
+    JsonNode told = event.path("told");
+    return String.format(
+            "%7s  %s  %-16s  %-28s  %s",
+            event.path("index").asText(),
+            Moment.whole(event.path("time").asText()),
+            told.path("by").asText(),
+            told.path("subject").asText(),
+            told.path("what").asText())
+        .stripTrailing();
+  }
+}

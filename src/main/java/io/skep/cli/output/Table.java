@@ -1,0 +1,54 @@
+package io.skep.cli.output;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Formats rows as columns that are as wide as their longest value. */
+public final class Table {
+  private static final String GAP = "  ";
+
+  private final List<List<String>> rows = new ArrayList<>();
+
+  public Table(String... titles) {
+    rows.add(List.of(titles));
+  }
+
+  /** Returns a table with these fields of each object. */
+  public static Table of(JsonNode objects, String... fields) {
+    Table table =
+        new Table(
+            Stream.of(fields).map(field -> field.toUpperCase(Locale.ROOT)).toArray(String[]::new));
+    objects.forEach(
+        each ->
+            table.add(
+                Stream.of(fields)
+                    .map(field -> each.path(field).asText(""))
+                    .toArray(String[]::new)));
+    return table;
+  }
+
+  public void add(String... cells) {
+    rows.add(List.of(cells));
+  }
+
+  public void print(PrintWriter out) {
+    int columns = rows.getFirst().size();
+    int[] widths = new int[columns];
+    for (List<String> row : rows) {
+      for (int i = 0; i < columns; i++) {
+        widths[i] = Math.max(widths[i], row.get(i).length());
+      }
+    }
+    for (List<String> row : rows) {
+      StringBuilder line = new StringBuilder();
+      for (int i = 0; i < columns; i++) {
+        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length()).append(GAP);
+      }
+      out.println(line.toString().stripTrailing());
+    }
+  }
+}

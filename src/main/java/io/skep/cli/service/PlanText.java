@@ -1,0 +1,73 @@
+package io.skep.cli.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
+
+/** Formats a plan for people. */
+final class PlanText {
+  private static final String ROW = "%10s  %-6s %-6s %s%n";
+
+  private PlanText() {}
+
+  static void print(PrintWriter out, JsonNode plan) {
+    String name = plan.at("/service/name").asText();
+    out.println(
+        plan.has("told")
+            ? "%s: %s (revision %s to %s)"
+                .formatted(
+                    name,
+                    plan.path("told").asText(),
+                    plan.at("/revision/from").asText(),
+                    plan.at("/revision/to").asText())
+            : name + ": a new service");
+    long kept = effects(out, plan);
+    out.printf(
+        "%d tasks stay; %s after %ss, if %s%n",
+        kept,
+        plan.path("whole").asBoolean()
+            ? plan.path("updateStatus").asText("settled")
+            : "not settled",
+        plan.path("seconds").asText(),
+        plan.path("assumes").asText());
+    out.println("nothing was changed");
+  }
+
+  static void printDrain(PrintWriter out, JsonNode plan) {
+    if (plan.path("services").isEmpty()) {
+      out.println(plan.path("name").asText() + " has no tasks");
+    }
+    for (JsonNode service : plan.path("services")) {
+      out.println(service.at("/service/name").asText() + ":");
+      effects(out, service);
+    }
+    out.println("nothing was changed");
+  }
+
+  /** Prints what happens to the tasks of a service, and returns how many stay. */
+  private static int effects(PrintWriter out, JsonNode plan) {
+    if (!plan.path("moves").isEmpty()) {
+      out.printf(ROW, "AFTER", "DO", "SLOT", "NODE");
+    }
+    for (JsonNode move : plan.path("moves")) {
+      out.printf(
+          ROW,
+          move.path("after").asText() + "s",
+          move.path("action").asText(),
+          move.path("slot").asText(),
+          move.path("name").asText("-"));
+    }
+    for (JsonNode move : plan.path("moves")) {
+      if (move.has("warning")) {
+        out.printf("slot %s %s%n", move.path("slot"), move.path("warning").asText());
+      }
+    }
+    int kept = 0;
+    for (JsonNode task : plan.path("tasks")) {
+      if (task.path("action").asText().equals("wait")) {
+        out.printf("slot %s waits: %s%n", task.path("slot"), task.path("error").asText());
+      }
+      kept += task.path("action").asText().equals("keep") ? 1 : 0;
+    }
+    return kept;
+  }
+}

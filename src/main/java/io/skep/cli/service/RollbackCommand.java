@@ -1,0 +1,65 @@
+package io.skep.cli.service;
+
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Paths;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep rollback}: returns a service to any of its revisions. */
+@Command(
+    name = "rollback",
+    description = "Roll a service back to any earlier revision; 'skep revisions' lists them.")
+public final class RollbackCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Parameters(paramLabel = "SERVICE", description = "the service's name or ID")
+  String service = "";
+
+  @Option(
+      names = "--revision",
+      paramLabel = "N",
+      description = "the revision to go back to (default: the one before the current)")
+  @Nullable Long revision;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    try (ApiClient apiClient =
+        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      String path = "/skep/v1/services/" + Paths.part(service);
+      long target = revision == null ? newest(apiClient, path) - 1 : revision;
+      try (Response done =
+          apiClient.send(Request.Method.POST, path + "/rollback?revision=" + target, "")) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(
+            apiClientOptions.json
+                ? ApiClient.JSON.createObjectNode().put("service", service).put("revision", target)
+                : service + ": rolling back to revision " + target);
+        out.flush();
+        return done.getStatusCode() < 300 ? 0 : 1;
+      }
+    }
+  }
+
+  private static long newest(ApiClient apiClient, String path) {
+    AtomicLong newest = new AtomicLong();
+    apiClient.forEach(path + "/revisions", revision -> newest.incrementAndGet());
+    if (newest.get() < 2) {
+      throw new CommandFailed("the service has no earlier revision");
+    }
+    return newest.get();
+  }
+}

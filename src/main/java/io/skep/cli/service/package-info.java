@@ -1,0 +1,5 @@
+/** Commands that plan, explain, move and roll back services. */
+@NullMarked
+package io.skep.cli.service;
+
+import org.jspecify.annotations.NullMarked;

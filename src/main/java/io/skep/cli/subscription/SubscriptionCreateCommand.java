@@ -1,0 +1,150 @@
+package io.skep.cli.subscription;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Lifetime;
+import io.skep.text.TextFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep subscription create}. */
+@Command(
+    name = "create",
+    description = {
+      "Create a subscription.",
+      "With --webhook, the secret that signs the events is printed. It cannot be shown again."
+    })
+final class SubscriptionCreateCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Parameters(
+      paramLabel = "NAME",
+      description =
+          "the name of the subscription: 1 to 64 letters, digits, underscores, dots or hyphens")
+  String name = "";
+
+  @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")
+  @Nullable String service;
+
+  @Option(
+      names = "--principal",
+      paramLabel = "WHO",
+      description = "only the events of this user, node or component of Skep")
+  @Nullable String principal;
+
+  @Option(
+      names = "--type",
+      paramLabel = "TYPE",
+      description =
+          "only this kind of object (node) or type of event (service-created); may be repeated")
+  List<String> types = List.of();
+
+  @Option(
+      names = "--commands",
+      description = "only the commands of users, without their consequences")
+  boolean commands;
+
+  @Option(
+      names = "--after",
+      paramLabel = "INDEX",
+      description = "begin after this event; 0 for the whole log (default: new events only)")
+  @Nullable Long after;
+
+  @Option(names = "--webhook", paramLabel = "URL", description = "send the events to this URL")
+  @Nullable String webhook;
+
+  @Option(
+      names = "--retry",
+      paramLabel = "TIME",
+      description = "how long a failed delivery is retried (default: 1h)")
+  @Nullable String retry;
+
+  @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      description =
+          "a file with the signing secret: whsec_ followed by base64 (default: a new secret)")
+  @Nullable Path secret;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    try (ApiClient apiClient =
+            ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv());
+        Response made =
+            apiClient.send(Request.Method.POST, SubscriptionCommand.PATH, body().toString())) {
+      JsonNode subscription = ApiClient.JSON.readTree(made.getBody());
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(
+          apiClientOptions.json
+              ? subscription.toPrettyString()
+              : subscription.path("secret").asText(name));
+      out.flush();
+      return 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private ObjectNode body() {
+    ObjectNode body = ApiClient.JSON.createObjectNode().put("name", name);
+    put(body, "service", service);
+    put(body, "principal", principal);
+    if (!types.isEmpty()) {
+      types.forEach(body.putArray("types")::add);
+    }
+    if (commands) {
+      body.put("commands", true);
+    }
+    if (after != null) {
+      body.put("after", after);
+    }
+    if (webhook == null) {
+      if (retry != null || secret != null) {
+        throw new CommandFailed("--retry and --secret-file need --webhook");
+      }
+      return body;
+    }
+    ObjectNode target = body.putObject("webhook").put("url", webhook);
+    if (retry != null) {
+      target.put("retrySeconds", Lifetime.of("retry", retry).toSeconds());
+    }
+    put(target, "secret", secret == null ? null : read(secret));
+    return body;
+  }
+
+  private static void put(ObjectNode json, String field, @Nullable String value) {
+    if (value != null) {
+      json.put(field, value);
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      String secret = TextFile.trimmed(TextFile.read(file));
+      if (secret.isEmpty()) {
+        throw new CommandFailed("secret-file: " + file + " is empty (expected: whsec_...)");
+      }
+      return secret;
+    } catch (IOException e) {
+      throw new CommandFailed("secret-file: " + e.getMessage());
+    }
+  }
+}

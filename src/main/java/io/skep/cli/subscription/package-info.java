@@ -1,0 +1,5 @@
+/** Commands for subscriptions to events. */
+@NullMarked
+package io.skep.cli.subscription;
+
+import org.jspecify.annotations.NullMarked;

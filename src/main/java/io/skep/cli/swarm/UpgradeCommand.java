@@ -1,0 +1,74 @@
+package io.skep.cli.swarm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Table;
+import io.skep.model.Release;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep upgrade}. */
+@Command(name = "upgrade", description = "Show the versions of all nodes, or finish an upgrade.")
+public final class UpgradeCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "status|finish",
+      description =
+          "status (the default) shows the versions; finish turns new features on, after"
+              + " which no node can be downgraded")
+  String step = "status";
+
+  @Override
+  public Integer call() {
+    try (ApiClient api = options.connect()) {
+      JsonNode status =
+          switch (step) {
+            case "status" -> api.get("/skep/v1/upgrade");
+            case "finish" -> api.call(Request.Method.POST, "/skep/v1/upgrade/finish", "");
+            default ->
+                throw new CommandFailed("upgrade: " + step + " (expected: status or finish)");
+          };
+      options.print(spec, status, out -> print(status, out));
+      return 0;
+    }
+  }
+
+  private static void print(JsonNode status, PrintWriter out) {
+    Table.of(status.path("nodes"), "node", "role", "version", "format").print(out);
+    int format = status.path("format").asInt();
+    out.printf(
+        "The swarm writes format %d. %s%n",
+        format,
+        format < status.path("newest").asInt() ? wayBack(status) : "There is nothing to finish.");
+    status.path("suspended").forEach(each -> out.println(each.asText()));
+  }
+
+  private static String wayBack(JsonNode status) {
+    String oldest = status.path("oldestVersion").asText();
+    JsonNode closedBy = status.path("closedBy");
+    if (oldest.isEmpty()) {
+      return "This manager is too old to tell whether there is a way back: ask an upgraded one.";
+    }
+    return closedBy.isObject()
+        ? ("There is no way back to Skep %s, which does not know event %d (%s). Skep %s can read"
+                + " the swarm until you run 'skep upgrade finish'.")
+            .formatted(
+                Release.FIRST.version(),
+                closedBy.path("index").asLong(),
+                closedBy.path("feature").asText(),
+                oldest)
+        : "Nodes can go back until you run 'skep upgrade finish', as far as Skep " + oldest + ".";
+  }
+}

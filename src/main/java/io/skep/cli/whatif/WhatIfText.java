@@ -1,0 +1,145 @@
+package io.skep.cli.whatif;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.output.Moment;
+import io.skep.cli.output.Table;
+import java.io.PrintWriter;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+
+/** Prints the report of {@code skep what-if}. */
+final class WhatIfText {
+  private static final int GIGA = 30;
+
+  private WhatIfText() {}
+
+  static void print(PrintWriter out, JsonNode report) {
+    out.printf(
+        "From %s to %s: %d events.%n",
+        Moment.whole(report.path("from").asText()),
+        Moment.whole(report.path("to").asText()),
+        report.path("events").asLong());
+    out.printf(
+        "Without changes, the replay places %d of %d tasks as recorded.%n",
+        report.at("/fidelity/same").asLong(), report.at("/fidelity/placements").asLong());
+    out.println();
+    totals(out, report.path("was"), report.path("would"));
+    moved(out, report.path("moved"));
+    waits(out, report.path("waits"));
+    shortages(out, report.path("shortages"));
+    loads(out, report.path("nodes"));
+    if (report.path("omitted").asLong() > 0) {
+      out.printf("%n%d more differences are not shown.%n", report.path("omitted").asLong());
+    }
+  }
+
+  private static void totals(PrintWriter out, JsonNode was, JsonNode would) {
+    Table table = new Table("", "WAS", "WOULD BE");
+    count(table, "nodes at the end", "nodes", was, would);
+    count(table, "tasks placed", "placements", was, would);
+    time(table, "tasks waited for a node", "waited", was, would);
+    count(table, "tasks wait at the end", "waiting", was, would);
+    time(table, "services had too few tasks", "shortage", was, would);
+    table.print(out);
+  }
+
+  private static void count(Table table, String what, String field, JsonNode was, JsonNode would) {
+    table.add(what, was.path(field).asText(), would.path(field).asText());
+  }
+
+  private static void time(Table table, String what, String field, JsonNode was, JsonNode would) {
+    table.add(what, time(was.path(field)), time(would.path(field)));
+  }
+
+  private static void moved(PrintWriter out, JsonNode moved) {
+    Table table = new Table("TASK", "WAS ON", "WOULD BE ON", "FOR");
+    for (JsonNode task : moved) {
+      table.add(
+          task.path("task").asText(),
+          task.path("was").asText(),
+          task.path("would").asText(),
+          time(task.path("seconds")));
+    }
+    print(out, table, moved);
+  }
+
+  private static void waits(PrintWriter out, JsonNode waits) {
+    Table table = new Table("TASK", "WAITED", "WOULD WAIT", "AT THE END", "REASON");
+    for (JsonNode task : waits) {
+      table.add(
+          task.path("task").asText(),
+          time(task.path("was")),
+          time(task.path("would")),
+          task.path("open").asBoolean() ? "waits" : "placed",
+          task.path("reason").asText());
+    }
+    print(out, table, waits);
+  }
+
+  private static void shortages(PrintWriter out, JsonNode shortages) {
+    Table table =
+        new Table("SERVICE", "HAD TOO FEW TASKS FOR", "WOULD HAVE FOR", "MISSING AT MOST");
+    for (JsonNode service : shortages) {
+      table.add(
+          service.path("service").asText(),
+          time(service.path("was")),
+          time(service.path("would")),
+          service.path("missing").asText());
+    }
+    print(out, table, shortages);
+  }
+
+  private static void loads(PrintWriter out, JsonNode nodes) {
+    Table table =
+        new Table("NODE", "CPUS", "RESERVED", "WOULD BE", "MEMORY", "RESERVED", "WOULD BE");
+    for (JsonNode node : nodes) {
+      table.add(
+          node.path("node").asText(),
+          cpus(node.path("nanoCpus")),
+          cpus(node.path("nanoCpusWas")),
+          cpus(node.path("nanoCpusWould")),
+          memory(node.path("memoryBytes")),
+          memory(node.path("memoryBytesWas")),
+          memory(node.path("memoryBytesWould")));
+    }
+    print(out, table, nodes);
+  }
+
+  private static void print(PrintWriter out, Table table, JsonNode rows) {
+    if (!rows.isEmpty()) {
+      out.println();
+      table.print(out);
+    }
+  }
+
+  private static String cpus(JsonNode nanos) {
+    return rounded(BigDecimal.valueOf(nanos.asLong(), 9));
+  }
+
+  private static String memory(JsonNode bytes) {
+    return rounded(
+            BigDecimal.valueOf(bytes.asLong())
+                .divide(BigDecimal.valueOf(1L << GIGA), 2, RoundingMode.HALF_UP))
+        + "g";
+  }
+
+  private static String rounded(BigDecimal number) {
+    BigDecimal rounded = number.setScale(2, RoundingMode.HALF_UP);
+    return rounded.signum() == 0 ? "0" : rounded.stripTrailingZeros().toPlainString();
+  }
+
+  /** Formats seconds with the two largest units, such as {@code 2h 5m}. */
+  static String time(JsonNode seconds) {
+    Duration time = Duration.ofSeconds(Math.round(seconds.asDouble()));
+    if (time.toDays() > 0) {
+      return time.toDays() + "d " + time.toHoursPart() + "h";
+    }
+    if (time.toHours() > 0) {
+      return time.toHours() + "h " + time.toMinutesPart() + "m";
+    }
+    return time.toMinutes() > 0
+        ? time.toMinutes() + "m " + time.toSecondsPart() + "s"
+        : time.toSeconds() + "s";
+  }
+}
