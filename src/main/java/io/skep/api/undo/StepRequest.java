@@ -3,8 +3,8 @@ package io.skep.api.undo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.api.undo.UndoPlan.Action;
-import io.skep.api.undo.UndoPlan.Step;
+import io.skep.audit.undo.UndoPlan.Action;
+import io.skep.audit.undo.UndoPlan.Step;
 import io.skep.model.EntityKind;
 
 /**

@@ -12,6 +12,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.audit.undo.UndoPlan;
 import io.skep.state.LoggedEvent;
 import java.util.ArrayList;
 import java.util.Comparator;

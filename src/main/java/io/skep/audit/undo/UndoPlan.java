@@ -1,4 +1,4 @@
-package io.skep.api.undo;
+package io.skep.audit.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,15 +20,15 @@ import java.util.stream.Stream;
  * @param steps in the order in which they must be done
  * @param conflicts what cannot be taken back, and why
  */
-record UndoPlan(List<Step> steps, List<String> conflicts) {
+public record UndoPlan(List<Step> steps, List<String> conflicts) {
 
-  UndoPlan {
+  public UndoPlan {
     steps = List.copyOf(steps);
     conflicts = List.copyOf(conflicts);
   }
 
   /** What must be done to an object. */
-  enum Action {
+  public enum Action {
     CREATE,
     UPDATE,
     REMOVE
@@ -42,7 +42,7 @@ record UndoPlan(List<Step> steps, List<String> conflicts) {
    * @param version the version that an update must name; 0 for other actions
    * @param changed the changes, for users
    */
-  record Step(
+  public record Step(
       Action action,
       EntityKind kind,
       String id,
@@ -58,7 +58,8 @@ record UndoPlan(List<Step> steps, List<String> conflicts) {
    * @param before returns the view before the event with an index
    * @param now the present view
    */
-  static UndoPlan of(Stream<LoggedEvent> events, LongFunction<SwarmView> before, SwarmView now) {
+  public static UndoPlan of(
+      Stream<LoggedEvent> events, LongFunction<SwarmView> before, SwarmView now) {
     Planner planner = new Planner(new Specs(now));
     events.forEachOrdered(
         event -> {

@@ -1,4 +1,4 @@
-package io.skep.api.undo;
+package io.skep.audit.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
