@@ -77,4 +77,16 @@ public record ServiceSpec(
                 .map(Replicated::replicas)
                 .orElse(1L));
   }
+
+  /** Returns this spec with another image; one without a container stays as it is. */
+  public ServiceSpec withImage(String next) {
+    return taskTemplate == null ? this : withTaskTemplate(taskTemplate.withImage(next));
+  }
+
+  /** Whether its containers may write to a named volume or a path of their hosts. */
+  public boolean writesToStorage() {
+    return taskTemplate != null
+        && taskTemplate.containerSpec() != null
+        && taskTemplate.containerSpec().writesToStorage();
+  }
 }

@@ -90,4 +90,19 @@ public record TaskSpec(
   public String image() {
     return containerSpec == null ? "" : Objects.requireNonNullElse(containerSpec.image(), "");
   }
+
+  /** Returns this spec with another image; one without a container stays as it is. */
+  public TaskSpec withImage(String next) {
+    return new TaskSpec(
+        containerSpec == null ? null : containerSpec.withImage(next),
+        pluginSpec,
+        networkAttachmentSpec,
+        resources,
+        restartPolicy,
+        placement,
+        networks,
+        logDriver,
+        forceUpdate,
+        runtime);
+  }
 }

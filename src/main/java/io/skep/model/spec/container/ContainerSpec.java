@@ -157,4 +157,43 @@ public record ContainerSpec(
         ulimits,
         oomScoreAdj);
   }
+
+  /** Returns this spec with another image. */
+  public ContainerSpec withImage(String next) {
+    return new ContainerSpec(
+        next,
+        labels,
+        command,
+        args,
+        hostname,
+        env,
+        dir,
+        user,
+        groups,
+        privileges,
+        init,
+        stopSignal,
+        tty,
+        openStdin,
+        readOnly,
+        mounts,
+        stopGracePeriod,
+        healthcheck,
+        hosts,
+        dnsConfig,
+        secrets,
+        configs,
+        isolation,
+        sysctls,
+        capabilityAdd,
+        capabilityDrop,
+        ulimits,
+        oomScoreAdj);
+  }
+
+  /** Whether it may write to a named volume or a path of its host; sockets keep no data. */
+  public boolean writesToStorage() {
+    return mounts != null
+        && mounts.stream().anyMatch(mount -> mount.allowsWrites() && !mount.namesSocket());
+  }
 }

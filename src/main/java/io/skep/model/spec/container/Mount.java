@@ -53,4 +53,14 @@ public record Mount(
         tmpfsOptions,
         clusterOptions);
   }
+
+  /** Whether the container may write to a source that outlives it. */
+  public boolean allowsWrites() {
+    return !readOnly && !SpecFaults.isEmpty(source);
+  }
+
+  /** Whether the name of its source is that of a socket. */
+  public boolean namesSocket() {
+    return SpecFaults.orEmpty(source).endsWith(".sock");
+  }
 }
