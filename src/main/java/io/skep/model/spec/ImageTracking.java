@@ -1,0 +1,37 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The label with which a service follows the tag of its image. */
+public final class ImageTracking {
+  /** The label; its value is the time between two checks, such as {@code 1h}. */
+  public static final String LABEL = "io.skep.image.track";
+
+  private ImageTracking() {}
+
+  /** Whether the spec has the label, be it right or wrong. */
+  public static boolean isAsked(ServiceSpec spec) {
+    return spec.label(LABEL).isPresent();
+  }
+
+  /** Returns the time between two checks; empty without the label, or with a {@link #fault}. */
+  public static Optional<Duration> interval(ServiceSpec spec) {
+    return spec.label(LABEL).flatMap(GoDuration::parse);
+  }
+
+  /** Returns the fault of the label. */
+  public static Optional<SpecFault> fault(ServiceSpec spec) {
+    return spec.label(LABEL)
+        .filter(text -> GoDuration.parse(text).isEmpty())
+        .map(
+            text ->
+                SpecFault.unreadable(
+                    LABEL
+                        + ": "
+                        + SpecFaults.quoted(text)
+                        + " (expected: a duration, such as 5m)"));
+  }
+}
