@@ -6,6 +6,7 @@ import io.skep.agent.engine.ContainerRequest;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Healthcheck;
+import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.node.DiscreteResource;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.NamedResource;

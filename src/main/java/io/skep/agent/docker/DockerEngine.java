@@ -22,6 +22,7 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.routes.HostRoutes;
+import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.OverlayNetwork;

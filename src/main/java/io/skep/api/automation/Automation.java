@@ -1,7 +1,6 @@
 package io.skep.api.automation;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.agent.docker.ImageName;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
@@ -21,6 +20,7 @@ import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ImageName;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;

@@ -1,4 +1,4 @@
-package io.skep.agent.docker;
+package io.skep.model.spec.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

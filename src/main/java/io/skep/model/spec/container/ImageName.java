@@ -1,4 +1,4 @@
-package io.skep.agent.docker;
+package io.skep.model.spec.container;
 
 import java.util.regex.Pattern;
 
@@ -20,7 +20,7 @@ public final class ImageName {
   }
 
   /** Whether the name has a tag or a digest. */
-  static boolean isTagged(String name) {
+  public static boolean isTagged(String name) {
     return name.contains("@") || name.indexOf(':', name.lastIndexOf('/') + 1) >= 0;
   }
 
