@@ -49,6 +49,7 @@ final class Concern<K> {
   private final LiveView live;
   private final Commands commands;
   private final Timeline time;
+  private final WallClock clock;
   private final Chance chance;
   private final Laws laws;
   private final Set<K> dirty = new LinkedHashSet<>();
@@ -60,12 +61,14 @@ final class Concern<K> {
       LiveView live,
       Commands commands,
       Timeline time,
+      WallClock clock,
       Chance chance,
       Laws laws) {
     this.planner = planner;
     this.live = live;
     this.commands = commands;
     this.time = time;
+    this.clock = clock;
     this.chance = chance;
     this.laws = laws;
     dirty.addAll(new TreeSet<>(planner.all(live.current())));
@@ -102,11 +105,11 @@ final class Concern<K> {
     dirty.remove(key);
     wakes.remove(key);
     SwarmView view = live.current();
-    Plan plan = planner.plan(view, key, time.instant());
-    laws.plan(view, planner.name(), key, plan, time.instant());
+    Plan plan = planner.plan(view, key, clock.instant());
+    laws.plan(view, planner.name(), key, plan, clock.instant());
     if (plan.orders().isEmpty()) {
       if (plan.wakeAt() != null) {
-        wakes.put(key, plan.wakeAt().plusMillis(1));
+        wakes.put(key, clock.timerFor(plan.wakeAt()).plusMillis(1));
       }
       return;
     }
@@ -126,7 +129,7 @@ final class Concern<K> {
     PlannedCommand plannedCommand = flight.orders.removeFirst();
     Meta meta =
         new Meta(
-            time.instant(), Principal.system(planner.name()), Cause.event(plannedCommand.cause()));
+            clock.instant(), Principal.system(planner.name()), Cause.event(plannedCommand.cause()));
     CommandResult commandResult =
         (switch (plannedCommand) {
               case PlannedCommand.ToTask to -> commands.task(to.id(), to.command(), meta);
@@ -152,7 +155,7 @@ final class Concern<K> {
     return dirty.isEmpty() && inFlight.isEmpty();
   }
 
-  /** Returns when to plan again. */
+  /** Returns when, on the timeline, to plan again. */
   java.util.Optional<Instant> nextWake() {
     return wakes.values().stream().min(Instant::compareTo);
   }

@@ -49,6 +49,7 @@ final class SimulatedLeader {
   private final LiveView live;
   private final Commands commands;
   private final Timeline time;
+  private final WallClock clock;
   private final Chance chance;
   private final List<Concern<?>> concerns;
   private final Scheduler scheduler;
@@ -68,6 +69,7 @@ final class SimulatedLeader {
       LiveView live,
       Commands commands,
       Timeline time,
+      WallClock clock,
       Chance chance,
       IdSource ids,
       long term,
@@ -77,13 +79,14 @@ final class SimulatedLeader {
     this.live = live;
     this.commands = commands;
     this.time = time;
+    this.clock = clock;
     this.chance = chance;
     this.weather = weather;
     this.laws = laws;
     this.unreachable = unreachable;
     this.listener = this::follow;
     this.seen = live.listen(listener);
-    this.scheduler = Scheduler.of(seen, time.instant());
+    this.scheduler = Scheduler.of(seen, clock.instant());
     this.concerns =
         List.of(
             new Concern<>(
@@ -91,12 +94,13 @@ final class SimulatedLeader {
                 live,
                 commands,
                 time,
+                clock,
                 chance,
                 laws),
-            new Concern<>(new TaskReaper(), live, commands, time, chance, laws),
-            new Concern<>(new ConstraintEnforcer(), live, commands, time, chance, laws));
+            new Concern<>(new TaskReaper(), live, commands, time, clock, chance, laws),
+            new Concern<>(new ConstraintEnforcer(), live, commands, time, clock, chance, laws));
     this.dispatcher =
-        new SteppedDispatcher(seen, commands, time, ids, term, () -> time.elapsed().toNanos());
+        new SteppedDispatcher(seen, commands, clock, ids, term, () -> time.elapsed().toNanos());
     time.after(LOOK, this::look);
     poke();
   }
@@ -165,7 +169,9 @@ final class SimulatedLeader {
       return;
     }
     Instant next =
-        Stream.concat(concerns.stream().map(Concern::nextWake), Stream.of(scheduler.wakeAt()))
+        Stream.concat(
+                concerns.stream().map(Concern::nextWake),
+                Stream.of(scheduler.wakeAt().map(clock::timerFor)))
             .flatMap(Optional::stream)
             .min(Instant::compareTo)
             .orElse(null);
@@ -203,11 +209,11 @@ final class SimulatedLeader {
       order.run();
       return true;
     }
-    if (!scheduler.hasWork() && scheduler.wakeAt().orElse(Instant.MAX).isAfter(time.instant())) {
+    if (!scheduler.hasWork() && scheduler.wakeAt().orElse(Instant.MAX).isAfter(clock.instant())) {
       return false;
     }
-    Placements found = scheduler.place(time.instant());
-    laws.placements(live.current(), found, time.instant());
+    Placements found = scheduler.place(clock.instant());
+    laws.placements(live.current(), found, clock.instant());
     found.placed().forEach(placed -> placing.add(() -> assign(placed)));
     found.waiting().forEach(waiting -> placing.add(() -> explain(waiting)));
     return true;
@@ -243,12 +249,12 @@ final class SimulatedLeader {
         .task(
             task,
             command,
-            new Meta(time.instant(), Principal.system("scheduler"), Cause.event(cause)))
+            new Meta(clock.instant(), Principal.system("scheduler"), Cause.event(cause)))
         .toCompletableFuture()
         .join();
   }
 
   private TaskStatus status(TaskState state, String message, @Nullable String error) {
-    return new TaskStatus(time.instant(), state, message, error, null, new PortStatus(null));
+    return new TaskStatus(clock.instant(), state, message, error, null, new PortStatus(null));
   }
 }

@@ -16,6 +16,7 @@ import io.skep.state.SwarmView;
 import io.skep.whatif.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,8 +40,11 @@ final class SimulatedSwarm {
   }
 
   private final Timeline time = new Timeline(VirtualClock.START);
+  private final WallClock clock = new WallClock(time);
   private final LiveView live = new LiveView();
   private final InMemoryCommands log = new InMemoryCommands(live);
+  private final Set<Class<?>> given = new HashSet<>();
+  private final Commands users = CommandTypes.noting(log, given::add);
   private final Chance chance;
   private final IdSource ids;
   private final Trace trace;
@@ -80,7 +84,16 @@ final class SimulatedSwarm {
     trace.word("a leader takes office, term " + term);
     leader =
         new SimulatedLeader(
-            live, commandsOfTerm(term), time, chance, ids, term, laws, weather, this::unreachable);
+            live,
+            commandsOfTerm(term),
+            time,
+            clock,
+            chance,
+            ids,
+            term,
+            laws,
+            weather,
+            this::unreachable);
     nodes.values().forEach(node -> node.follow(leader));
   }
 
@@ -136,7 +149,7 @@ final class SimulatedSwarm {
   /** Adds a host. */
   SimulatedNode join(NodeSpec spec, NodeDescription description) {
     NodeId id = new NodeId(ids.next());
-    log.node(id, new NodeCommand.JoinNode(spec, description, Specs.status(true), null), user());
+    users.node(id, new NodeCommand.JoinNode(spec, description, Specs.status(true), null), user());
     SimulatedNode node = new SimulatedNode(id, description, time, chance, weather);
     node.follow(leader);
     nodes.put(id, node);
@@ -145,7 +158,8 @@ final class SimulatedSwarm {
 
   /** Returns the metadata for a user's command. */
   Meta user() {
-    return new Meta(time.instant(), Principal.user("root", 0), Cause.command(ids.next(), "a test"));
+    return new Meta(
+        clock.instant(), Principal.user("root", 0), Cause.command(ids.next(), "a test"));
   }
 
   void run(Duration duration) {
@@ -158,6 +172,20 @@ final class SimulatedSwarm {
 
   Timeline time() {
     return time;
+  }
+
+  WallClock clock() {
+    return clock;
+  }
+
+  /** Returns the commands for users. */
+  Commands users() {
+    return users;
+  }
+
+  /** Returns the types of the commands that were accepted through {@link #users}. */
+  Set<Class<?>> given() {
+    return given;
   }
 
   Chance chance() {

@@ -1,11 +1,8 @@
 package io.skep.simulation;
 
 import io.skep.entity.CommandResult;
-import io.skep.entity.node.Node;
-import io.skep.entity.node.NodeCommand;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
-import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.Replicated;
@@ -13,14 +10,12 @@ import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.model.spec.UpdateStatus;
-import io.skep.model.spec.node.NodeSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Versioned;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -34,19 +29,21 @@ final class Story {
   private static final Duration PATIENCE = Duration.ofMinutes(30);
   private static final Duration LONGEST_MONITOR = Duration.ofSeconds(10);
   private static final int MOST_SERVICES = 6;
+  private static final int ACTS = 14;
 
   private final SimulatedSwarm swarm;
   private final Chance chance;
   private final RandomSpecs random;
   private final Map<ServiceId, Specs> services = new LinkedHashMap<>();
+  private final Hosts hosts;
   private final boolean dark;
-  private int hosts;
   private int names;
 
   Story(RandomGenerator random, int kept) {
     this.swarm = new SimulatedSwarm(random, kept);
     this.chance = swarm.chance();
     this.random = new RandomSpecs(chance);
+    this.hosts = new Hosts(swarm);
     this.dark = chance.below(4) > 0;
   }
 
@@ -62,12 +59,11 @@ final class Story {
       settle();
       if (epilogue) {
         // An update that waits for room may still monitor a task, and would rightly pause if a
-        // drain
-        // stopped it.
+        // drain stopped it.
         swarm.run(LONGEST_MONITOR);
         // In peace, a change of a node alone has to move its tasks: no service is updated any more.
-        anyNode(node -> update(node.id(), spec -> Specs.node("drain", Map.of())));
-        anyNode(this::relabel);
+        hosts.drain();
+        hosts.relabel();
         settle();
       }
       Replay.check(swarm.log().log(), swarm.view(), chance.below(8) == 0);
@@ -82,11 +78,11 @@ final class Story {
     return swarm.trace().sum();
   }
 
-  /** Returns all events so far. */
   boolean isDark() {
     return dark;
   }
 
+  /** Returns all events so far. */
   List<LoggedEvent> log() {
     return swarm.log().log();
   }
@@ -98,15 +94,10 @@ final class Story {
   private void trouble() {
     int count = chance.below(10) == 0 ? 10 + chance.below(10) : 1 + chance.below(5);
     for (int i = 0; i < count; i++) {
-      join();
+      hosts.join();
     }
     if (dark) {
-      swarm.troubles().deathAtEvent = chance.any(0.0, 0.0, 0.003, 0.03, 0.3, 1.0);
-      swarm.troubles().notStored = chance.any(0.0, 0.0, 0.01, 0.1);
-      swarm.troubles().answerLost = chance.any(0.0, 0.0, 0.01, 0.1);
-      swarm.weather().loss = chance.any(0.0, 0.0, 0.02, 0.2);
-      swarm.weather().doubling = chance.any(0.0, 0.02, 0.2);
-      swarm.weather().slowest = chance.any(5, 50, 500, 3000);
+      hosts.darken();
     }
     int acts = 10 + chance.below(50);
     for (int i = 0; i < acts; i++) {
@@ -116,7 +107,8 @@ final class Story {
   }
 
   private void act() {
-    switch (chance.below(dark ? 26 : 14)) {
+    int act = chance.below(dark ? ACTS + Hosts.FAULTS : ACTS);
+    switch (act) {
       case 0, 1, 2 -> create();
       case 3, 4 -> change(this::scaled);
       case 5 -> change(Specs::forced);
@@ -124,66 +116,11 @@ final class Story {
       case 8 -> change(this::otherwise);
       case 9 -> removeOne();
       case 10 -> anyService(this::rollBack);
-      case 11 -> anyNode(this::available);
-      case 12 -> anyNode(this::relabel);
-      case 13 -> join();
-      case 14 -> swarm.killLeader();
-      case 15, 16 -> anyNode(SimulatedNode::crashOne);
-      case 17 -> anyNode(node -> node.reachable(false));
-      case 18, 19 -> anyNode(node -> node.reachable(true));
-      case 20 -> anyNode(SimulatedNode::powerOff);
-      case 21, 22 -> anyNode(SimulatedNode::powerOn);
-      case 23 -> anyNode(SimulatedNode::restartAgent);
-      case 24 -> anyNode(SimulatedNode::troubleEngine);
-      default -> loseNode();
+      case 11 -> hosts.changeAvailability();
+      case 12 -> hosts.relabel();
+      case 13 -> hosts.join();
+      default -> hosts.fail(act - ACTS);
     }
-  }
-
-  private void join() {
-    if (swarm.nodes().size() < 20) {
-      NodeSpec spec = Specs.node("active", random.labels());
-      swarm.join(spec, random.node("n" + hosts++));
-    }
-  }
-
-  private void anyNode(Consumer<SimulatedNode> action) {
-    List<SimulatedNode> nodes = swarm.nodes();
-    if (!nodes.isEmpty()) {
-      action.accept(chance.oneOf(nodes));
-    }
-  }
-
-  private void loseNode() {
-    if (swarm.nodes().size() > 1) {
-      anyNode(
-          node -> {
-            if (chance.half()) {
-              node.leave();
-              swarm.run(Duration.ofSeconds(1));
-            } else {
-              node.expelled();
-            }
-            swarm.log().node(node.id(), new NodeCommand.RemoveNode(true), swarm.user());
-          });
-    }
-  }
-
-  private void update(NodeId id, UnaryOperator<NodeSpec> how) {
-    Node node = swarm.view().node(id).map(Versioned::value).orElseThrow();
-    swarm
-        .log()
-        .node(
-            id, new NodeCommand.UpdateNode(how.apply(node.spec()), node.revision()), swarm.user());
-  }
-
-  private void available(SimulatedNode node) {
-    String to = chance.any("active", "active", "pause", "drain");
-    update(node.id(), spec -> Specs.node(to, Objects.requireNonNullElse(spec.labels(), Map.of())));
-  }
-
-  private void relabel(SimulatedNode node) {
-    Map<String, String> labels = random.labels();
-    update(node.id(), spec -> Specs.node(String.valueOf(spec.availability()), labels));
   }
 
   private void anyService(Consumer<ServiceId> action) {
@@ -283,26 +220,7 @@ final class Story {
   }
 
   private void makePeace(boolean epilogue) {
-    swarm.trace().word("peace");
-    swarm.troubles().deathAtEvent = 0;
-    swarm.troubles().notStored = 0;
-    swarm.troubles().answerLost = 0;
-    swarm.weather().loss = 0;
-    swarm.weather().doubling = 0;
-    swarm.weather().slowest = 5;
-    for (SimulatedNode node : swarm.nodes()) {
-      if (chance.below(8) == 0) {
-        node.powerOff();
-        continue;
-      }
-      node.powerOn();
-      node.reachable(true);
-      if (chance.below(8) > 0) {
-        update(
-            node.id(),
-            spec -> Specs.node("active", Objects.requireNonNullElse(spec.labels(), Map.of())));
-      }
-    }
+    hosts.makePeace();
     // The tasks of a dead host are replaced only if the restart policy allows it.
     boolean dead = swarm.nodes().stream().anyMatch(SimulatedNode::isOff);
     for (ServiceId id : List.copyOf(services.keySet())) {
