@@ -1,0 +1,48 @@
+package io.skep.automation;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.state.SwarmView;
+import java.util.Optional;
+
+/** What the digest of a tag means for a service that follows it. */
+public final class ImagePlan {
+  private ImagePlan() {}
+
+  /** Returns the familiar name without its digest; empty if the image has only a digest. */
+  public static Optional<String> tag(ServiceSpec spec) {
+    String[] parts = spec.image().split("@", 2);
+    return Optional.of(parts[0])
+        .filter(name -> parts.length == 1 || ImageName.isTagged(name))
+        .map(ImageName::familiar)
+        .filter(ImageName::isTagged);
+  }
+
+  /** Whether a new image would interrupt neither an update nor a run of a job. */
+  public static boolean isFree(SwarmView view, ServiceId id, Service service) {
+    return service.hasSettled()
+        && !(service.spec().runsToCompletion()
+            && view.tasksOf(id).stream()
+                .flatMap(task -> view.task(task).stream())
+                .anyMatch(task -> task.value().isRunnable()));
+  }
+
+  /** Returns the update to a digest; empty if the service has it, or was rolled back from it. */
+  public static Optional<Step.Change<DigestQuestion>> of(
+      SwarmView view, ServiceId id, Service service, String digest) {
+    return tag(service.spec())
+        .filter(tag -> !service.spec().image().endsWith("@" + digest))
+        .map(
+            tag ->
+                new Step.Change<>(
+                    id,
+                    new ServiceCommand.UpdateService(
+                        service.spec().withImage(tag + "@" + digest),
+                        service.revision(),
+                        service.registryAuth()),
+                    tag + " has a new digest in its registry"));
+  }
+}

@@ -1,0 +1,167 @@
+package io.skep.automation;
+
+import io.skep.command.admission.LimitRules;
+import io.skep.command.admission.Usage;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.limit.Exceeded;
+import io.skep.model.limit.Limits;
+import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.Autoscaling.Metric;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a service is scaled, by the rule of Kubernetes' Horizontal Pod Autoscaler: to as many
+ * replicas as bring the load of each to its target.
+ *
+ * @param change null if the replicas stay
+ * @param held the limit of the swarm that allows fewer replicas than are needed
+ */
+public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable Exceeded held) {
+  /** A load within this share of the target changes nothing. */
+  private static final double TOLERANCE = 0.1;
+
+  private static final int SAMPLE = 10;
+  private static final ScalingPlan NOTHING = new ScalingPlan(null, null);
+
+  /**
+   * Returns what to measure.
+   *
+   * @param round counts the measurements of this service, so that each takes the next tasks
+   */
+  static LoadQuestion question(
+      SwarmView view, ServiceId id, Autoscaling scaling, long number, long round) {
+    List<TaskId> running =
+        view.tasksOf(id).stream()
+            .filter(
+                task ->
+                    view.task(task)
+                        .filter(it -> it.value().isRunnable())
+                        .filter(it -> it.value().state() == TaskState.RUNNING)
+                        .isPresent())
+            .sorted(Comparator.comparing(TaskId::value))
+            .toList();
+    boolean ofTasks = scaling.targets().keySet().stream().anyMatch(it -> it != Metric.QUERY);
+    List<TaskId> sample =
+        IntStream.range(0, ofTasks ? Math.min(SAMPLE, running.size()) : 0)
+            .mapToObj(i -> running.get(Math.floorMod(round * SAMPLE + i, running.size())))
+            .toList();
+    long revision = view.service(id).orElseThrow().value().revision();
+    return new LoadQuestion(number, id, revision, running.size(), sample, scaling.query());
+  }
+
+  /** Plans by a load. It is worthless if the service has changed since the question. */
+  public static ScalingPlan of(SwarmView view, Limits limits, LoadQuestion question, Load load) {
+    Service service = view.service(question.id()).map(it -> it.value()).orElse(null);
+    Autoscaling scaling = service == null ? null : Autoscaling.of(service.spec()).orElse(null);
+    if (service == null
+        || scaling == null
+        || service.revision() != question.revision()
+        || !service.hasSettled()
+        || question.running() == 0) {
+      return NOTHING;
+    }
+    long present = service.spec().replicas().orElse(0L);
+    double needed =
+        scaling.targets().entrySet().stream()
+            .mapToDouble(each -> total(each.getKey(), question, load) / each.getValue())
+            .max()
+            .orElseThrow();
+    if (present == 0 || !Double.isFinite(needed)) {
+      return NOTHING;
+    }
+    long wanted = replicas(scaling, present, needed);
+    // Tasks that fail or still start have no load, which is no reason to want fewer.
+    return wanted < present && wanted >= question.running()
+        ? NOTHING
+        : towards(view, limits, question.id(), wanted, loads(scaling, question, load));
+  }
+
+  /** Plans for a service outside its bounds, which takes neither a load nor a cooldown. */
+  static ScalingPlan intoBounds(SwarmView view, Limits limits, ServiceId id, Autoscaling scaling) {
+    long present = view.service(id).orElseThrow().value().spec().replicas().orElse(0L);
+    String reason = "the replicas must be between " + scaling.min() + " and " + scaling.max();
+    return towards(view, limits, id, scaling.within(present), reason);
+  }
+
+  /** Returns the replicas for a load that is right for {@code needed} tasks. */
+  static long replicas(Autoscaling scaling, long present, double needed) {
+    boolean near = Math.abs(needed - present) <= TOLERANCE * present;
+    return Math.clamp(near ? present : (long) Math.ceil(needed), scaling.min(), scaling.max());
+  }
+
+  private static double total(Metric metric, LoadQuestion question, Load load) {
+    return switch (metric) {
+      case CPU -> load.cpu() * question.running();
+      case MEMORY -> load.memory() * question.running();
+      case QUERY -> load.query();
+    };
+  }
+
+  private static String loads(Autoscaling scaling, LoadQuestion question, Load load) {
+    return scaling.targets().entrySet().stream()
+        .map(
+            each ->
+                String.format(
+                    Locale.ROOT,
+                    "%s is %.1f for each task, the target %s",
+                    each.getKey().name().toLowerCase(Locale.ROOT),
+                    total(each.getKey(), question, load) / question.running(),
+                    each.getValue()))
+        .collect(Collectors.joining("; "));
+  }
+
+  /** Goes as far as the limits of the swarm allow. */
+  private static ScalingPlan towards(
+      SwarmView view, Limits limits, ServiceId id, long wanted, String reason) {
+    Service service = view.service(id).orElseThrow().value();
+    long present = service.spec().replicas().orElse(0L);
+    long allowed = Math.min(wanted, present);
+    Exceeded held = null;
+    if (wanted > present) {
+      Usage usage = new Usage(limits, view);
+      for (long most = wanted; allowed < most; ) {
+        long tried = held == null ? most : (allowed + most + 1) / 2;
+        Optional<Exceeded> refusal =
+            LimitRules.claim(
+                    limits, view, EntityKind.SERVICE, id.value(), command(view, service, tried))
+                .flatMap(
+                    claim ->
+                        claim
+                            .refusal()
+                            .or(
+                                () ->
+                                    usage.reserve(EntityKind.SERVICE, id.value(), claim.demand())));
+        if (refusal.isPresent()) {
+          held = refusal.get();
+          most = tried - 1;
+        } else {
+          allowed = tried;
+        }
+      }
+    }
+    return new ScalingPlan(
+        allowed == present ? null : new Step.Change<>(id, command(view, service, allowed), reason),
+        held);
+  }
+
+  private static ServiceCommand command(SwarmView view, Service service, long replicas) {
+    return new ServiceCommand.UpdateService(
+        service.spec().withMode(new ServiceMode(new Replicated(replicas), null, null, null)),
+        service.revision(),
+        service.registryAuth());
+  }
+}

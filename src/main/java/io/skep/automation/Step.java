@@ -1,0 +1,27 @@
+package io.skep.automation;
+
+import io.skep.entity.service.ServiceCommand;
+import io.skep.model.ServiceId;
+
+/**
+ * What the driver of a {@link ControlLoop} has to do.
+ *
+ * @param <Q> a question to the outside
+ */
+public sealed interface Step<Q> {
+  /** Find the answer, without waiting for it. No two questions of a loop are equal. */
+  record Ask<Q>(Q question) implements Step<Q> {}
+
+  /** Stop looking for the answer. */
+  record Cancel<Q>(Q question) implements Step<Q> {}
+
+  /**
+   * Send the command, which is refused if the service has changed meanwhile.
+   *
+   * @param reason the words of its cause
+   */
+  record Change<Q>(ServiceId id, ServiceCommand command, String reason) implements Step<Q> {}
+
+  /** Record the trouble in the log. */
+  record Report<Q>(Trouble trouble) implements Step<Q> {}
+}

@@ -1,0 +1,55 @@
+package io.skep.automation;
+
+import io.skep.entity.CommandResult;
+import io.skep.model.ObjectRejection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The troubles of one service. Each is reported once, until the service is free of them. */
+final class Troubles {
+  /** A text that differs each time must not fill the log. */
+  private static final int MOST_REPORTS = 8;
+
+  private static final int LONGEST = 2_000;
+
+  private final String service;
+  private final Set<String> reported = new HashSet<>();
+  private @Nullable Trouble present;
+
+  Troubles(String service) {
+    this.service = service;
+  }
+
+  /** Returns why a command was refused; empty if it has only lost a race, or was not refused. */
+  static Optional<String> of(CommandResult result) {
+    return result instanceof CommandResult.Refused(var why)
+            && !(why instanceof ObjectRejection.OutOfSequence)
+            && !(why instanceof ObjectRejection.NotFound)
+        ? Optional.of(why.message())
+        : Optional.empty();
+  }
+
+  /** Makes this the present trouble, and returns its report if it is news. */
+  <Q> List<Step<Q>> raise(String text) {
+    String brief =
+        text.codePointCount(0, text.length()) <= LONGEST
+            ? text
+            : text.substring(0, text.offsetByCodePoints(0, LONGEST)) + "…";
+    present = new Trouble(service, brief.replaceAll("\\p{C}", " "));
+    return reported.size() < MOST_REPORTS && reported.add(brief)
+        ? List.of(new Step.Report<>(present))
+        : List.of();
+  }
+
+  void clear() {
+    reported.clear();
+    present = null;
+  }
+
+  Optional<Trouble> present() {
+    return Optional.ofNullable(present);
+  }
+}
