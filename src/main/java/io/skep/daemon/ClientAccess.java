@@ -21,6 +21,7 @@ import io.skep.api.ui.UiRoutes;
 import io.skep.daemon.manager.EngineTunnels;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
+import io.skep.node.DataDirectory;
 import io.skep.state.LiveView;
 import java.io.IOException;
 import java.time.InstantSource;

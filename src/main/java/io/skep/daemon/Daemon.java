@@ -35,6 +35,8 @@ import io.skep.daemon.swarm.SwarmNode;
 import io.skep.daemon.warmup.StartupCaches;
 import io.skep.daemon.warmup.WarmupRunner;
 import io.skep.model.Release;
+import io.skep.node.DataDirectory;
+import io.skep.node.StartupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.skep.daemon;
 
+import io.skep.node.StartupException;
 import picocli.CommandLine;
 
 /** The main class of the daemon, and of the commands that read its data while it is stopped. */

@@ -4,6 +4,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.api.http.ListenAddress;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.GenericResources;
+import io.skep.node.StartupException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

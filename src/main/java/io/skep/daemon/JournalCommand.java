@@ -2,11 +2,12 @@ package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.cli.output.ProgressLine;
-import io.skep.daemon.Settings.JournalKind;
 import io.skep.daemon.swarm.JournalMove;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.JournalCopy.Copied;
+import io.skep.node.JournalKind;
+import io.skep.node.StartupException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;

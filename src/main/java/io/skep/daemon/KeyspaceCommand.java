@@ -5,6 +5,7 @@ import io.skep.daemon.swarm.KeyspaceRepair;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.cassandra.JournalRepair.Findings;
 import io.skep.journal.copy.CopyFailedException;
+import io.skep.node.StartupException;
 import io.skep.text.AgeKeys;
 import java.io.IOException;
 import java.io.PrintWriter;

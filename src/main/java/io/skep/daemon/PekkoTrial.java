@@ -3,6 +3,7 @@ package io.skep.daemon;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
+import io.skep.node.StartupException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

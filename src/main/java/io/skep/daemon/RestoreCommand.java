@@ -12,6 +12,7 @@ import io.skep.model.Cause;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
+import io.skep.node.StartupException;
 import io.skep.text.AgeKeys;
 import io.skep.text.TextFile;
 import java.io.IOException;

@@ -19,6 +19,8 @@ import io.skep.journal.cassandra.CassandraConfig;
 import io.skep.journal.raft.RaftJournalConfig;
 import io.skep.membership.discovery.Discovery;
 import io.skep.model.limit.Limits;
+import io.skep.node.JournalKind;
+import io.skep.node.StartupException;
 import io.skep.state.checkpoint.ViewCheckpoints;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,14 +66,6 @@ public record Settings(
     AgentSettings agent,
     MembershipSettings membership,
     List<Finding> findings) {
-
-  /** Where the swarm's events are stored. */
-  public enum JournalKind {
-    /** On the disks of all managers, replicated with Raft. */
-    RAFT,
-    /** In a Cassandra cluster that the operator runs; Raft is only used for leader elections. */
-    CASSANDRA
-  }
 
   /**
    * Loads reference.conf and the given file, which takes precedence.

@@ -16,6 +16,7 @@ import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Release;
 import io.skep.model.TaskId;
+import io.skep.node.StartupException;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;

@@ -1,5 +1,6 @@
 package io.skep.daemon;
 
+import io.skep.node.StartupException;
 import io.skep.text.TextFile;
 import java.io.Console;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.skep.api;
 
-import io.skep.api.gate.SecretBox;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
+import io.skep.model.SecretBox;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;

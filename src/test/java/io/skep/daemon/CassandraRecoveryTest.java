@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.RawClient;
 import io.skep.journal.cassandra.TestKeyspace;
+import io.skep.node.DataDirectory;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;

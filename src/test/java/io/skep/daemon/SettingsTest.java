@@ -7,6 +7,8 @@ import com.typesafe.config.ConfigFactory;
 import io.skep.agent.AgentSettings;
 import io.skep.ca.control.ControlSettings;
 import io.skep.ca.control.RenewalSettings;
+import io.skep.node.JournalKind;
+import io.skep.node.StartupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ final class SettingsTest {
   @Test
   void defaultsAreThoseOfTheReference() {
     Settings settings = Settings.load(null);
-    assertThat(settings.journal()).isEqualTo(Settings.JournalKind.RAFT);
+    assertThat(settings.journal()).isEqualTo(JournalKind.RAFT);
     assertThat(settings.commandTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.entityIdle()).isEqualTo(Duration.ofSeconds(60));
     assertThat(settings.entityMaximumWaiting()).isEqualTo(1000);
@@ -80,7 +82,7 @@ final class SettingsTest {
         .isEqualTo(
             new RenewalSettings(
                 Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(3)));
-    assertThat(settings.journal()).isEqualTo(Settings.JournalKind.CASSANDRA);
+    assertThat(settings.journal()).isEqualTo(JournalKind.CASSANDRA);
     assertThat(settings.commandTimeout()).isEqualTo(Duration.ofSeconds(1));
     assertThat(settings.entityIdle()).isEqualTo(Duration.ofSeconds(2));
     assertThat(settings.entityMaximumWaiting()).isEqualTo(3);

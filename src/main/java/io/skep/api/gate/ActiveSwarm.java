@@ -4,6 +4,7 @@ import io.skep.ca.ExternalAuthorities;
 import io.skep.command.Commands;
 import io.skep.diagnosis.NetworkCheck;
 import io.skep.model.IdSource;
+import io.skep.model.SecretBox;
 import io.skep.model.limit.Limits;
 import io.skep.protocol.TaskLogs;
 import io.skep.state.LiveView;

@@ -1,9 +1,9 @@
 package io.skep.api.swarm;
 
-import io.skep.api.gate.SecretBox;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.json.MetaJson;
 import io.skep.entity.cluster.Cluster;
+import io.skep.model.SecretBox;
 import io.skep.state.Versioned;
 import java.util.List;
 

@@ -8,7 +8,6 @@ import io.skep.ca.SecretCipher;
 import io.skep.ca.SignerUnavailable;
 import io.skep.ca.control.ControlException;
 import io.skep.daemon.swarm.JoinTokenGrant;
-import io.skep.daemon.swarm.SwarmBootstrap;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.RootRotation;
 import io.skep.model.Sealed;
@@ -95,7 +94,7 @@ final class CertificateIssuer {
     try {
       return CertificateAuthority.of(
               signing(cluster), secretCipher.open(key), intermediates(cluster))
-          .sign(request, identity, SwarmBootstrap.certificateLife(cluster.spec()), clock.instant());
+          .sign(request, identity, cluster.spec().certificateLife(), clock.instant());
     } catch (PkiException e) {
       throw new ControlException(400, String.valueOf(e.getMessage()));
     }

@@ -2,10 +2,10 @@ package io.skep.daemon.manager;
 
 import io.skep.ca.control.ControlRoutes;
 import io.skep.ca.control.ControlServer;
-import io.skep.daemon.PortRefused;
-import io.skep.daemon.StartupException;
 import io.skep.daemon.swarm.NodeContext;
-import io.skep.daemon.swarm.SwarmState;
+import io.skep.node.PortRefused;
+import io.skep.node.StartupException;
+import io.skep.node.SwarmState;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;

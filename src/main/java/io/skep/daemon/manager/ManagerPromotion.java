@@ -6,9 +6,7 @@ import io.skep.ca.control.ControlJson;
 import io.skep.ca.control.ControlRequest;
 import io.skep.ca.control.ControlRoutes;
 import io.skep.command.Commands;
-import io.skep.daemon.swarm.JournalOpening;
 import io.skep.daemon.swarm.NodeContext;
-import io.skep.daemon.swarm.NodeKeys;
 import io.skep.entity.CommandResult;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
@@ -20,6 +18,8 @@ import io.skep.model.Principal;
 import io.skep.model.Release;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.Reachability;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
 import io.skep.raft.MembershipException;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +60,7 @@ public final class ManagerPromotion {
   ManagerPromotion(ManagerSystem system, NodeContext context, IdSource ids) {
     this.system = system;
     this.nodeKeys = context.keys();
-    this.journal = JournalOpening.place(context.settings().all());
+    this.journal = JournalPlace.place(context.settings().all());
     this.clock = context.clock();
     this.ids = ids;
   }

@@ -2,11 +2,11 @@ package io.skep.daemon.manager;
 
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.command.Commands;
-import io.skep.daemon.StartupException;
 import io.skep.diagnosis.health.Elections;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;
+import io.skep.node.StartupException;
 import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipListener;
 import io.skep.raft.Managers;

@@ -18,7 +18,6 @@ import io.skep.ca.control.ControlServer;
 import io.skep.ca.control.JoinRoutes;
 import io.skep.daemon.AddressChangeRoute;
 import io.skep.daemon.ContainerAttachmentRoute;
-import io.skep.daemon.StartupException;
 import io.skep.daemon.swarm.JournalOpening;
 import io.skep.daemon.swarm.ManagerConnections;
 import io.skep.daemon.swarm.NodeContext;
@@ -36,6 +35,10 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.limit.Limits;
+import io.skep.node.Autolock;
+import io.skep.node.JournalPlace;
+import io.skep.node.StartupException;
+import io.skep.node.SwarmSecretBox;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.raft.GroupConfig;
 import io.skep.state.LoggedEvent;
@@ -229,7 +232,7 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   private ViewCheckpoints checkpoints(NodeContext context, SwarmJournal journal) {
-    Path views = JournalOpening.folder(context.folder()).resolve("views");
+    Path views = JournalPlace.folder(context.folder()).resolve("views");
     try {
       return ViewCheckpoints.open(
           views,

@@ -8,10 +8,12 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.daemon.DataDirectory;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.raft.StoreFailedException;
+import io.skep.node.DataDirectory;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.io.IOException;
@@ -121,10 +123,10 @@ public final class BackupRoute {
     NodeContext node = member.context();
     // The keys come first: read later, they might lack that of a secret which the events still
     // have.
-    NodeKeys.Shared keys = node.keys().shared(JournalOpening.RAFT);
+    NodeKeys.Shared keys = node.keys().shared(JournalPlace.RAFT);
     long last = member.requireManager().system().journal().log().lastIndex();
     SwarmView view = live.current();
-    Path work = Files.createDirectories(JournalOpening.unfinished(node.folder()));
+    Path work = Files.createDirectories(JournalPlace.unfinished(node.folder()));
     try (EventSource events =
         new StoredSwarm(node.folder(), node.state(), node.keys())
             .events(node.settings().all(), work.resolve("source"))) {

@@ -3,6 +3,7 @@ package io.skep.daemon.swarm;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
+import io.skep.node.SwarmState;
 import org.jspecify.annotations.Nullable;
 
 /**

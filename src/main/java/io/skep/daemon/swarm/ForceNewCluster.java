@@ -13,6 +13,8 @@ import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.node.NodeKeys;
+import io.skep.node.SwarmState;
 import io.skep.raft.GroupConfig;
 import io.skep.state.Versioned;
 import java.security.SecureRandom;

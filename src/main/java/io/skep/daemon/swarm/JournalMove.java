@@ -1,9 +1,6 @@
 package io.skep.daemon.swarm;
 
 import com.typesafe.config.Config;
-import io.skep.daemon.DataDirectory;
-import io.skep.daemon.Settings.JournalKind;
-import io.skep.daemon.StartupException;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.cassandra.CassandraKeyspace;
 import io.skep.journal.cassandra.JournalRepair;
@@ -13,6 +10,10 @@ import io.skep.journal.copy.EventTarget;
 import io.skep.journal.copy.JournalCopy;
 import io.skep.journal.copy.JournalCopy.Copied;
 import io.skep.journal.raft.RaftEventTarget;
+import io.skep.node.DataDirectory;
+import io.skep.node.JournalKind;
+import io.skep.node.JournalPlace;
+import io.skep.node.StartupException;
 import io.skep.raft.GroupConfig;
 import io.skep.raft.group.GroupStorage;
 import java.io.IOException;
@@ -61,18 +62,18 @@ public final class JournalMove {
     }
     StoredSwarm swarm = StoredSwarm.open(dataDir, unlockKey);
     try (DataDirectory locked = DataDirectory.lock(dataDir)) {
-      JournalMove move = new JournalMove(swarm, JournalOpening.inCassandra(all), progress);
+      JournalMove move = new JournalMove(swarm, JournalPlace.inCassandra(all), progress);
       move.requireUses(from);
       move.requireOnlyManager();
-      DataDirectory.delete(JournalOpening.unfinished(locked.swarm()));
+      DataDirectory.delete(JournalPlace.unfinished(locked.swarm()));
       Copied copied = to == JournalKind.CASSANDRA ? move.toCassandra() : move.toRaft();
-      DataDirectory.delete(JournalOpening.unfinished(locked.swarm()));
+      DataDirectory.delete(JournalPlace.unfinished(locked.swarm()));
       return copied;
     }
   }
 
   private void requireUses(JournalKind from) {
-    boolean isInCassandra = JournalOpening.isCassandra(swarm.place());
+    boolean isInCassandra = JournalPlace.isCassandra(swarm.place());
     if (isInCassandra != (from == JournalKind.CASSANDRA)) {
       throw new StartupException("--from: the journal of this swarm is " + swarm.place());
     }
@@ -80,7 +81,7 @@ public final class JournalMove {
 
   /** Other managers would keep the old journal, so two swarms would result. */
   private void requireOnlyManager() throws IOException {
-    int managers = GroupStorage.members(group(JournalOpening.folder(swarm.folder())));
+    int managers = GroupStorage.members(group(JournalPlace.folder(swarm.folder())));
     if (managers > 1) {
       throw new StartupException(
           "the swarm has "
@@ -95,7 +96,7 @@ public final class JournalMove {
   }
 
   private Copied toCassandra() throws IOException {
-    Path journal = JournalOpening.folder(swarm.folder());
+    Path journal = JournalPlace.folder(swarm.folder());
     Copied copied;
     try (EventSource source = swarm.events(cassandra, unfinished("source"));
         EventTarget target = CassandraKeyspace.target(cassandra, swarm.cipher())) {
@@ -103,7 +104,7 @@ public final class JournalMove {
     }
     // From here on the events in Cassandra count. The old journal could still elect the leader, so
     // an interruption before the last step does no harm.
-    JournalOpening.record(swarm.folder(), JournalOpening.place(cassandra));
+    JournalPlace.record(swarm.folder(), JournalPlace.place(cassandra));
     Files.move(
         journal,
         journal.resolveSibling("journal.until-" + copied.events()),
@@ -126,7 +127,7 @@ public final class JournalMove {
 
   private Copied toRaft() throws IOException {
     requireWhole();
-    Path journal = JournalOpening.folder(swarm.folder());
+    Path journal = JournalPlace.folder(swarm.folder());
     Path next = unfinished("target");
     Copied copied;
     try (EventSource source = swarm.events(cassandra, unfinished("source"));
@@ -140,7 +141,7 @@ public final class JournalMove {
       Files.move(journal, unfinished("elections"), StandardCopyOption.ATOMIC_MOVE);
     }
     Files.move(next, journal, StandardCopyOption.ATOMIC_MOVE);
-    JournalOpening.record(swarm.folder(), JournalOpening.RAFT);
+    JournalPlace.record(swarm.folder(), JournalPlace.RAFT);
     return copied;
   }
 
@@ -152,6 +153,6 @@ public final class JournalMove {
   }
 
   private Path unfinished(String name) throws IOException {
-    return Files.createDirectories(JournalOpening.unfinished(swarm.folder())).resolve(name);
+    return Files.createDirectories(JournalPlace.unfinished(swarm.folder())).resolve(name);
   }
 }

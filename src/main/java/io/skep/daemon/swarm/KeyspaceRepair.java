@@ -2,8 +2,6 @@ package io.skep.daemon.swarm;
 
 import com.typesafe.config.Config;
 import io.skep.ca.control.ControlClient;
-import io.skep.daemon.DataDirectory;
-import io.skep.daemon.StartupException;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterCommand.StartBranch;
 import io.skep.entity.cluster.ClusterDecider;
@@ -17,6 +15,9 @@ import io.skep.model.EntityKind;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
+import io.skep.node.DataDirectory;
+import io.skep.node.JournalPlace;
+import io.skep.node.StartupException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -53,14 +54,14 @@ public final class KeyspaceRepair implements AutoCloseable {
   }
 
   static JournalRepair open(StoredSwarm swarm, Config all) {
-    if (!JournalOpening.isCassandra(swarm.place())) {
+    if (!JournalPlace.isCassandra(swarm.place())) {
       throw new StartupException(
           "the journal of this swarm is "
               + swarm.place()
               + " (expected: cassandra; the built-in journal is checked at each start)");
     }
-    JournalOpening.requireSame(swarm.place(), JournalOpening.inCassandra(all));
-    return CassandraKeyspace.repair(all, swarm.cipher(), JournalOpening.folder(swarm.folder()));
+    JournalPlace.requireSame(swarm.place(), JournalPlace.inCassandra(all));
+    return CassandraKeyspace.repair(all, swarm.cipher(), JournalPlace.folder(swarm.folder()));
   }
 
   /** Finds what is missing, and changes nothing. */

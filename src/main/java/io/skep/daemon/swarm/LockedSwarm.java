@@ -4,6 +4,8 @@ import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.http.ApiException;
 import io.skep.ca.PkiException;
 import io.skep.ca.UnlockKey;
+import io.skep.node.NodeKeys;
+import io.skep.node.SwarmState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -7,6 +7,7 @@ import io.skep.ca.control.ManagerAddress;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmJoinService;
 import io.skep.membership.discovery.Discovery;
+import io.skep.node.AdvertiseAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -15,6 +15,7 @@ import io.skep.daemon.ContainerAttachmentRoute.Detached;
 import io.skep.daemon.ContainerAttachmentRoute.Observe;
 import io.skep.daemon.ContainerAttachmentRoute.Observed;
 import io.skep.model.ObservedContainer;
+import io.skep.node.SwarmState;
 import io.skep.protocol.OverlayAttachment;
 import java.time.Duration;
 import java.util.ArrayList;

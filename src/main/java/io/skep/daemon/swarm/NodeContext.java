@@ -6,6 +6,8 @@ import io.skep.api.http.ForwardedApi;
 import io.skep.ca.Credentials;
 import io.skep.ca.control.ControlClient;
 import io.skep.daemon.Settings;
+import io.skep.node.NodeKeys;
+import io.skep.node.SwarmState;
 import io.skep.protocol.AgentMessage;
 import java.nio.file.Path;
 import java.time.InstantSource;

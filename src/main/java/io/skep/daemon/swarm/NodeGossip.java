@@ -5,6 +5,7 @@ import io.skep.membership.Gossip;
 import io.skep.membership.GossipAddress;
 import io.skep.membership.Liveness;
 import io.skep.model.NodeId;
+import io.skep.node.SwarmState;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;

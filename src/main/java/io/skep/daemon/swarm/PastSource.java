@@ -3,6 +3,7 @@ package io.skep.daemon.swarm;
 import com.typesafe.config.Config;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.copy.EventSource;
+import io.skep.node.NodeKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -8,6 +8,9 @@ import io.skep.ca.control.JoinClient;
 import io.skep.ca.control.JoinedNode;
 import io.skep.daemon.DaemonOptions;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
+import io.skep.node.SwarmState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -147,7 +150,7 @@ final class PendingJoin {
               system, nodeKeys.credentials(), peer -> true, options.settings().control());
       try {
         NodeKeys.Shared shared = new RaftGroupJoin(client).keys(state.managers());
-        JournalOpening.requireSame(shared.at(), options.settings().all());
+        JournalPlace.requireSame(shared.at(), options.settings().all());
         nodeKeys.share(shared);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -2,6 +2,7 @@ package io.skep.daemon.swarm;
 
 import io.skep.ca.control.ControlClient;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.node.SwarmState;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -30,6 +30,7 @@ import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.spec.node.Reachability;
+import io.skep.node.SwarmState;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;

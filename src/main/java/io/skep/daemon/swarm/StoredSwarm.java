@@ -3,12 +3,15 @@ package io.skep.daemon.swarm;
 import com.typesafe.config.Config;
 import io.skep.ca.PkiException;
 import io.skep.ca.UnlockKey;
-import io.skep.daemon.StartupException;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.cassandra.CassandraKeyspace;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.raft.RaftEventSource;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
+import io.skep.node.StartupException;
+import io.skep.node.SwarmState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -56,7 +59,7 @@ record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements Past
   /** Where the swarm stores its events, see {@link JournalOpening#place}. */
   String place() {
     try {
-      return JournalOpening.recorded(folder);
+      return JournalPlace.recorded(folder);
     } catch (IOException e) {
       throw new StartupException(folder + ": " + e, e);
     }
@@ -70,10 +73,10 @@ record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements Past
   /** Uses the settings of Cassandra if the events are there. */
   @Override
   public EventSource events(Config all, Path work) throws IOException {
-    if (!JournalOpening.isCassandra(place())) {
-      return RaftEventSource.open(JournalOpening.folder(folder), work);
+    if (!JournalPlace.isCassandra(place())) {
+      return RaftEventSource.open(JournalPlace.folder(folder), work);
     }
-    JournalOpening.requireSame(place(), JournalOpening.inCassandra(all));
+    JournalPlace.requireSame(place(), JournalPlace.inCassandra(all));
     return CassandraKeyspace.source(all, cipher());
   }
 

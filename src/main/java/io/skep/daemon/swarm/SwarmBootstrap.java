@@ -4,18 +4,11 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.http.ApiException;
-import io.skep.ca.CertificateAuthority;
-import io.skep.ca.CertificateRequest;
-import io.skep.ca.Credentials;
-import io.skep.ca.Identity;
 import io.skep.ca.JoinToken;
-import io.skep.ca.NodeCertificate;
 import io.skep.ca.RootCa;
 import io.skep.ca.SecretCipher;
 import io.skep.ca.UnlockKey;
 import io.skep.command.Commands;
-import io.skep.daemon.PortRefused;
-import io.skep.daemon.StartupException;
 import io.skep.entity.CommandResult;
 import io.skep.entity.cluster.ClusterCommand.InitializeSwarm;
 import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;
@@ -29,19 +22,20 @@ import io.skep.model.ClusterId;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
-import io.skep.model.NodeId;
 import io.skep.model.Release;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.spec.node.Reachability;
-import io.skep.model.spec.swarm.CaConfig;
-import io.skep.model.spec.swarm.SwarmSpec;
+import io.skep.node.AdvertiseAddress;
+import io.skep.node.FirstNode;
+import io.skep.node.NodeKeys;
+import io.skep.node.PortRefused;
+import io.skep.node.StartupException;
+import io.skep.node.SwarmState;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,7 +49,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SwarmBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmBootstrap.class);
-  private static final Duration CERTIFICATE_LIFE = Duration.ofDays(90);
 
   private final SwarmInitialized swarm;
   private final @Nullable UpdateSwarm lock;
@@ -69,7 +62,7 @@ public final class SwarmBootstrap {
     SecureRandom random = new SecureRandom();
     RootCa ca = RootCa.create(meta.time(), random);
     nodeKeys.found(random);
-    certify(request.spec(), state, nodeKeys, ca, meta, random);
+    FirstNode.certify(request.spec(), state, nodeKeys, ca, meta, random);
     SecretCipher secretCipher = nodeKeys.vault();
     this.lock =
         request.autoLock()
@@ -114,33 +107,11 @@ public final class SwarmBootstrap {
     AdvertiseAddress.HostPort advertise =
         AdvertiseAddress.advertise(request.advertiseHost(), defaultAdvertise, listen);
     int port = request.advertiseHost() == null ? listen.port() : request.advertisePort();
-    return state(
+    return FirstNode.state(
         new ClusterId(new IdSource(new SecureRandom()).next()),
         listen,
         new AdvertiseAddress.HostPort(advertise.host(), port),
         request.dataPathHost());
-  }
-
-  /** The initial state of the only manager of this swarm. Chooses free ports. */
-  static SwarmState state(
-      ClusterId cluster,
-      AdvertiseAddress.HostPort listen,
-      AdvertiseAddress.HostPort advertise,
-      @Nullable String dataPath)
-      throws IOException {
-    ListenPorts listenPorts = ListenPorts.choose(listen, advertise.host());
-    return new SwarmState(
-        cluster,
-        new NodeId(new IdSource(new SecureRandom()).next()),
-        NodeRole.MANAGER,
-        true,
-        advertise.host(),
-        listen.toString(),
-        advertise.port(),
-        listenPorts.raft(),
-        listenPorts.gossip(),
-        List.of(),
-        dataPath);
   }
 
   /** The error response for a swarm that could not be created. */
@@ -156,35 +127,6 @@ public final class SwarmBootstrap {
         yield new ApiException(500, "could not create the swarm: " + why.getMessage());
       }
     };
-  }
-
-  /** Creates the credentials of a swarm's first node. */
-  static void certify(
-      SwarmSpec spec,
-      SwarmState state,
-      NodeKeys nodeKeys,
-      RootCa ca,
-      Meta meta,
-      SecureRandom random) {
-    CertificateRequest own = CertificateRequest.create(random);
-    String chain =
-        CertificateAuthority.of(ca.certificate(), ca.key())
-            .sign(
-                own.request(),
-                new Identity(state.clusterId(), state.nodeId(), NodeRole.MANAGER),
-                certificateLife(spec),
-                meta.time());
-    var _ =
-        Credentials.create(
-            nodeKeys.keyStore(), new NodeCertificate(own.key(), chain, ca.certificate()));
-  }
-
-  /** The validity of node certificates. */
-  public static Duration certificateLife(SwarmSpec spec) {
-    CaConfig config = spec.caConfig();
-    return config == null || config.nodeCertExpiry() == 0
-        ? CERTIFICATE_LIFE
-        : Duration.ofNanos(config.nodeCertExpiry());
   }
 
   /** Stores the objects. Fails with a {@link StartupException} if a command is refused. */

@@ -4,10 +4,12 @@ import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.api.http.ApiException;
-import io.skep.daemon.DataDirectory;
 import io.skep.daemon.Settings;
-import io.skep.daemon.StartupException;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.node.DataDirectory;
+import io.skep.node.JournalPlace;
+import io.skep.node.StartupException;
+import io.skep.node.SwarmState;
 import io.skep.protocol.AgentMessage;
 import java.io.IOException;
 import java.time.Duration;
@@ -99,7 +101,7 @@ final class SwarmLeave {
             NodeNetworks.start(state.nodeId(), around.options().containers());
         NodeSystem node =
             new NodeSystem(
-                JournalOpening.config(
+                JournalPlace.config(
                     state.as(NodeRole.WORKER, false), around.folder(), settings.all()),
                 settings.stopTimeout())) {
       ActorRef<AgentMessage> agent =

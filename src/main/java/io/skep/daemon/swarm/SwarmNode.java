@@ -16,7 +16,6 @@ import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlException;
 import io.skep.ca.control.ManagerAddress;
 import io.skep.daemon.DaemonOptions;
-import io.skep.daemon.OwnAddress;
 import io.skep.daemon.Settings;
 import io.skep.daemon.manager.ManagerPromotion;
 import io.skep.daemon.manager.ManagerSystem;
@@ -25,6 +24,13 @@ import io.skep.daemon.manager.SwarmManager;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.node.AdvertiseAddress;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
+import io.skep.node.OwnAddress;
+import io.skep.node.StoredFormat;
+import io.skep.node.SwarmState;
+import io.skep.node.SwarmStateFile;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentQuestion;
@@ -99,7 +105,7 @@ public final class SwarmNode implements AutoCloseable {
     this.calls = new EngineCalls(settings.agent().calls(), settings.agent().longCalls());
     this.node =
         new NodeSystem(
-            JournalOpening.config(state, around.folder(), settings.all()), settings.stopTimeout());
+            JournalPlace.config(state, around.folder(), settings.all()), settings.stopTimeout());
     this.founded = new CompletableFuture<>();
     this.networks = NodeNetworks.start(state.nodeId(), engine);
     try {
@@ -176,7 +182,7 @@ public final class SwarmNode implements AutoCloseable {
     if (!state.member()) {
       // After a crash, a state with "member" but no journal would start a new Raft group.
       state.as(NodeRole.WORKER, false).write(around.folder());
-      JournalOpening.delete(around.folder());
+      JournalPlace.delete(around.folder());
     }
     if (!state.isManager()) {
       nodeKeys.forgetShared();
@@ -276,7 +282,7 @@ public final class SwarmNode implements AutoCloseable {
     NodeRole role = context.credentials().identity().role();
     if (role == NodeRole.MANAGER) {
       NodeKeys.Shared shared = new RaftGroupJoin(context.client()).keys(state().managers());
-      JournalOpening.requireSame(shared.at(), context.settings().all());
+      JournalPlace.requireSame(shared.at(), context.settings().all());
       context.keys().share(shared);
     }
     return state().as(role, false).knowing(state().managersWith(seenManagers()));

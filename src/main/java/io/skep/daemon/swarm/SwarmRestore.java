@@ -2,9 +2,6 @@ package io.skep.daemon.swarm;
 
 import com.typesafe.config.Config;
 import io.skep.ca.RootCa;
-import io.skep.daemon.DataDirectory;
-import io.skep.daemon.StartupException;
-import io.skep.daemon.manager.SwarmSecretBox;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadCipher;
@@ -15,6 +12,14 @@ import io.skep.journal.raft.RaftEventTarget;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.Sealed;
+import io.skep.node.AdvertiseAddress;
+import io.skep.node.DataDirectory;
+import io.skep.node.FirstNode;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
+import io.skep.node.StartupException;
+import io.skep.node.SwarmSecretBox;
+import io.skep.node.SwarmState;
 import io.skep.state.SharedObjects;
 import io.skep.state.Versioned;
 import java.io.IOException;
@@ -142,7 +147,7 @@ public final class SwarmRestore {
         return restore(old, request, all, meta, progress, data.swarm());
       } finally {
         DataDirectory.delete(
-            SwarmState.isIn(data.swarm()) ? JournalOpening.unfinished(data.swarm()) : data.swarm());
+            SwarmState.isIn(data.swarm()) ? JournalPlace.unfinished(data.swarm()) : data.swarm());
       }
     }
   }
@@ -155,7 +160,7 @@ public final class SwarmRestore {
       JournalCopy.Progress progress,
       Path folder)
       throws IOException {
-    Path work = Files.createDirectories(JournalOpening.unfinished(folder)).resolve("source");
+    Path work = Files.createDirectories(JournalPlace.unfinished(folder)).resolve("source");
     try (EventSource events = old.events(all, work)) {
       PayloadCipher cipher = old.cipher();
       long index =
@@ -176,7 +181,7 @@ public final class SwarmRestore {
       keys.destroyPayloads(encrypted());
     }
     RootCa ca = request.takeOver() ? oldCa(keys) : RootCa.create(meta.time(), random);
-    SwarmBootstrap.certify(past.cluster().spec(), state, keys, ca, meta, random);
+    FirstNode.certify(past.cluster().spec(), state, keys, ca, meta, random);
     PayloadCipher cipher = new AesGcmCipher(keys.journal().bytes());
     OfflineCommands commands = new OfflineCommands(past.last(), past.numbers(), cipher, meta);
     RestoreEvents appended = new RestoreEvents(past, commands, request.takeOver());
@@ -187,8 +192,7 @@ public final class SwarmRestore {
     }
     appended.replaceNodes(state, request.drain());
     try (EventTarget target =
-        RaftEventTarget.create(
-            JournalOpening.folder(folder), state.nodeId().value(), state.raft())) {
+        RaftEventTarget.create(JournalPlace.folder(folder), state.nodeId().value(), state.raft())) {
       new JournalCopy(past.last().index(), old.cipher(), cipher, progress).run(events, target);
       target.add(commands.events());
       target.complete();
@@ -197,7 +201,7 @@ public final class SwarmRestore {
     if (old.hasOldKeys()) {
       keys.lock(past.cluster().unlockKey());
     }
-    JournalOpening.record(folder, JournalOpening.RAFT);
+    JournalPlace.record(folder, JournalPlace.RAFT);
     state.write(folder); // last, since it makes the directory a swarm's
     return new Restored(
         past.last().index(),
@@ -212,7 +216,7 @@ public final class SwarmRestore {
   private SwarmState state(Request request) throws IOException {
     try {
       AdvertiseAddress.HostPort listen = AdvertiseAddress.listen(request.listen());
-      return SwarmBootstrap.state(
+      return FirstNode.state(
           past.cluster().id(),
           listen,
           AdvertiseAddress.advertise(request.advertise(), null, listen),

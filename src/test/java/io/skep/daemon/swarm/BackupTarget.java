@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.exceptionfactory.jagged.bech32.Bech32;
 import com.fasterxml.jackson.core.JsonParser;
-import io.skep.daemon.StartupException;
 import io.skep.fuzz.FuzzTarget;
 import io.skep.fuzz.Inputs;
 import io.skep.journal.AesGcmCipher;
@@ -15,6 +14,8 @@ import io.skep.journal.EventUnreadableException;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopiedEvent;
+import io.skep.node.NodeKeys;
+import io.skep.node.StartupException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,12 +2,12 @@ package io.skep.daemon.warmup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.api.gate.SecretBox;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.daemon.DaemonOptions;
 import io.skep.daemon.Settings;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
+import io.skep.model.SecretBox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Immutable;
 import io.skep.model.json.DockerJson;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -34,5 +35,12 @@ public record SwarmSpec(
         caConfig,
         taskDefaults,
         new EncryptionConfig(false));
+  }
+
+  /** The validity of node certificates; 90 days if the spec names none. */
+  public Duration certificateLife() {
+    return caConfig == null || caConfig.nodeCertExpiry() == 0
+        ? Duration.ofDays(90)
+        : Duration.ofNanos(caConfig.nodeCertExpiry());
   }
 }

@@ -1,9 +1,8 @@
-package io.skep.daemon;
+package io.skep.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.daemon.swarm.SwarmState;
 import io.skep.model.ClusterId;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;

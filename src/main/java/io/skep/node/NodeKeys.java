@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.node;
 
 import io.skep.audit.proof.SignerKey;
 import io.skep.ca.CertificateFiles;
@@ -8,8 +8,6 @@ import io.skep.ca.PayloadKeys;
 import io.skep.ca.PkiException;
 import io.skep.ca.SecretCipher;
 import io.skep.ca.UnlockKey;
-import io.skep.daemon.StartupException;
-import io.skep.daemon.manager.SwarmSecretBox;
 import io.skep.journal.PayloadKey;
 import io.skep.model.Sealed;
 import java.io.IOException;
@@ -45,12 +43,12 @@ public final class NodeKeys {
     return swarm.resolve("keys");
   }
 
-  static boolean isLocked(Path swarm) {
+  public static boolean isLocked(Path swarm) {
     return KeyStoreFile.isLocked(folder(swarm));
   }
 
   /** Opens the key store of this swarm. */
-  static NodeKeys open(Path swarm) {
+  public static NodeKeys open(Path swarm) {
     if (!KeyStoreFile.exists(folder(swarm))) {
       throw new StartupException(
           folder(swarm) + ": no keys (expected: those of the swarm that state.json names)");
@@ -59,7 +57,7 @@ public final class NodeKeys {
   }
 
   /** Opens an empty key store for a node that creates or joins a swarm. */
-  static NodeKeys empty(Path swarm) {
+  public static NodeKeys empty(Path swarm) {
     return new NodeKeys(folder(swarm), KeyStoreFile.open(folder(swarm)));
   }
 
@@ -68,12 +66,12 @@ public final class NodeKeys {
    *
    * @throws PkiException with Docker's message if the unlock key is wrong
    */
-  static NodeKeys unlock(Path swarm, UnlockKey key) {
+  public static NodeKeys unlock(Path swarm, UnlockKey key) {
     return new NodeKeys(folder(swarm), KeyStoreFile.unlock(folder(swarm), key));
   }
 
   /** Creates the shared keys of a new swarm. */
-  void found(SecureRandom random) {
+  public void found(SecureRandom random) {
     keyStore.write(KeyStoreFile.VAULT, fresh(random));
     keyStore.write(KeyStoreFile.JOURNAL, fresh(random));
   }
@@ -82,7 +80,7 @@ public final class NodeKeys {
    * Creates the keys of a swarm that is restored from this one, in a new directory. It can read
    * what the old one has encrypted, but has its own key for events.
    */
-  NodeKeys forRestored(Path swarm, SecureRandom random) throws IOException {
+  public NodeKeys forRestored(Path swarm, SecureRandom random) throws IOException {
     NodeKeys next = empty(swarm);
     next.keyStore.write(KeyStoreFile.VAULT, read(KeyStoreFile.VAULT));
     next.replaceJournalKey(random);
@@ -92,7 +90,7 @@ public final class NodeKeys {
     return next;
   }
 
-  void replaceJournalKey(SecureRandom random) {
+  public void replaceJournalKey(SecureRandom random) {
     keyStore.write(KeyStoreFile.JOURNAL, fresh(random));
   }
 
@@ -103,7 +101,7 @@ public final class NodeKeys {
   }
 
   /** Stores the shared keys received from another manager. */
-  void share(Shared shared) throws IOException {
+  public void share(Shared shared) throws IOException {
     keyStore.write(KeyStoreFile.VAULT, shared.vault());
     keyStore.write(KeyStoreFile.JOURNAL, shared.journal());
     PayloadKeys.install(payloadFile(), vault(), shared.payloads());
@@ -113,7 +111,7 @@ public final class NodeKeys {
   /**
    * The shared keys to send to a new manager.
    *
-   * @param journal where the swarm stores its events, see {@link JournalOpening#place}
+   * @param journal where the swarm stores its events, see {@code JournalOpening#place}
    */
   public Shared shared(String journal) {
     try {
@@ -125,7 +123,7 @@ public final class NodeKeys {
   }
 
   /** Deletes the shared keys when this node becomes a worker. */
-  void forgetShared() throws IOException {
+  public void forgetShared() throws IOException {
     keyStore.remove(KeyStoreFile.VAULT);
     keyStore.remove(KeyStoreFile.JOURNAL);
     Files.deleteIfExists(payloadFile());
@@ -155,7 +153,7 @@ public final class NodeKeys {
   }
 
   /** Destroys the keys of these objects, whose content is then known to be lost. */
-  void destroyPayloads(Collection<String> objects) throws IOException {
+  public void destroyPayloads(Collection<String> objects) throws IOException {
     payloads().destroy(objects);
   }
 
@@ -174,18 +172,18 @@ public final class NodeKeys {
     return created;
   }
 
-  PayloadKey journal() {
+  public PayloadKey journal() {
     return PayloadKey.of(read(KeyStoreFile.JOURNAL));
   }
 
   /** This node's credentials. Also writes the certificate files that Docker would have. */
-  Credentials credentials() {
+  public Credentials credentials() {
     Credentials own = Credentials.load(keyStore);
     CertificateFiles.keep(folder.resolveSibling("certificates"), own);
     return own;
   }
 
-  KeyStoreFile keyStore() {
+  public KeyStoreFile keyStore() {
     return keyStore;
   }
 
@@ -218,7 +216,7 @@ public final class NodeKeys {
    * @param at where the swarm stores its events; a new manager must use the same journal
    */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-  record Shared(byte[] vault, byte[] journal, String payloads, String at) {
+  public record Shared(byte[] vault, byte[] journal, String payloads, String at) {
     /** Leaves out the keys. */
     @Override
     public String toString() {

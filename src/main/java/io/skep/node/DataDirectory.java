@@ -1,4 +1,4 @@
-package io.skep.daemon;
+package io.skep.node;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

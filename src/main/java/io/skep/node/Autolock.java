@@ -1,6 +1,5 @@
-package io.skep.daemon.manager;
+package io.skep.node;
 
-import io.skep.daemon.swarm.NodeKeys;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.model.Sealed;
@@ -13,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Locks or unlocks this manager's key store according to the swarm's autolock setting. */
-final class Autolock implements AutoCloseable {
+public final class Autolock implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Autolock.class);
 
   private final NodeKeys nodeKeys;
@@ -22,7 +21,7 @@ final class Autolock implements AutoCloseable {
   private @Nullable Sealed inForce;
   private boolean known;
 
-  Autolock(NodeKeys nodeKeys, LiveView live) {
+  public Autolock(NodeKeys nodeKeys, LiveView live) {
     this.nodeKeys = nodeKeys;
     this.live = live;
     this.listener =

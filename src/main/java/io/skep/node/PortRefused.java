@@ -1,4 +1,4 @@
-package io.skep.daemon;
+package io.skep.node;
 
 import java.net.InetSocketAddress;
 import java.util.Locale;

@@ -1,6 +1,5 @@
-package io.skep.daemon;
+package io.skep.node;
 
-import io.skep.daemon.swarm.SwarmState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

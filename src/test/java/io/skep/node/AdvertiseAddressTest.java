@@ -1,10 +1,10 @@
-package io.skep.daemon.swarm;
+package io.skep.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.daemon.swarm.AdvertiseAddress.HostPort;
-import io.skep.daemon.swarm.AdvertiseAddress.Unusable;
+import io.skep.node.AdvertiseAddress.HostPort;
+import io.skep.node.AdvertiseAddress.Unusable;
 import org.junit.jupiter.api.Test;
 
 final class AdvertiseAddressTest {

@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.node;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -19,10 +19,10 @@ public final class AdvertiseAddress {
   static final int DEFAULT_PORT = 2377;
 
   /** Thrown for an address in a request that cannot be used. */
-  static final class Unusable extends Exception {
+  public static final class Unusable extends Exception {
     private static final long serialVersionUID = 1L;
 
-    Unusable(String message) {
+    public Unusable(String message) {
       super(message);
     }
   }
@@ -38,7 +38,7 @@ public final class AdvertiseAddress {
   private AdvertiseAddress() {}
 
   /** Parses the listen address. */
-  static HostPort listen(@Nullable String given) throws Unusable {
+  public static HostPort listen(@Nullable String given) throws Unusable {
     if (given == null || given.isEmpty()) {
       throw new Unusable("invalid ListenAddr \"\": invalid empty address");
     }
@@ -57,8 +57,8 @@ public final class AdvertiseAddress {
    * The address to advertise: the given one, else the listen address if it is a specific one, else
    * the host's only address.
    */
-  static HostPort advertise(@Nullable String given, @Nullable String byDefault, HostPort listen)
-      throws Unusable {
+  public static HostPort advertise(
+      @Nullable String given, @Nullable String byDefault, HostPort listen) throws Unusable {
     String wanted = given == null || given.isEmpty() ? byDefault : given;
     if (wanted != null && !wanted.isEmpty()) {
       HostPort parsed = split(wanted, listen.port());

@@ -1,4 +1,4 @@
-package io.skep.daemon;
+package io.skep.node;
 
 /** Thrown when the daemon cannot start. The message says what is wrong and what was expected. */
 public final class StartupException extends RuntimeException {

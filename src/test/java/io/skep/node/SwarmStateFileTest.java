@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,7 @@
-package io.skep.daemon.swarm;
+package io.skep.node;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skep.daemon.OwnAddress;
-import io.skep.daemon.StartupException;
 import io.skep.model.ClusterId;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
@@ -91,7 +89,7 @@ public record SwarmState(
    * The same state with another address. This host need not have the address itself; it may be
    * behind NAT.
    */
-  SwarmState at(String address) {
+  public SwarmState at(String address) {
     String listen = OwnAddress.isHere(address) ? address : "0.0.0.0";
     return new SwarmState(
         clusterId,
@@ -118,12 +116,12 @@ public record SwarmState(
     return Integer.parseInt(listenAddress.substring(listenAddress.lastIndexOf(':') + 1));
   }
 
-  boolean isManager() {
+  public boolean isManager() {
     return role == NodeRole.MANAGER;
   }
 
   /** The same state with another role. */
-  SwarmState as(NodeRole newRole, boolean isMember) {
+  public SwarmState as(NodeRole newRole, boolean isMember) {
     return new SwarmState(
         clusterId,
         nodeId,
@@ -142,7 +140,7 @@ public record SwarmState(
    * The same state with these managers. If there is no other node among them, the known ones are
    * kept, because without any address the node could never reach its swarm again.
    */
-  SwarmState knowing(List<String> said) {
+  public SwarmState knowing(List<String> said) {
     List<String> others = said.stream().filter(each -> !each.equals(advertised())).toList();
     return others.isEmpty() ? this : withManagers(others);
   }
@@ -151,7 +149,7 @@ public record SwarmState(
    * These managers, followed by the ones known before. The view of a new manager starts at the
    * beginning of the log, and may first show managers that were removed long ago.
    */
-  List<String> managersWith(List<String> seen) {
+  public List<String> managersWith(List<String> seen) {
     Set<String> all = new LinkedHashSet<>(seen);
     all.addAll(managers);
     return List.copyOf(all);
@@ -173,7 +171,7 @@ public record SwarmState(
   }
 
   /** The address of the Raft server, with the port. */
-  String raft() {
+  public String raft() {
     return new AdvertiseAddress.HostPort(advertiseAddress, raftPort).toString();
   }
 
@@ -190,7 +188,7 @@ public record SwarmState(
   }
 
   /** Whether this directory has the state of a swarm that was created or joined. */
-  static boolean isIn(Path swarm) {
+  public static boolean isIn(Path swarm) {
     return Files.exists(swarm.resolve(FILE));
   }
 

@@ -1,8 +1,4 @@
-package io.skep.api.gate;
-
-import io.skep.model.Decrypter;
-import io.skep.model.Sealed;
-import io.skep.model.SealedBytes;
+package io.skep.model;
 
 /** Encrypts texts and payloads that must not be stored in plain text, and decrypts them. */
 public interface SecretBox extends Decrypter {

@@ -1,7 +1,6 @@
-package io.skep.daemon.swarm;
+package io.skep.node;
 
 import io.skep.ca.AtomicFile;
-import io.skep.daemon.StartupException;
 import io.skep.model.Release;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -18,14 +17,14 @@ import org.slf4j.LoggerFactory;
  * Keeps the swarm's format in a file of each manager, so that a release that is too old stops
  * before it opens the journal.
  */
-final class StoredFormat implements ViewListener {
+public final class StoredFormat implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(StoredFormat.class);
 
   private final Path file;
   private int stored = Release.FIRST.format();
 
   /** Throws {@link StartupException} if this release cannot read the swarm in this directory. */
-  StoredFormat(Path swarm) {
+  public StoredFormat(Path swarm) {
     this.file = swarm.resolve("format");
     try {
       if (Files.exists(file)) {
@@ -37,7 +36,7 @@ final class StoredFormat implements ViewListener {
     requireReadable(swarm, stored);
   }
 
-  static void requireReadable(Path data, int format) {
+  public static void requireReadable(Path data, int format) {
     if (format > Release.CURRENT.format()) {
       throw new StartupException(
           "%s has format %d (expected: at most %d for Skep %s): install the newer Skep that wrote it"

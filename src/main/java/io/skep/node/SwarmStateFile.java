@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.node;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Holds the {@link SwarmState} in memory and writes changes to disk. */
-final class SwarmStateFile {
+public final class SwarmStateFile {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmStateFile.class);
 
   private final Path folder;
@@ -16,23 +16,23 @@ final class SwarmStateFile {
   private volatile List<String> said = List.of();
   private boolean closed;
 
-  SwarmStateFile(SwarmState state, Path folder) {
+  public SwarmStateFile(SwarmState state, Path folder) {
     this.now = state;
     this.folder = folder;
   }
 
-  SwarmState now() {
+  public SwarmState now() {
     return now;
   }
 
   /** Stores the managers' addresses, on a separate thread since it may block. */
-  void keepManagers(List<String> managers) {
+  public void keepManagers(List<String> managers) {
     said = managers; // each thread writes the latest value, whatever their order
     Thread.ofVirtual().start(() -> update(state -> state.knowing(said)));
   }
 
   /** Writes the state for the first time, which makes the node a member of the swarm. */
-  synchronized void write() throws IOException {
+  public synchronized void write() throws IOException {
     now.write(folder);
   }
 
@@ -40,7 +40,7 @@ final class SwarmStateFile {
    * Changes the state. Before {@link #write}, only in memory: a swarm that is not complete must not
    * be found after a crash.
    */
-  synchronized void update(UnaryOperator<SwarmState> change) {
+  public synchronized void update(UnaryOperator<SwarmState> change) {
     SwarmState next = change.apply(now);
     if (closed || next.equals(now)) {
       return;
@@ -56,7 +56,7 @@ final class SwarmStateFile {
   }
 
   /** Ignores all later changes, since the directory may be used by the next swarm. */
-  synchronized void close() {
+  public synchronized void close() {
     closed = true;
   }
 }

@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.node;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
  *
  * @param bindHost the address to listen on
  */
-record ListenPorts(String bindHost, int raft, int gossip) {
+public record ListenPorts(String bindHost, int raft, int gossip) {
   static final int RAFT = 2378;
   static final int GOSSIP = 7946;
   private static final Logger LOG = LoggerFactory.getLogger(ListenPorts.class);
 
   /** Chooses free ports. */
-  static ListenPorts choose(AdvertiseAddress.HostPort listen, String advertised)
+  public static ListenPorts choose(AdvertiseAddress.HostPort listen, String advertised)
       throws IOException {
     String host = bindHost(listen.host(), advertised);
     boolean usual = listen.port() == AdvertiseAddress.DEFAULT_PORT;

@@ -1,6 +1,5 @@
-package io.skep.daemon.manager;
+package io.skep.node;
 
-import io.skep.api.gate.SecretBox;
 import io.skep.ca.PayloadKeys;
 import io.skep.ca.SecretCipher;
 import io.skep.entity.config.ConfigEvent;
@@ -10,6 +9,7 @@ import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
+import io.skep.model.SecretBox;
 import io.skep.state.LoggedEvent;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,7 +67,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   }
 
   /** Destroys the keys of objects removed by these events, on a separate thread. */
-  void follow(List<LoggedEvent> events) {
+  public void follow(List<LoggedEvent> events) {
     List<String> gone =
         events.stream()
             .filter(SwarmSecretBox::isGone)
@@ -99,7 +99,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   }
 
   /** Whether the keys of all objects removed so far are destroyed. */
-  boolean isSettled() {
+  public boolean isSettled() {
     return left.get() == 0;
   }
 

@@ -1,0 +1,66 @@
+package io.skep.node;
+
+import io.skep.ca.CertificateAuthority;
+import io.skep.ca.CertificateRequest;
+import io.skep.ca.Credentials;
+import io.skep.ca.Identity;
+import io.skep.ca.NodeCertificate;
+import io.skep.ca.RootCa;
+import io.skep.model.ClusterId;
+import io.skep.model.IdSource;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.model.spec.swarm.SwarmSpec;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The only node of a swarm that is new or restored. */
+public final class FirstNode {
+  private FirstNode() {}
+
+  /** The initial state of the only manager of this swarm. Chooses free ports. */
+  public static SwarmState state(
+      ClusterId cluster,
+      AdvertiseAddress.HostPort listen,
+      AdvertiseAddress.HostPort advertise,
+      @Nullable String dataPath)
+      throws IOException {
+    ListenPorts listenPorts = ListenPorts.choose(listen, advertise.host());
+    return new SwarmState(
+        cluster,
+        new NodeId(new IdSource(new SecureRandom()).next()),
+        NodeRole.MANAGER,
+        true,
+        advertise.host(),
+        listen.toString(),
+        advertise.port(),
+        listenPorts.raft(),
+        listenPorts.gossip(),
+        List.of(),
+        dataPath);
+  }
+
+  /** Creates the credentials of a swarm's first node. */
+  public static void certify(
+      SwarmSpec spec,
+      SwarmState state,
+      NodeKeys nodeKeys,
+      RootCa ca,
+      Meta meta,
+      SecureRandom random) {
+    CertificateRequest own = CertificateRequest.create(random);
+    String chain =
+        CertificateAuthority.of(ca.certificate(), ca.key())
+            .sign(
+                own.request(),
+                new Identity(state.clusterId(), state.nodeId(), NodeRole.MANAGER),
+                spec.certificateLife(),
+                meta.time());
+    var _ =
+        Credentials.create(
+            nodeKeys.keyStore(), new NodeCertificate(own.key(), chain, ca.certificate()));
+  }
+}

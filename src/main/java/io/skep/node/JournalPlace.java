@@ -1,0 +1,146 @@
+package io.skep.node;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.skep.journal.cassandra.CassandraConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+
+/** Where a manager keeps its swarm's events: what the settings select, and what is recorded. */
+public final class JournalPlace {
+  /** The file in the swarm's directory that records which journal the swarm uses. */
+  private static final String KEPT = "journal.place";
+
+  /** The {@link #place} of events on the managers' own disks. */
+  public static final String RAFT = "raft";
+
+  private static final String CASSANDRA = "cassandra, keyspace ";
+
+  private JournalPlace() {}
+
+  /** The configuration for the actor system. Workers have no journal. */
+  public static Config config(SwarmState state, Path swarm, Config all) {
+    if (!state.isManager()) {
+      return all;
+    }
+    Config raft =
+        ConfigFactory.parseMap(
+                Map.of(
+                    "skep.raft-journal.dir",
+                    folder(swarm).toString(),
+                    "skep.raft-journal.node",
+                    state.nodeId().value(),
+                    "pekko.persistence.journal.plugin",
+                    "skep.raft-journal",
+                    "pekko.persistence.snapshot-store.plugin",
+                    "skep.raft-snapshots"))
+            .withFallback(all);
+    return isInCassandra(all) ? CassandraConfig.over(bootstrap(swarm).withFallback(raft)) : raft;
+  }
+
+  /** Only a new swarm may start with an empty keyspace. */
+  private static Config bootstrap(Path swarm) {
+    return ConfigFactory.parseMap(
+        Map.of(CassandraConfig.JOURNAL + ".may-found", !SwarmState.isIn(swarm)));
+  }
+
+  /**
+   * The journal that the settings select, as a text that is the same on all managers of the swarm.
+   */
+  public static String place(Config all) {
+    return isInCassandra(all) ? CASSANDRA + CassandraConfig.of(all).keyspace() : RAFT;
+  }
+
+  /** Whether this {@link #place} is a keyspace. */
+  public static boolean isCassandra(String place) {
+    return place.startsWith(CASSANDRA);
+  }
+
+  /** The same configuration with Cassandra as the journal. */
+  public static Config inCassandra(Config all) {
+    return ConfigFactory.parseMap(Map.of("skep.journal", "cassandra")).withFallback(all);
+  }
+
+  /** The {@link #place} of the events of the swarm in this directory. */
+  public static String recorded(Path swarm) throws IOException {
+    Path kept = swarm.resolve(KEPT);
+    return Files.exists(kept) ? Files.readString(kept).strip() : RAFT;
+  }
+
+  /** Records where the events of the swarm in this directory are. */
+  public static void record(Path swarm, String place) throws IOException {
+    Path next = Files.writeString(swarm.resolve(KEPT + ".new"), place + "\n");
+    Files.move(
+        next,
+        swarm.resolve(KEPT),
+        StandardCopyOption.ATOMIC_MOVE,
+        StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /**
+   * Throws if the settings select another journal than the swarm uses. With a different journal
+   * this manager would have its own, separate state.
+   *
+   * @param swarms the {@link #place} of the swarm's events
+   */
+  public static void requireSame(String swarms, Config all) {
+    if (!swarms.equals(place(all))) {
+      throw new StartupException(
+          "the journal of this swarm is "
+              + swarms
+              + "; the settings of this node name "
+              + place(all)
+              + " (expected: the same on all managers; 'skep journal copy' moves the events)");
+    }
+  }
+
+  /**
+   * Compares the settings with the journal recorded in this directory, or records it if there is
+   * none.
+   */
+  private static void requireSame(Path swarm, Config all) throws IOException {
+    Path kept = swarm.resolve(KEPT);
+    if (Files.exists(kept)) {
+      requireSame(recorded(swarm), all);
+    } else {
+      record(swarm, place(all));
+    }
+  }
+
+  /** Whether the settings select Cassandra. */
+  public static boolean isInCassandra(Config all) {
+    return all.getString("skep.journal").equalsIgnoreCase(JournalKind.CASSANDRA.name());
+  }
+
+  /** The journal's directory. */
+  public static Path folder(Path swarm) {
+    return swarm.resolve("journal");
+  }
+
+  /**
+   * Deletes the journal of a node that is no longer a manager, or not yet. The swarm may have moved
+   * to another one when it becomes a manager again.
+   */
+  public static void delete(Path swarm) throws IOException {
+    DataDirectory.delete(folder(swarm));
+    Files.deleteIfExists(swarm.resolve(KEPT));
+  }
+
+  /** The directory of a copy in progress; an interrupted one leaves it behind. */
+  public static Path unfinished(Path swarm) {
+    return swarm.resolve("journal.copy");
+  }
+
+  /** Records the place at the first start, and checks it at every later one. */
+  public static void keepPlace(Path swarm, Config all) {
+    try {
+      requireSame(swarm, all);
+      DataDirectory.delete(unfinished(swarm));
+    } catch (IOException e) {
+      throw new StartupException(swarm.resolve(KEPT) + ": " + e, e);
+    }
+  }
+}
