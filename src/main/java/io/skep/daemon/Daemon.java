@@ -9,6 +9,7 @@ import io.skep.api.audit.ProofRoutes;
 import io.skep.api.audit.StatsRoutes;
 import io.skep.api.automation.Automation;
 import io.skep.api.automation.LoadMeter;
+import io.skep.api.backup.BackupRoute;
 import io.skep.api.event.LoggedSwarmEvents;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.health.Health;
@@ -29,7 +30,6 @@ import io.skep.api.system.SystemRoutes;
 import io.skep.daemon.manager.ComponentHealth;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.socket.MountedSockets;
-import io.skep.daemon.swarm.BackupRoute;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.daemon.warmup.StartupCaches;
@@ -284,7 +284,7 @@ public final class Daemon implements AutoCloseable {
     new ProofRoutes(host, () -> manager(host).map(SwarmManager::tree), readers).addTo(routes);
     new Doctor(options, host, health, engineProxy, readers).addTo(routes);
     clients.addTo(routes, readers);
-    new BackupRoute(host, readers).addTo(routes);
+    new BackupRoute(host, () -> manager(host).map(SwarmManager::backups), readers).addTo(routes);
     new StatsRoutes(host, () -> manager(host).map(Daemon::audit)).addTo(routes);
     return routes.build();
   }

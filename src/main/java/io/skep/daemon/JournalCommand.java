@@ -1,8 +1,8 @@
 package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.backup.JournalMove;
 import io.skep.cli.output.ProgressLine;
-import io.skep.daemon.swarm.JournalMove;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.JournalCopy.Copied;

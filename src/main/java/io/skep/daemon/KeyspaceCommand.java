@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skep.daemon.swarm.KeyspaceRepair;
+import io.skep.backup.KeyspaceRepair;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.cassandra.JournalRepair.Findings;
 import io.skep.journal.copy.CopyFailedException;

@@ -1,11 +1,11 @@
 package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.backup.SwarmRestore;
+import io.skep.backup.SwarmRestore.Restored;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Since;
 import io.skep.cli.output.ProgressLine;
-import io.skep.daemon.swarm.SwarmRestore;
-import io.skep.daemon.swarm.SwarmRestore.Restored;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.model.Cause;

@@ -43,4 +43,9 @@ public final class JournalUnavailableException extends RuntimeException {
   public Reason reason() {
     return reason;
   }
+
+  /** Whether waiting cannot help. */
+  public boolean isForGood() {
+    return reason() == Reason.ANOTHER_SWARM;
+  }
 }

@@ -93,4 +93,12 @@ public interface SwarmJournal extends AutoCloseable {
   /** Refuses new writes and fails the waiting ones. */
   @Override
   void close();
+
+  /** Why the external database does not accept events; empty if it does or none is used. */
+  default Optional<String> databaseTrouble() {
+    return unavailable()
+        .filter(
+            why -> why.isForGood() || why.reason() == JournalUnavailableException.Reason.DATABASE)
+        .map(Throwable::getMessage);
+  }
 }

@@ -10,7 +10,7 @@ import io.skep.api.http.message.MessageTarget;
 import io.skep.api.task.LogQueryTarget;
 import io.skep.audit.proof.ExportTarget;
 import io.skep.audit.proof.ProofPartTarget;
-import io.skep.daemon.swarm.BackupTarget;
+import io.skep.backup.BackupTarget;
 import io.skep.journal.raft.LogEntryTarget;
 import io.skep.model.constraint.ConstraintTarget;
 import io.skep.model.template.TemplateTarget;

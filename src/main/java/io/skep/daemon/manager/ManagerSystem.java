@@ -164,7 +164,8 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!led.isDone()) {
       Optional<JournalUnavailableException> why = journal.unavailable();
-      if (System.nanoTime() > deadline || why.filter(ManagerSystem::isForGood).isPresent()) {
+      if (System.nanoTime() > deadline
+          || why.filter(JournalUnavailableException::isForGood).isPresent()) {
         throw new StartupException(
             why.map(Throwable::getMessage).orElse("nobody leads the swarm after " + limit));
       }
@@ -195,25 +196,12 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
         ? Optional.empty()
         : Optional.of(
             LocalNodeStatus.UNREAD_WORDS
-                + stuck().or(this::databaseTrouble).map(why -> ": " + why).orElse(""));
-  }
-
-  private static boolean isForGood(JournalUnavailableException why) {
-    return why.reason() == JournalUnavailableException.Reason.ANOTHER_SWARM;
-  }
-
-  /** Why the external database does not accept events; empty if it does or none is used. */
-  Optional<String> databaseTrouble() {
-    return journal
-        .unavailable()
-        .filter(
-            why -> isForGood(why) || why.reason() == JournalUnavailableException.Reason.DATABASE)
-        .map(Throwable::getMessage);
+                + stuck().or(journal::databaseTrouble).map(why -> ": " + why).orElse(""));
   }
 
   @Override
   public Optional<String> trouble() {
-    return databaseTrouble();
+    return journal.databaseTrouble();
   }
 
   @Override

@@ -12,6 +12,8 @@ import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.trail.AuditTrail;
 import io.skep.audit.trail.TrailConfig;
 import io.skep.audit.webhook.Webhooks;
+import io.skep.backup.LiveBackup;
+import io.skep.backup.StoredSwarm;
 import io.skep.ca.ExternalAuthorities;
 import io.skep.ca.control.ControlRoutes;
 import io.skep.ca.control.ControlServer;
@@ -92,6 +94,7 @@ public final class SwarmManager implements AutoCloseable {
   private final ActiveSwarm active;
   private final EventHistory eventHistory;
   private final EventTree tree;
+  private final LiveBackup backups;
   private final Webhooks webhooks;
   private final AuditTrail trail;
   private final LeaderRoute route;
@@ -173,6 +176,12 @@ public final class SwarmManager implements AutoCloseable {
     this.networkCheck = new NetworkCheck(system.view(), questions, clocks::apart, readers);
     this.eventHistory = new EventHistory(journal.log());
     this.tree = tree(context, journal);
+    this.backups =
+        new LiveBackup(
+            new StoredSwarm(context.folder(), context.state(), context.keys()),
+            context.settings().all(),
+            system.view(),
+            journal);
     this.webhooks =
         new Webhooks(
             new Webhooks.Context(
@@ -407,6 +416,10 @@ public final class SwarmManager implements AutoCloseable {
 
   public EventHistory history() {
     return eventHistory;
+  }
+
+  public LiveBackup backups() {
+    return backups;
   }
 
   /** The Merkle tree over the log. */

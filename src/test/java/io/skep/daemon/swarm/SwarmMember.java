@@ -97,14 +97,14 @@ public final class SwarmMember implements AutoCloseable {
   }
 
   /** Starts a manager with its data on disk and other settings; returns once it leads. */
-  static SwarmMember back(Path folder, Settings settings) {
+  public static SwarmMember back(Path folder, Settings settings) {
     SwarmMember manager = started(folder, settings);
     manager.manager().system().awaitLed(SessionPeers.PATIENCE);
     return manager;
   }
 
   /** Starts a node with its data on disk and other settings. */
-  static SwarmMember started(Path folder, Settings settings) {
+  public static SwarmMember started(Path folder, Settings settings) {
     return new SwarmMember(folder, settings);
   }
 
@@ -128,7 +128,7 @@ public final class SwarmMember implements AutoCloseable {
   }
 
   /** Returns the join token for this role. */
-  String token(String role) {
+  public String token(String role) {
     return get("/swarm").at("/JoinTokens/" + role).asText();
   }
 
@@ -185,11 +185,11 @@ public final class SwarmMember implements AutoCloseable {
     return host.membership().orElseThrow();
   }
 
-  SwarmManager manager() {
+  public SwarmManager manager() {
     return membership().requireManager();
   }
 
-  SwarmState state() {
+  public SwarmState state() {
     return membership().state();
   }
 
@@ -201,7 +201,7 @@ public final class SwarmMember implements AutoCloseable {
         membership().context().keys().vault().open(Objects.requireNonNull(cluster.caKey())));
   }
 
-  String root() {
+  public String root() {
     return Objects.requireNonNull(cluster().tlsInfo().trustRoot());
   }
 
@@ -230,15 +230,15 @@ public final class SwarmMember implements AutoCloseable {
         .until(() -> send(read).status().isSuccess());
   }
 
-  JsonNode get(String path) {
+  public JsonNode get(String path) {
     return answered(HttpRequest.GET(API + path));
   }
 
-  JsonNode post(String path, String body) {
+  public JsonNode post(String path, String body) {
     return answered(HttpRequest.POST(API + path).withEntity(ContentTypes.APPLICATION_JSON, body));
   }
 
-  void delete(String path) {
+  public void delete(String path) {
     answered(HttpRequest.DELETE(API + path));
   }
 

@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import com.typesafe.config.Config;
 import io.skep.audit.proof.EventRecord;

@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +10,7 @@ import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.TilePath;
 import io.skep.daemon.Settings;
 import io.skep.daemon.manager.SessionPeers;
+import io.skep.daemon.swarm.SwarmMember;
 import io.skep.journal.cassandra.CassandraServer;
 import io.skep.journal.cassandra.CassandraSettings;
 import io.skep.journal.copy.JournalCopy.Copied;

@@ -1,37 +1,31 @@
-package io.skep.daemon.swarm;
+package io.skep.api.backup;
 
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.backup.LiveBackup;
 import io.skep.journal.copy.CopyFailedException;
-import io.skep.journal.copy.EventSource;
 import io.skep.journal.raft.StoreFailedException;
-import io.skep.node.DataDirectory;
-import io.skep.node.JournalPlace;
-import io.skep.node.NodeKeys;
-import io.skep.state.LiveView;
-import io.skep.state.SwarmView;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /skep/v1/backup}: a {@link Backup} with all that was acknowledged before the request.
- * If no leader confirms that, the request is refused, unless it accepts what this manager has.
+ * {@code POST /skep/v1/backup}: a backup with all that was acknowledged before the request. If no
+ * leader confirms that, the request is refused, unless it accepts what this manager has.
  */
 public final class BackupRoute {
   /** The journal may delete a file while it is read. */
@@ -39,12 +33,14 @@ public final class BackupRoute {
 
   private static final String STALE = "X-Skep-Stale";
 
-  private final SwarmHost host;
+  private final SwarmLifecycle host;
+  private final Supplier<Optional<LiveBackup>> backups;
   private final Gate gate;
   private final Executor reader;
 
   /** Creates the route; the executor must allow blocking. */
-  public BackupRoute(SwarmHost host, Executor reader) {
+  public BackupRoute(SwarmLifecycle host, Supplier<Optional<LiveBackup>> backups, Executor reader) {
+    this.backups = backups;
     this.host = host;
     this.gate = new Gate(host);
     this.reader = reader;
@@ -105,9 +101,9 @@ public final class BackupRoute {
       } catch (IOException | CopyFailedException | StoreFailedException e) {
         if (attempt == ATTEMPTS) {
           String why =
-              host.membership()
-                  .flatMap(SwarmNode::manager)
-                  .flatMap(manager -> manager.system().trouble())
+              backups
+                  .get()
+                  .flatMap(backup -> backup.journal().databaseTrouble())
                   .orElse(e.getMessage());
           throw new ApiException(503, "no backup was made: " + why);
         }
@@ -118,36 +114,16 @@ public final class BackupRoute {
   private ApiResponse attempt(ApiRequest request, List<RecipientStanzaWriter> recipients)
       throws IOException {
     request.requireClient();
-    LiveView live = gate.manager().view();
-    SwarmNode member = host.membership().orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
-    NodeContext node = member.context();
-    // The keys come first: read later, they might lack that of a secret which the events still
-    // have.
-    NodeKeys.Shared keys = node.keys().shared(JournalPlace.RAFT);
-    long last = member.requireManager().system().journal().log().lastIndex();
-    SwarmView view = live.current();
-    Path work = Files.createDirectories(JournalPlace.unfinished(node.folder()));
-    try (EventSource events =
-        new StoredSwarm(node.folder(), node.state(), node.keys())
-            .events(node.settings().all(), work.resolve("source"))) {
-      Path file = work.resolve("backup");
-      Backup.write(
-          file,
-          recipients,
-          new Backup.Header(view.format(), last, keys),
-          events,
-          request::requireClient);
-      if (live.current().horizon().index() != view.horizon().index()) {
-        throw new IOException("the retention has removed history meanwhile");
-      }
-      InputStream bytes = Files.newInputStream(file); // stays readable when the file is deleted
-      return ApiResponse.stream(
-              200,
-              Optional.of("application/octet-stream"),
-              StreamConverters.fromInputStream(() -> bytes))
-          .with("X-Skep-Events", Long.toString(last));
-    } finally {
-      DataDirectory.delete(work);
-    }
+    var _ = gate.manager();
+    LiveBackup.Made made =
+        backups
+            .get()
+            .orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER))
+            .write(recipients, request::requireClient);
+    return ApiResponse.stream(
+            200,
+            Optional.of("application/octet-stream"),
+            StreamConverters.fromInputStream(made::bytes))
+        .with("X-Skep-Events", Long.toString(made.last()));
   }
 }

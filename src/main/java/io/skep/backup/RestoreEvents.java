@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import io.skep.ca.JoinToken;
 import io.skep.ca.RootCa;

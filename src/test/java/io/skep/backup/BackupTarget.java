@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import static io.skep.fuzz.Laws.requireEqual;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;

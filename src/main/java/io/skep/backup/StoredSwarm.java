@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import com.typesafe.config.Config;
 import io.skep.ca.PkiException;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *
  * @param folder the swarm's directory within the data directory
  */
-record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements PastSource {
+public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements PastSource {
 
   /**
    * Reads the files of a manager.
@@ -56,7 +56,7 @@ record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements Past
     }
   }
 
-  /** Where the swarm stores its events, see {@link JournalOpening#place}. */
+  /** Where the swarm stores its events, see {@code JournalOpening#place}. */
   String place() {
     try {
       return JournalPlace.recorded(folder);

@@ -1,10 +1,10 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import com.exceptionfactory.jagged.PayloadException;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.skep.daemon.swarm.Backup.Header;
+import io.skep.backup.Backup.Header;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.node.NodeKeys;
 import io.skep.node.StartupException;

@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import com.exceptionfactory.jagged.PayloadException;
 import com.exceptionfactory.jagged.RecipientStanzaReader;

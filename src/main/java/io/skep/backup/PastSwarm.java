@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import io.skep.audit.history.EventTimes;
 import io.skep.audit.history.HistoryReader;

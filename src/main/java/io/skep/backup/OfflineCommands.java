@@ -1,4 +1,4 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import io.skep.entity.Decider;
 import io.skep.journal.EventSerializer;

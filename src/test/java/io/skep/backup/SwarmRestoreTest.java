@@ -1,12 +1,13 @@
-package io.skep.daemon.swarm;
+package io.skep.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.audit.eventtree.Export;
+import io.skep.backup.SwarmRestore.Restored;
 import io.skep.daemon.Settings;
-import io.skep.daemon.swarm.SwarmRestore.Restored;
+import io.skep.daemon.swarm.SwarmMember;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;

@@ -1,0 +1,60 @@
+package io.skep.backup;
+
+import com.exceptionfactory.jagged.RecipientStanzaWriter;
+import com.typesafe.config.Config;
+import io.skep.journal.SwarmJournal;
+import io.skep.journal.copy.EventSource;
+import io.skep.node.DataDirectory;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Makes backups on a running manager.
+ *
+ * @param all the complete configuration
+ */
+public record LiveBackup(StoredSwarm stored, Config all, LiveView live, SwarmJournal journal) {
+
+  /**
+   * A backup whose file is already deleted.
+   *
+   * @param last the index of its last event
+   * @param bytes must be closed
+   */
+  public record Made(long last, InputStream bytes) {}
+
+  /**
+   * Writes a backup; only one may be written at a time.
+   *
+   * @param stillWanted is called regularly, and throws to end the work
+   * @throws IOException also if the journal has deleted something meanwhile, so that another
+   *     attempt may succeed
+   */
+  public Made write(List<RecipientStanzaWriter> recipients, Runnable stillWanted)
+      throws IOException {
+    // The keys come first: read later, they might lack that of a secret which the events still
+    // have.
+    NodeKeys.Shared keys = stored.keys().shared(JournalPlace.RAFT);
+    long last = journal.log().lastIndex();
+    SwarmView view = live.current();
+    Path work = Files.createDirectories(JournalPlace.unfinished(stored.folder()));
+    try (EventSource events = stored.events(all, work.resolve("source"))) {
+      Path file = work.resolve("backup");
+      Backup.write(
+          file, recipients, new Backup.Header(view.format(), last, keys), events, stillWanted);
+      if (live.current().horizon().index() != view.horizon().index()) {
+        throw new IOException("the retention has removed history meanwhile");
+      }
+      return new Made(last, Files.newInputStream(file));
+    } finally {
+      DataDirectory.delete(work);
+    }
+  }
+}
