@@ -2,6 +2,7 @@ package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.daemon.settings.Finding;
+import io.skep.daemon.settings.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

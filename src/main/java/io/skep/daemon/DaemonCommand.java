@@ -2,6 +2,8 @@ package io.skep.daemon;
 
 import io.skep.agent.docker.DockerEngine;
 import io.skep.cli.OwnVersion;
+import io.skep.daemon.settings.DaemonOptions;
+import io.skep.daemon.settings.Settings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.network.Requirements;
+import io.skep.api.control.SwarmJoinService;
 import io.skep.api.health.Health;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiResponse;
@@ -10,7 +11,7 @@ import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.audit.history.DisplayNames;
-import io.skep.daemon.manager.SwarmJoinService;
+import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.entity.node.ManagerStatus;

@@ -1,6 +1,7 @@
 package io.skep.daemon;
 
 import com.typesafe.config.Config;
+import io.skep.daemon.settings.Settings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -6,6 +6,7 @@ import io.skep.backup.SwarmRestore.Restored;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Since;
 import io.skep.cli.output.ProgressLine;
+import io.skep.daemon.settings.Settings;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.model.Cause;

@@ -1,6 +1,7 @@
 package io.skep.daemon;
 
 import io.skep.command.admission.FormatRules;
+import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmHost;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-/** Finds what keeps containers of different nodes apart; for the leader. */
+/** Finds out what is wrong with a node or a network, and says what to do about it. */
 @NullMarked
 package io.skep.diagnosis;
 

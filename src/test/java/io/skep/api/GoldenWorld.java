@@ -14,7 +14,7 @@ import io.skep.api.network.NetworkRoutes;
 import io.skep.ca.JoinToken;
 import io.skep.ca.UnlockKey;
 import io.skep.command.Commands;
-import io.skep.diagnosis.NetworkCheck;
+import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.entity.cluster.ClusterCommand.InitializeSwarm;
 import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.audit.eventtree.Export;
 import io.skep.backup.SwarmRestore.Restored;
-import io.skep.daemon.Settings;
+import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmMember;
 import io.skep.model.Cause;
 import io.skep.model.Meta;

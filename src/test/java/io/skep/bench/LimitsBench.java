@@ -3,7 +3,7 @@ package io.skep.bench;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ListenAddress;
 import io.skep.api.http.RawClient;
-import io.skep.daemon.DaemonOptions;
+import io.skep.daemon.settings.DaemonOptions;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;

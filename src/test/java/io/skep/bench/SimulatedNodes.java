@@ -14,7 +14,7 @@ import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.JoinRoutes;
 import io.skep.ca.control.NodeJoinRequest;
 import io.skep.ca.control.NodeJoinResponse;
-import io.skep.daemon.Settings;
+import io.skep.daemon.settings.Settings;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;

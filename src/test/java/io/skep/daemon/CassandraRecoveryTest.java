@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.RawClient;
+import io.skep.daemon.settings.DaemonOptions;
 import io.skep.journal.cassandra.TestKeyspace;
 import io.skep.node.DataDirectory;
 import io.skep.testbed.FreePorts;

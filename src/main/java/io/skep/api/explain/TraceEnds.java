@@ -3,7 +3,7 @@ package io.skep.api.explain;
 import io.skep.api.http.ApiException;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.DisplayNames;
-import io.skep.diagnosis.TraceEnd;
+import io.skep.diagnosis.network.TraceEnd;
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.entity.task.Task;
 import io.skep.model.ServiceId;

@@ -2,7 +2,8 @@ package io.skep.api.gate;
 
 import io.skep.ca.ExternalAuthorities;
 import io.skep.command.Commands;
-import io.skep.diagnosis.NetworkCheck;
+import io.skep.command.RefusalLog;
+import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.model.IdSource;
 import io.skep.model.SecretBox;
 import io.skep.model.limit.Limits;

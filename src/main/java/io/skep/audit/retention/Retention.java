@@ -1,10 +1,10 @@
 package io.skep.audit.retention;
 
+import io.skep.command.RefusalLimit;
 import io.skep.command.admission.FormatRules;
-import io.skep.daemon.manager.LeaderCommands;
-import io.skep.daemon.manager.RefusalLimit;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;
+import io.skep.leader.LeaderCommands;
 import io.skep.state.LiveView;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -2,7 +2,8 @@ package io.skep.daemon.manager;
 
 import io.skep.ca.control.ControlRoutes;
 import io.skep.ca.control.ControlServer;
-import io.skep.daemon.swarm.NodeContext;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.membership.admission.NodeAuthorizer;
 import io.skep.node.PortRefused;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;

@@ -1,11 +1,12 @@
 package io.skep.daemon.manager;
 
 import io.skep.agent.session.AgentLink;
+import io.skep.api.control.SwarmJoinService;
 import io.skep.audit.history.DisplayNames;
 import io.skep.ca.control.ManagerAddress;
-import io.skep.daemon.WrongClocks;
-import io.skep.daemon.swarm.ManagerConnections;
-import io.skep.daemon.swarm.NodeGossip;
+import io.skep.daemon.peers.ManagerConnections;
+import io.skep.daemon.peers.NodeGossip;
+import io.skep.diagnosis.health.WrongClocks;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.SessionServer;
 import io.skep.protocol.DispatcherMessage;

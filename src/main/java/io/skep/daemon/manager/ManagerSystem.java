@@ -1,11 +1,15 @@
 package io.skep.daemon.manager;
 
+import io.skep.api.control.LocalManager;
+import io.skep.api.forwarding.LeaderRoute;
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.command.Commands;
 import io.skep.diagnosis.health.Elections;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;
+import io.skep.leader.Leader;
+import io.skep.leader.LeaderCommands;
 import io.skep.node.StartupException;
 import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipListener;
@@ -33,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The view and the leader's actors of a manager. */
-public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
+public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerSystem.class);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -94,12 +98,12 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
   }
 
   /** Why this manager's view has stopped following the log; empty if it has not. */
-  Optional<String> stuck() {
+  public Optional<String> stuck() {
     return events.failure();
   }
 
   /** The terms that have begun since this manager started. */
-  Elections elections() {
+  public Elections elections() {
     return elections;
   }
 
@@ -138,7 +142,7 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
     }
   }
 
-  /** Whether this manager is the leader and accepts commands. */
+  @Override
   public boolean leads() {
     return commands.hasLeader();
   }
@@ -219,14 +223,12 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
     return journal.lengthIfLeading();
   }
 
+  @Override
   public LiveView view() {
     return view;
   }
 
-  /**
-   * Sends commands to the leader's entities; they fail as unavailable if this manager is not the
-   * leader.
-   */
+  @Override
   public Commands commands() {
     return commands;
   }
@@ -239,6 +241,7 @@ public final class ManagerSystem implements LeaderRoute.Journal, AutoCloseable {
     return journal;
   }
 
+  @Override
   public Managers managers() {
     return managers;
   }

@@ -2,7 +2,7 @@ package io.skep.daemon.manager;
 
 import io.skep.ca.Credentials;
 import io.skep.ca.control.ControlServer;
-import io.skep.daemon.swarm.NodeGossip;
+import io.skep.daemon.peers.NodeGossip;
 import io.skep.entity.node.NodeEvent;
 import io.skep.model.NodeId;
 import io.skep.state.LoggedEvent;

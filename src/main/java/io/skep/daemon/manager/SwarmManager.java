@@ -2,6 +2,17 @@ package io.skep.daemon.manager;
 
 import io.skep.access.Access;
 import io.skep.agent.engine.ContainerLogs;
+import io.skep.api.control.AddressChangeRoute;
+import io.skep.api.control.ContainerAttachmentRoute;
+import io.skep.api.control.ManagerPromotion;
+import io.skep.api.control.NetworkCheckRoute;
+import io.skep.api.control.SessionRoutes;
+import io.skep.api.control.SwarmJoinService;
+import io.skep.api.control.ViewDigests;
+import io.skep.api.forwarding.AbandonedRequests;
+import io.skep.api.forwarding.ForwardedRequest;
+import io.skep.api.forwarding.LeaderRoute;
+import io.skep.api.forwarding.ReadIndexWait;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Questions;
 import io.skep.api.gate.SwarmHistory;
@@ -18,14 +29,13 @@ import io.skep.ca.ExternalAuthorities;
 import io.skep.ca.control.ControlRoutes;
 import io.skep.ca.control.ControlServer;
 import io.skep.ca.control.JoinRoutes;
-import io.skep.daemon.AddressChangeRoute;
-import io.skep.daemon.ContainerAttachmentRoute;
-import io.skep.daemon.swarm.JournalOpening;
-import io.skep.daemon.swarm.ManagerConnections;
-import io.skep.daemon.swarm.NodeContext;
-import io.skep.daemon.swarm.NodeGossip;
-import io.skep.daemon.swarm.NodeSystem;
-import io.skep.diagnosis.NetworkCheck;
+import io.skep.command.RefusalLimit;
+import io.skep.daemon.peers.EngineTunnels;
+import io.skep.daemon.peers.ManagerConnections;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.daemon.peers.NodeGossip;
+import io.skep.daemon.peers.NodeSystem;
+import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.dispatcher.LogBroker;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.SessionQuestions;
@@ -33,6 +43,8 @@ import io.skep.dispatcher.SessionServer;
 import io.skep.entity.CommandResult;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.journal.SwarmJournal;
+import io.skep.membership.admission.CertificateIssuer;
+import io.skep.membership.admission.NodeAuthorizer;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -326,7 +338,14 @@ public final class SwarmManager implements AutoCloseable {
         .and(tunnels.routes())
         .and(new NetworkCheckRoute(system, networkCheck).routes())
         .and(new ViewDigests(system.view(), journal.log(), readers).routes())
-        .and(new ManagerPromotion(system, context, ids).routes())
+        .and(
+            new ManagerPromotion(
+                    system,
+                    context.keys(),
+                    JournalPlace.place(context.settings().all()),
+                    context.clock(),
+                    ids)
+                .routes())
         .and(new AddressChangeRoute(system, context.clock(), ids).routes())
         .and(new ContainerAttachmentRoute(system, context.clock(), ids).routes())
         .and(abandoned.routes())

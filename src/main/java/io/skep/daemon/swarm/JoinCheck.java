@@ -1,9 +1,9 @@
 package io.skep.daemon.swarm;
 
+import io.skep.api.control.NetworkCheckRoute;
 import io.skep.ca.control.ControlException;
-import io.skep.daemon.manager.NetworkCheckRoute;
-import io.skep.diagnosis.NetworkCheck;
-import io.skep.diagnosis.NetworkFault;
+import io.skep.diagnosis.network.NetworkCheck;
+import io.skep.diagnosis.network.NetworkFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.skep.daemon.swarm;
 
+import io.skep.api.control.ManagerPromotion;
+import io.skep.api.forwarding.ForwardedRequest;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlException;
 import io.skep.ca.control.ManagerAddress;
-import io.skep.daemon.manager.ForwardedRequest;
-import io.skep.daemon.manager.ManagerPromotion;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlException;
 import io.skep.ca.control.JoinClient;
 import io.skep.ca.control.JoinedNode;
-import io.skep.daemon.DaemonOptions;
+import io.skep.daemon.settings.DaemonOptions;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;

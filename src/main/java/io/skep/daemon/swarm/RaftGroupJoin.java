@@ -1,12 +1,12 @@
 package io.skep.daemon.swarm;
 
+import io.skep.api.control.AddressChangeRoute;
+import io.skep.api.control.ManagerPromotion;
+import io.skep.api.control.ManagerPromotion.Ready;
+import io.skep.api.control.ManagerPromotion.Taken;
 import io.skep.ca.control.CertificatePolicy;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlException;
-import io.skep.daemon.AddressChangeRoute;
-import io.skep.daemon.manager.ManagerPromotion;
-import io.skep.daemon.manager.ManagerPromotion.Ready;
-import io.skep.daemon.manager.ManagerPromotion.Taken;
 import io.skep.model.Release;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AdvertiseAddress;

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.LeaderClient;
 import io.skep.command.Commands;
-import io.skep.diagnosis.NetworkCheck;
+import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.task.TaskCommand.AssignTask;

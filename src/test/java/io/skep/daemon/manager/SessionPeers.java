@@ -11,6 +11,7 @@ import io.skep.agent.memory.Program;
 import io.skep.agent.session.AgentLink;
 import io.skep.agent.session.LinkListener;
 import io.skep.agent.session.LinkSettings;
+import io.skep.api.control.SessionRoutes;
 import io.skep.ca.Credentials;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlManagerCalls;

@@ -3,7 +3,7 @@ package io.skep.daemon.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.daemon.Settings;
+import io.skep.daemon.settings.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.skep.daemon.swarm;
 
-import static io.skep.daemon.manager.ForwardedRequest.NOT_HERE;
+import static io.skep.api.forwarding.ForwardedRequest.NOT_HERE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,0 +1,179 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.api.forwarding.ForwardedRequest;
+import io.skep.api.http.ApiException;
+import io.skep.api.network.NetworkRoutes;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.ControlJson;
+import io.skep.ca.control.ControlRequest;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.dispatcher.NetworkFeed;
+import io.skep.entity.CommandResult;
+import io.skep.entity.network.Network;
+import io.skep.entity.network.NetworkCommand;
+import io.skep.entity.network.NetworkCommand.AttachContainer;
+import io.skep.entity.network.NetworkCommand.DetachContainer;
+import io.skep.entity.network.NetworkCommand.ObserveContainer;
+import io.skep.model.Cause;
+import io.skep.model.IdSource;
+import io.skep.model.Meta;
+import io.skep.model.NetworkId;
+import io.skep.model.NodeId;
+import io.skep.model.ObservedContainer;
+import io.skep.model.Principal;
+import io.skep.model.address.ContainerEndpoint;
+import io.skep.protocol.OverlayAttachment;
+import io.skep.protocol.OverlayNetwork;
+import io.skep.state.SwarmView;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+
+/** The routes by which nodes connect containers that belong to no task to networks of the swarm. */
+public final class ContainerAttachmentRoute {
+  public static final String ATTACH = "/control/v1/attach";
+  public static final String DETACH = "/control/v1/detach";
+  public static final String OBSERVE = "/control/v1/observe";
+
+  /**
+   * A container to connect.
+   *
+   * @param container its id, or the key that its node has given it before it had one
+   * @param network the name or id
+   * @param address the one that its user wants; null for any
+   */
+  public record Attach(
+      String container,
+      String name,
+      String network,
+      List<String> aliases,
+      @Nullable String address) {}
+
+  /** A container to disconnect; the network is given by its id. */
+  public record Detach(String container, String network) {}
+
+  /** What a node has seen of a connected container; the network is given by its id. */
+  public record Observe(String container, String network, ObservedContainer observed) {
+    /** Refuses a request that says nothing. */
+    public Observe {
+      Objects.requireNonNull(observed, "observed");
+    }
+  }
+
+  /** The response to {@link Observe}. */
+  public record Observed(boolean done) {}
+
+  /** The response to {@link Detach}. */
+  public record Detached(boolean done) {}
+
+  private final LocalManager system;
+  private final InstantSource clock;
+  private final IdSource ids;
+
+  public ContainerAttachmentRoute(LocalManager system, InstantSource clock, IdSource ids) {
+    this.system = system;
+    this.clock = clock;
+    this.ids = ids;
+  }
+
+  public ControlRoutes routes() {
+    return ControlRoutes.none()
+        .with("POST", ATTACH, Access.MEMBER, this::attach)
+        .with("POST", OBSERVE, Access.MEMBER, this::observe)
+        .with("POST", DETACH, Access.MEMBER, this::detach);
+  }
+
+  private NodeId sender(ControlRequest request) {
+    if (!system.leads() || !system.managers().hasQuorum()) {
+      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+    }
+    return request.identity().node();
+  }
+
+  private CompletionStage<HttpResponse> attach(ControlRequest request) {
+    NodeId node = sender(request);
+    return request.json(Attach.class).thenCompose(wanted -> attach(node, wanted));
+  }
+
+  private CompletionStage<HttpResponse> attach(NodeId node, Attach wanted) {
+    NetworkId id = find(wanted.network());
+    ContainerEndpoint endpoint =
+        new ContainerEndpoint(
+            key(node, wanted.container()), node, wanted.name(), wanted.aliases(), wanted.address());
+    return tell(node, id, new AttachContainer(endpoint), "connect " + wanted.name())
+        .thenApply(done -> ControlJson.ok(attached(id, endpoint.container())));
+  }
+
+  /** The key of a container in its network, so that a node changes none of other nodes. */
+  private static String key(NodeId node, String container) {
+    return node.value() + "." + container;
+  }
+
+  private NetworkId find(String network) {
+    try {
+      return NetworkRoutes.find(system.view().current(), network).id();
+    } catch (ApiException e) {
+      throw new ControlException(e.status(), "network " + network + " not found");
+    }
+  }
+
+  private OverlayAttachment attached(NetworkId id, String container) {
+    SwarmView view = system.view().current();
+    Network network = Objects.requireNonNull(view.shared().networks().get(id)).value();
+    ContainerEndpoint endpoint = network.containers().get(container);
+    OverlayNetwork overlay = NetworkFeed.network(view, id).orElse(null);
+    String address = endpoint == null ? null : endpoint.address();
+    if (overlay == null || address == null) {
+      throw new ControlException(503, "network " + network.name() + " has just been removed");
+    }
+    return new OverlayAttachment(overlay, address);
+  }
+
+  private CompletionStage<HttpResponse> observe(ControlRequest request) {
+    NodeId node = sender(request);
+    return request
+        .json(Observe.class)
+        .thenCompose(
+            seen ->
+                tell(
+                    node,
+                    new NetworkId(seen.network()),
+                    new ObserveContainer(key(node, seen.container()), seen.observed()),
+                    "report " + seen.observed().name()))
+        .thenApply(done -> ControlJson.ok(new Observed(true)));
+  }
+
+  private CompletionStage<HttpResponse> detach(ControlRequest request) {
+    NodeId node = sender(request);
+    return request
+        .json(Detach.class)
+        .thenCompose(
+            gone ->
+                tell(
+                    node,
+                    new NetworkId(gone.network()),
+                    new DetachContainer(key(node, gone.container())),
+                    "disconnect " + gone.container()))
+        .thenApply(done -> ControlJson.ok(new Detached(true)));
+  }
+
+  private CompletionStage<CommandResult> tell(
+      NodeId node, NetworkId id, NetworkCommand command, String words) {
+    Meta meta = new Meta(clock.instant(), Principal.node(node), Cause.command(ids.next(), words));
+    return system.commands().network(id, command, meta).thenApply(ContainerAttachmentRoute::done);
+  }
+
+  private static CommandResult done(CommandResult result) {
+    try {
+      ErrorResponses.requireDone(result);
+      return result;
+    } catch (ApiException e) {
+      throw new ControlException(e.status(), String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.api.forwarding.ForwardedRequest;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.ControlJson;
+import io.skep.ca.control.ControlRequest;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.command.Commands;
+import io.skep.entity.CommandResult;
+import io.skep.entity.node.ManagerStatus;
+import io.skep.entity.node.NodeCommand.SetManagerStatus;
+import io.skep.model.Cause;
+import io.skep.model.IdSource;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.Release;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.model.spec.node.Reachability;
+import io.skep.node.NodeKeys;
+import io.skep.raft.MembershipException;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adds a new manager: sends it the managers' shared keys, then adds it to the Raft group. */
+public final class ManagerPromotion {
+  private static final Logger LOG = LoggerFactory.getLogger(ManagerPromotion.class);
+
+  public static final String KEYS = "/control/v1/keys";
+  public static final String READY = "/control/v1/ready";
+
+  /** The status when a new manager is not reachable at the address that it advertises. */
+  public static final int NOT_REACHED = 424;
+
+  /**
+   * Sent by a new manager when its journal is ready to join the group.
+   *
+   * @param raft host and port of its Raft server
+   * @param control host and port of its control port
+   * @param format the newest one that it can read; 0 if it does not tell
+   */
+  public record Ready(String raft, String control, int format) {}
+
+  /** The response to {@link Ready}. */
+  public record Taken(boolean member) {}
+
+  private final LocalManager system;
+  private final NodeKeys nodeKeys;
+  private final String journal;
+  private final InstantSource clock;
+  private final IdSource ids;
+
+  public ManagerPromotion(
+      LocalManager system, NodeKeys keys, String journal, InstantSource clock, IdSource ids) {
+    this.system = system;
+    this.nodeKeys = keys;
+    this.journal = journal;
+    this.clock = clock;
+    this.ids = ids;
+  }
+
+  /** The routes, which only managers can use. */
+  public ControlRoutes routes() {
+    return ControlRoutes.none()
+        .with("GET", KEYS, Access.MANAGER, this::keys)
+        .with("POST", READY, Access.MANAGER, this::ready);
+  }
+
+  /**
+   * Sends the shared keys. Only a leader with a majority does this: another manager may not know
+   * yet that the requesting node was demoted or removed.
+   */
+  private CompletionStage<HttpResponse> keys(ControlRequest request) {
+    request.discard();
+    requireLeading();
+    LOG.info("sending the managers' shared keys to node {}", request.identity().node());
+    return CompletableFuture.completedFuture(ControlJson.ok(nodeKeys.shared(journal)));
+  }
+
+  private CompletionStage<HttpResponse> ready(ControlRequest request) {
+    NodeId node = request.identity().node();
+    requireLeading();
+    return request
+        .json(Ready.class)
+        .thenCompose(ready -> take(node, ready))
+        .thenApply(done -> ControlJson.ok(new Taken(true)));
+  }
+
+  private void requireLeading() {
+    if (!system.leads() || !system.managers().hasQuorum()) {
+      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+    }
+  }
+
+  private boolean isWanted(NodeId node) {
+    return system
+        .view()
+        .current()
+        .node(node)
+        .filter(entry -> NodeRole.MANAGER.is(entry.value().spec().role()))
+        .isPresent();
+  }
+
+  /**
+   * Turns a failure into an error response, so that the new manager can report why it was not
+   * added.
+   */
+  private static Void refuse(Throwable failure) {
+    Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (why instanceof MembershipException refused) {
+      boolean notReached = refused.reason() == MembershipException.Reason.NOT_REACHED;
+      throw new ControlException(
+          notReached ? NOT_REACHED : 503, String.valueOf(refused.getMessage()));
+    }
+    throw new CompletionException(why);
+  }
+
+  private CompletionStage<Void> take(NodeId node, Ready ready) {
+    if (system.view().current().node(node).isEmpty()) {
+      throw new ControlException(404, "node " + node + " not found");
+    }
+    if (!isWanted(node)) {
+      throw new ControlException(409, "node " + node + " should be a worker");
+    }
+    int format = system.view().current().format();
+    if (Math.max(ready.format(), Release.FIRST.format()) < format) {
+      throw new ControlException(
+          409,
+          "node %s cannot read the swarm's events of format %d: upgrade it to Skep %s"
+              .formatted(node, format, Release.CURRENT.version()));
+    }
+    Commands commands = system.commands();
+    Meta meta =
+        new Meta(
+            clock.instant(),
+            Principal.node(node),
+            Cause.command(ids.next(), "join the managers' group at " + ready.raft()));
+    return system
+        .managers()
+        .add(node.value(), ready.raft())
+        .exceptionally(ManagerPromotion::refuse)
+        .thenCompose(
+            added ->
+                commands.node(
+                    node,
+                    new SetManagerStatus(
+                        new ManagerStatus(false, Reachability.REACHABLE, ready.control())),
+                    meta))
+        .thenAccept(
+            commandResult -> {
+              if (!(commandResult instanceof CommandResult.Done)) {
+                throw new ControlException(
+                    503, "node " + node + " could not be updated: " + commandResult);
+              }
+            });
+  }
+}

@@ -1,0 +1,43 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.api.forwarding.ForwardedRequest;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.ControlJson;
+import io.skep.ca.control.ControlRequest;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.diagnosis.network.NetworkCheck;
+import io.skep.model.NodeId;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The route by which a new node has its ways to all others checked. */
+public final class NetworkCheckRoute {
+  public static final String PATH = "/control/v1/network-check";
+
+  /** The node is not ready yet, or this manager does not lead. */
+  private static final int NOT_NOW = 503;
+
+  private final LocalManager system;
+  private final NetworkCheck check;
+
+  public NetworkCheckRoute(LocalManager system, NetworkCheck check) {
+    this.system = system;
+    this.check = check;
+  }
+
+  public ControlRoutes routes() {
+    return ControlRoutes.none().with("GET", PATH, Access.MEMBER, this::check);
+  }
+
+  private CompletionStage<HttpResponse> check(ControlRequest request) {
+    NodeId node = request.identity().node();
+    if (!system.leads()) {
+      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+    }
+    if (system.view().current().node(node).filter(entry -> entry.value().isReady()).isEmpty()) {
+      throw new ControlException(NOT_NOW, "node " + node + " is not ready yet");
+    }
+    return check.of(node).thenApply(ControlJson::ok);
+  }
+}

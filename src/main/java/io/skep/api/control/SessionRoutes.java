@@ -1,0 +1,54 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.ca.control.ControlManagerCalls;
+import io.skep.ca.control.ControlRequest;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.dispatcher.LogBroker;
+import io.skep.dispatcher.SessionServer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** The routes of the control port for the agents of other nodes. */
+public final class SessionRoutes {
+  private final ActorSystem<?> system;
+  private final ActorRef<SessionServer.Message> gate;
+  private final LogBroker logs;
+
+  private SessionRoutes(
+      ActorSystem<?> system, ActorRef<SessionServer.Message> gate, LogBroker logs) {
+    this.system = system;
+    this.gate = gate;
+    this.logs = logs;
+  }
+
+  /** Creates the routes of a manager. */
+  public static ControlRoutes of(
+      ActorSystem<?> system, ActorRef<SessionServer.Message> gate, LogBroker logs) {
+    SessionRoutes routes = new SessionRoutes(system, gate, logs);
+    return ControlRoutes.none()
+        .with("GET", ControlManagerCalls.SESSION, Access.MEMBER, routes::session)
+        .with("POST", ControlManagerCalls.LOGS + "{id}", Access.MEMBER, routes::log);
+  }
+
+  private CompletionStage<HttpResponse> session(ControlRequest request) {
+    return CompletableFuture.completedFuture(
+        request.upgrade(SessionServer.flow(system, gate, request.identity().node())));
+  }
+
+  private CompletionStage<HttpResponse> log(ControlRequest request) {
+    return logs.receive(
+            request.identity().node(), request.parameter("id"), request.entity().getDataBytes())
+        .handle(
+            (whole, why) ->
+                HttpResponse.create()
+                    .withStatus(
+                        why != null
+                            ? StatusCodes.NOT_FOUND
+                            : whole ? StatusCodes.OK : StatusCodes.GONE));
+  }
+}

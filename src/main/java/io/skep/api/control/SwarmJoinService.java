@@ -1,0 +1,234 @@
+package io.skep.api.control;
+
+import io.skep.api.gate.LocalNodeStatus;
+import io.skep.ca.Identity;
+import io.skep.ca.Roster;
+import io.skep.ca.control.CertificatePolicy;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.JoinService;
+import io.skep.ca.control.LeaderInfo;
+import io.skep.ca.control.ManagerAddress;
+import io.skep.ca.control.NodeJoinRequest;
+import io.skep.ca.control.NodeJoinResponse;
+import io.skep.ca.control.RenewalRequest;
+import io.skep.ca.control.RenewalResponse;
+import io.skep.entity.CommandResult;
+import io.skep.entity.cluster.Cluster;
+import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeCommand.JoinNode;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.node.NodeStatus;
+import io.skep.membership.admission.CertificateIssuer;
+import io.skep.membership.admission.JoinTokenGrant;
+import io.skep.model.Cause;
+import io.skep.model.IdSource;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.spec.node.Availability;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.net.InetSocketAddress;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Admits machines to the swarm and certifies its nodes. */
+public final class SwarmJoinService implements JoinService {
+  private final LocalManager system;
+  private final Supplier<Optional<InetSocketAddress>> leader;
+  private final BooleanSupplier whole;
+  private final CertificateIssuer certificateIssuer;
+  private final InstantSource clock;
+  private final IdSource ids;
+
+  /**
+   * Creates the service.
+   *
+   * @param leader the control address of the leader, if it is another manager
+   * @param whole whether this manager's view is up to date
+   */
+  public SwarmJoinService(
+      LocalManager system,
+      Supplier<Optional<InetSocketAddress>> leader,
+      BooleanSupplier whole,
+      CertificateIssuer certificateIssuer,
+      InstantSource clock,
+      IdSource ids) {
+    this.system = system;
+    this.leader = leader;
+    this.whole = whole;
+    this.certificateIssuer = certificateIssuer;
+    this.clock = clock;
+    this.ids = ids;
+  }
+
+  private Cluster cluster() {
+    Versioned<Cluster> cluster = system.view().current().cluster();
+    if (cluster == null) {
+      throw new ControlException(503, "this manager has not read the swarm's data yet");
+    }
+    return cluster.value();
+  }
+
+  @Override
+  public String root() {
+    String root = cluster().tlsInfo().trustRoot();
+    return root == null ? "" : root;
+  }
+
+  @Override
+  public List<ManagerAddress> managers() {
+    return managers(system.view());
+  }
+
+  /** The managers in a view. */
+  public static List<ManagerAddress> managers(LiveView view) {
+    return view.managers().entrySet().stream()
+        .map(
+            each ->
+                new ManagerAddress(
+                    each.getKey().value(), each.getValue().address(), each.getValue().leader()))
+        .toList();
+  }
+
+  /** The managers in a view, in the form for {@code docker info}. */
+  public static List<LocalNodeStatus.Manager> named(LiveView view) {
+    return managers(view).stream()
+        .map(each -> new LocalNodeStatus.Manager(each.node(), each.address()))
+        .toList();
+  }
+
+  @Override
+  public LeaderInfo lead() {
+    return system.leads()
+        ? new LeaderInfo.Here()
+        : leader.get().<LeaderInfo>map(LeaderInfo.At::new).orElseGet(LeaderInfo.Unknown::new);
+  }
+
+  @Override
+  public CertificatePolicy policy(NodeId node, long known) {
+    Cluster cluster = cluster();
+    if (!whole.getAsBoolean()) {
+      throw new ControlException(503, "this manager may not be up to date");
+    }
+    String issuer = cluster.signing().certIssuerPublicKey();
+    return new CertificatePolicy(
+        role(cluster, node).toString(),
+        issuer == null ? "" : issuer,
+        root(),
+        roster(system.view().current(), known));
+  }
+
+  private Roster roster(SwarmView view, long known) {
+    return new Roster(
+        view.removedNodes().last(),
+        List.copyOf(system.view().managers().keySet()),
+        view.removedNodes().after(known));
+  }
+
+  private NodeRole role(Cluster cluster, NodeId node) {
+    return system
+        .view()
+        .current()
+        .node(node)
+        .map(entry -> role(entry.value()))
+        .orElseThrow(
+            () -> JoinService.unknownNode(new Identity(cluster.id(), node, NodeRole.WORKER)));
+  }
+
+  /**
+   * The role for the node's certificate. A demoted manager remains a manager until it has left the
+   * Raft group.
+   */
+  private static NodeRole role(Node node) {
+    return node.managerStatus() != null
+        ? NodeRole.MANAGER
+        : NodeRole.of(String.valueOf(node.spec().role()));
+  }
+
+  @Override
+  public CompletionStage<NodeJoinResponse> admit(NodeJoinRequest ask, String from) {
+    Cluster cluster = cluster();
+    NodeId node = new NodeId(ids.next());
+    Meta meta =
+        new Meta(
+            clock.instant(), Principal.node(node), Cause.command(ids.next(), "join from " + from));
+    JoinTokenGrant joinTokenGrant = certificateIssuer.entrance(cluster, ask.token(), meta.time());
+    return certificateIssuer
+        .sign(cluster, ask.request(), new Identity(cluster.id(), node, joinTokenGrant.role()))
+        .thenCompose(
+            chain ->
+                joinTokenGrant
+                    .use(system.commands(), node, meta)
+                    .thenCompose(
+                        used ->
+                            admit(cluster, ask, from, node, joinTokenGrant.role(), chain, meta)));
+  }
+
+  private CompletionStage<NodeJoinResponse> admit(
+      Cluster cluster,
+      NodeJoinRequest ask,
+      String from,
+      NodeId node,
+      NodeRole role,
+      String chain,
+      Meta meta) {
+    String address = ask.address() == null ? from : ask.address();
+    JoinNode join =
+        new JoinNode(
+            new NodeSpec(
+                null,
+                Map.of(),
+                role.toString(),
+                ask.availability() == null ? Availability.ACTIVE.toString() : ask.availability()),
+            ask.description(),
+            new NodeStatus(NodeState.UNKNOWN, null, address),
+            null);
+    return system
+        .commands()
+        .node(node, join, meta)
+        .thenApply(
+            commandResult -> {
+              requireDone(commandResult);
+              return new NodeJoinResponse(
+                  node.value(),
+                  cluster.id().value(),
+                  role.toString(),
+                  chain,
+                  root(),
+                  // The node calls them in this order.
+                  managers().stream()
+                      .sorted(Comparator.comparing(each -> !each.leader()))
+                      .map(ManagerAddress::address)
+                      .toList());
+            });
+  }
+
+  private static void requireDone(CommandResult commandResult) {
+    switch (commandResult) {
+      case CommandResult.Done done -> {}
+      case CommandResult.Refused refused ->
+          throw new ControlException(400, refused.why().message());
+      case CommandResult.Unavailable unavailable ->
+          throw new ControlException(503, unavailable.reason());
+    }
+  }
+
+  @Override
+  public CompletionStage<RenewalResponse> renew(NodeId node, RenewalRequest ask) {
+    Cluster cluster = cluster();
+    NodeRole role = role(cluster, node);
+    return certificateIssuer
+        .sign(cluster, ask.request(), new Identity(cluster.id(), node, role))
+        .thenApply(chain -> new RenewalResponse(role.toString(), chain, root()));
+  }
+}

@@ -1,0 +1,81 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.audit.history.EventHistory;
+import io.skep.ca.control.ControlClient;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.ControlJson;
+import io.skep.ca.control.ControlRequest;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.journal.EventLog;
+import io.skep.state.LiveView;
+import io.skep.state.checkpoint.ViewDigest;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets managers compare their views: each asks the leader for the digest of a past view. */
+public final class ViewDigests {
+  private static final Logger LOG = LoggerFactory.getLogger(ViewDigests.class);
+  private static final String PATH = "/control/v1/view-digest/";
+
+  /** Long enough for a leader that restores the view from its log. */
+  private static final Duration ANSWER = Duration.ofSeconds(30);
+
+  private final LiveView view;
+  private final EventHistory history;
+  private final ExecutorService reader;
+
+  public ViewDigests(LiveView view, EventLog log, ExecutorService reader) {
+    this.view = view;
+    this.history = new EventHistory(log);
+    this.reader = reader;
+  }
+
+  public ControlRoutes routes() {
+    return ControlRoutes.none().with("GET", PATH + "{index}", Access.MANAGER, this::answer);
+  }
+
+  private CompletionStage<HttpResponse> answer(ControlRequest request) {
+    long index = Long.parseLong(request.parameter("index"));
+    if (index > view.current().index()) {
+      throw new ControlException(404, "event " + index + " is not known here");
+    }
+    return CompletableFuture.supplyAsync(
+        () -> ControlJson.ok(ViewDigest.of(history.before(view, index + 1))), reader);
+  }
+
+  /**
+   * Asks the leader. Blocks; returns nothing if it does not respond.
+   *
+   * @param leader returns its address; empty if this manager leads or knows no leader
+   */
+  public static Optional<ViewDigest> ofLeader(
+      ControlClient client, Supplier<Optional<InetSocketAddress>> leader, long index) {
+    return leader
+        .get()
+        .flatMap(
+            address -> {
+              try {
+                return Optional.of(
+                    client
+                        .get(address, PATH + index, ViewDigest.class)
+                        .toCompletableFuture()
+                        .orTimeout(ANSWER.toMillis(), TimeUnit.MILLISECONDS)
+                        .join());
+              } catch (CompletionException e) {
+                LOG.debug("the leader's view could not be compared", e);
+                return Optional.empty();
+              }
+            });
+  }
+}

@@ -1,0 +1,326 @@
+package io.skep.api.forwarding;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ForwardedApi;
+import io.skep.api.http.message.Headers;
+import io.skep.ca.control.ControlClient;
+import io.skep.ca.control.ControlRequest;
+import io.skep.journal.SwarmJournal;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.StreamTcpException;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards API requests from this manager's clients to the leader, and returns its responses. The
+ * leader accepts the forwarding manager's statement about who its client is, and records the client
+ * together with that manager. A manager cannot act as another node, as another manager's client or
+ * as the leader.
+ */
+public final class ForwardedRequest {
+  public static final String PATH = "/control/v1/api";
+
+  /**
+   * The status of a manager that received a request for the leader but is not the leader. The
+   * request was not executed.
+   */
+  public static final int NOT_HERE = 421;
+
+  /**
+   * The status of a leader that lost leadership, or could no longer write, while it executed the
+   * request.
+   */
+  static final int LOST = 504;
+
+  /**
+   * The status with which a manager refuses nodes that it does not know as managers. The leader
+   * knows all managers, so the sender of this status is not the leader. Unlike this one, a 403 of
+   * the API has the {@link #INDEX} header.
+   */
+  private static final int FORBIDDEN = 403;
+
+  private static final String PRINCIPAL = ForwardedApi.PRINCIPAL;
+  private static final String INDEX = "X-Skep-Index";
+
+  /** A small request that only the leader answers, in an API version that all managers support. */
+  private static final String QUESTION = "/v1.24/swarm";
+
+  private static final String RAW_TARGET = "Raw-Request-URI";
+
+  /**
+   * The maximum size in bytes of a response that is buffered. Longer ones, and those of unknown
+   * length, are streamed.
+   */
+  private static final long SHORT = 4L << 20;
+
+  private static final Duration ANSWER = Duration.ofSeconds(30);
+
+  private final ControlClient client;
+  private final ReadIndexWait readIndexWait;
+  private final Materializer materializer;
+  private final String run = UUID.randomUUID().toString();
+  private final AtomicLong calls = new AtomicLong();
+
+  public ForwardedRequest(
+      ControlClient client, ReadIndexWait readIndexWait, Materializer materializer) {
+    this.client = client;
+    this.readIndexWait = readIndexWait;
+    this.materializer = materializer;
+  }
+
+  /** The result of forwarding a request. */
+  sealed interface Passed {}
+
+  /**
+   * The leader responded, and this manager's view includes the changes made by the request, or has
+   * been waited for long enough.
+   */
+  record Answered(ApiResponse response) implements Passed {}
+
+  /** The manager is not the leader or not reachable. The request was not executed. */
+  record NotHere() implements Passed {}
+
+  /** The request was sent, but there was no response. It may have been executed. */
+  record Unanswered(ApiException words) implements Passed {}
+
+  private static boolean isRead(ApiRequest request) {
+    return "GET".equals(request.method());
+  }
+
+  static boolean isForwarded(ApiRequest request) {
+    return request.headers().value(PRINCIPAL).isPresent();
+  }
+
+  /**
+   * Sends a request to the leader.
+   *
+   * @param more additional headers: the request's id, and the index from which to search for its
+   *     result if it was sent to another leader before
+   * @return never fails
+   */
+  CompletionStage<Passed> send(
+      InetSocketAddress leader, ApiRequest request, Map<String, String> more) {
+    boolean streams = isRead(request);
+    String call = run + "-" + calls.incrementAndGet();
+    HttpRequest http = http(request).addHeader(RawHeader.create(AbandonedRequests.HEADER, call));
+    for (Map.Entry<String, String> header : more.entrySet()) {
+      http = http.addHeader(RawHeader.create(header.getKey(), header.getValue()));
+    }
+    CompletionStage<HttpResponse> response =
+        streams ? client.stream(leader, http) : client.send(leader, http);
+    AbandonedRequests.watch(
+        response.toCompletableFuture(), request.clientLeft(), () -> abandon(leader, call));
+    return response
+        .thenCompose(answer -> answered(leader, answer, streams))
+        .exceptionally(failure -> failed(leader, failure));
+  }
+
+  /**
+   * Uses a connection of its own, as long requests may hold all those of the pool. If the notice is
+   * lost, the leader merely finishes the work.
+   */
+  private void abandon(InetSocketAddress leader, String call) {
+    var _ =
+        client.stream(leader, AbandonedRequests.notice(call))
+            .thenAccept(answer -> answer.discardEntityBytes(materializer));
+  }
+
+  /**
+   * Asks the leader for the index of the last event in its log.
+   *
+   * @return empty if the manager asked is not the leader. Fails if it does not respond.
+   */
+  CompletionStage<OptionalLong> ask(InetSocketAddress leader) {
+    return client
+        .send(
+            leader,
+            HttpRequest.create(PATH + QUESTION)
+                .addHeader(RawHeader.create(PRINCIPAL, Principal.system("view").toString())))
+        .thenApply(
+            answer -> {
+              answer.discardEntityBytes(materializer);
+              return answer.status().isSuccess() ? length(answer) : OptionalLong.empty();
+            });
+  }
+
+  /** The index of the last event, from the response's header. */
+  private static OptionalLong length(HttpResponse answer) {
+    return answer
+        .getHeader(INDEX)
+        .map(HttpHeader::value)
+        .map(Long::parseLong)
+        .map(OptionalLong::of)
+        .orElse(OptionalLong.empty());
+  }
+
+  private static HttpRequest http(ApiRequest request) {
+    String query = request.rawQuery().isEmpty() ? "" : "?" + request.rawQuery();
+    HttpRequest http =
+        HttpRequest.create(PATH + "/v" + request.version() + request.path() + query)
+            .withMethod(HttpMethods.lookup(request.method()).orElseThrow())
+            .addHeader(RawHeader.create(PRINCIPAL, request.principal().toString()));
+    for (Headers.Header header : request.headers().all()) {
+      String name = header.name().toLowerCase(Locale.ROOT);
+      boolean extension = name.startsWith("x-") && !name.startsWith("x-skep-");
+      if (extension || "idempotency-key".equals(name)) {
+        http = http.addHeader(RawHeader.create(header.name(), header.value()));
+      }
+    }
+    return request.body().isEmpty()
+        ? http
+        : http.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, request.body()));
+  }
+
+  private static Passed failed(InetSocketAddress leader, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return wasNeverSent(cause)
+        ? new NotHere()
+        : unanswered(leader, cause == null ? "no reason" : String.valueOf(cause.getMessage()));
+  }
+
+  /** The error for a client whose request may or may not have been executed. */
+  static Unanswered unanswered(InetSocketAddress leader, String why) {
+    return new Unanswered(
+        new ApiException(
+            503,
+            "the leader at "
+                + leader
+                + " did not respond; the request may still be executed: "
+                + why));
+  }
+
+  /**
+   * Whether the request cannot have been executed because no connection was made. A connection that
+   * was reset fails with the same exception class, but its request may have been executed.
+   * Repeating it would then fail, and the client would wrongly conclude that its write was not
+   * executed.
+   */
+  static boolean wasNeverSent(@Nullable Throwable failure) {
+    return failure instanceof ConnectException
+        || (failure instanceof StreamTcpException tcp
+            && String.valueOf(tcp.getMessage()).startsWith("Tcp command [Connect("));
+  }
+
+  private CompletionStage<Passed> answered(
+      InetSocketAddress leader, HttpResponse answer, boolean streams) {
+    int status = answer.status().intValue();
+    boolean shutOut = status == FORBIDDEN && answer.getHeader(INDEX).isEmpty();
+    if (status == NOT_HERE || status == LOST || shutOut) {
+      answer.discardEntityBytes(materializer);
+      return CompletableFuture.completedFuture(
+          status == LOST
+              ? unanswered(leader, "it lost leadership or can no longer write")
+              : new NotHere());
+    }
+    if (streams && !isShort(answer)) {
+      return CompletableFuture.completedFuture(new Answered(streamed(answer)));
+    }
+    CompletionStage<Boolean> known =
+        streams
+            ? CompletableFuture.completedFuture(true)
+            : readIndexWait.reach(length(answer).orElse(0L));
+    return answer
+        .entity()
+        .toStrict(ANSWER.toMillis(), materializer)
+        .thenCombine(known, (body, reached) -> new Answered(whole(answer, body.getData())));
+  }
+
+  /** Whether to buffer the response, so that a client never gets a truncated one. */
+  private static boolean isShort(HttpResponse answer) {
+    var length = answer.entity().getContentLengthOption();
+    return length.isPresent() && length.getAsLong() <= SHORT;
+  }
+
+  private static ApiResponse whole(HttpResponse answer, ByteString body) {
+    int status = answer.status().intValue();
+    return with(
+        answer, new ApiResponse(status, type(answer), List.of(), new ApiResponse.Whole(body)));
+  }
+
+  private static ApiResponse streamed(HttpResponse answer) {
+    return ApiResponse.stream(
+        answer.status().intValue(), type(answer), answer.entity().getDataBytes());
+  }
+
+  private static ApiResponse with(HttpResponse answer, ApiResponse plain) {
+    ApiResponse result = plain;
+    for (HttpHeader header : answer.getHeaders()) {
+      if (header.name().startsWith("X-") && !header.is(INDEX.toLowerCase(Locale.ROOT))) {
+        result = result.with(header.name(), header.value());
+      }
+    }
+    return result;
+  }
+
+  private static Optional<String> type(HttpResponse answer) {
+    return answer.entity().getContentType().equals(ContentTypes.NO_CONTENT_TYPE)
+        ? Optional.empty()
+        : Optional.of(answer.entity().getContentType().toString());
+  }
+
+  /**
+   * Executes a request that another manager has forwarded.
+   *
+   * @param journal provides the index that the other manager's view must reach before its client
+   *     gets the response
+   */
+  public static CompletionStage<HttpResponse> receive(
+      ControlRequest request, ForwardedApi api, SwarmJournal journal, AbandonedRequests abandoned) {
+    HttpRequest http = request.http();
+    String target = http.getUri().toRelative().toString().substring(PATH.length());
+    Principal principal = principal(request);
+    return api.handle(
+            http.withUri(target)
+                .withEntity(request.entity())
+                .removeHeader(RAW_TARGET)
+                .removeHeader(PRINCIPAL)
+                .addHeader(RawHeader.create(PRINCIPAL, principal.toString()))
+                .addHeader(RawHeader.create(RAW_TARGET, target)),
+            principal,
+            abandoned.clientLeft(request))
+        .thenApply(
+            answer -> {
+              journal.spread();
+              return answer.addHeader(
+                  RawHeader.create(INDEX, Long.toString(journal.log().lastIndex())));
+            });
+  }
+
+  /**
+   * The client as stated by the forwarding manager, marked with that manager's id. If the manager
+   * states anything else than a client, it acts as itself.
+   */
+  private static Principal principal(ControlRequest request) {
+    NodeId manager = request.identity().node();
+    return request
+        .header(PRINCIPAL)
+        .map(Principal::parse)
+        .filter(Principal::isClient)
+        .map(client -> client.at(manager))
+        .orElseGet(() -> Principal.node(manager));
+  }
+}

@@ -1,0 +1,236 @@
+package io.skep.api.forwarding;
+
+import io.skep.api.gate.LeaderClient;
+import io.skep.api.gate.SwarmHistory;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.ca.control.ControlClient;
+import io.skep.entity.node.ManagerStatus;
+import io.skep.journal.SwarmJournal;
+import io.skep.leader.LeaderCommands;
+import io.skep.model.NodeId;
+import io.skep.raft.Managers;
+import io.skep.state.LiveView;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Finds the leader for a request: this manager, or another one through its control port. */
+public final class LeaderRoute implements LeaderClient, AutoCloseable {
+  private static final int UNAVAILABLE = 503;
+
+  /**
+   * How long requests wait if this is the only manager. Higher than the configured limit, because
+   * the journal may open slowly while the host boots.
+   */
+  private static final Duration ALONE = Duration.ofSeconds(30);
+
+  static final String NO_LEADER =
+      "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too"
+          + " few managers are online. Make sure more than half of the managers are online.";
+
+  private static final String CARRIED_OUT = " The request may still be executed.";
+
+  private final Managers managers;
+  private final LiveView view;
+  private final LeaderCommands commands;
+  private final ForwardedRequest forwardedRequest;
+  private final ReadIndexWait readIndexWait;
+  private final Journal journal;
+  private final Duration wait;
+  private final LeaderWaitBudget leaderWait;
+  private final LeaderForwarder forwarder;
+  private final LinearizableReads linearizableReads;
+  private final InFlightRequests open = new InFlightRequests();
+  private final InFlightRequests writes = new InFlightRequests();
+
+  /**
+   * Creates the route.
+   *
+   * @param commands knows whether this manager is the leader
+   * @param history finds the result of a request whose leader failed
+   * @param wait how long a request may wait for a leader
+   */
+  public LeaderRoute(
+      Managers managers,
+      LiveView view,
+      LeaderCommands commands,
+      ForwardedRequest forwardedRequest,
+      SwarmHistory history,
+      ReadIndexWait readIndexWait,
+      Journal journal,
+      Duration wait) {
+    this.managers = managers;
+    this.view = view;
+    this.commands = commands;
+    this.forwardedRequest = forwardedRequest;
+    this.readIndexWait = readIndexWait;
+    this.journal = journal;
+    this.wait = wait;
+    this.leaderWait = new LeaderWaitBudget(this::isLed, wait, System::nanoTime);
+    ReadIndexQuery readIndexQuery = new ReadIndexQuery(this::leader, forwardedRequest::ask);
+    this.linearizableReads =
+        new LinearizableReads(
+            journal::lengthIfLeading,
+            readIndexQuery,
+            readIndexWait,
+            this::passRead,
+            new Leaderless());
+    this.forwarder =
+        new LeaderForwarder(
+            managers,
+            view,
+            commands,
+            forwardedRequest,
+            this::address,
+            history,
+            journal,
+            this::deadline,
+            leaderWait);
+    var _ = managers.subscribe(this::look);
+    var _ = managers.subscribe(readIndexQuery::giveUp);
+  }
+
+  /**
+   * Fails open writes when there has been no leader for too long. A leader that lost its majority
+   * may otherwise leave them without a result for a long time.
+   */
+  private void look() {
+    leaderWait.look();
+    if (!isLed()) {
+      CompletableFuture.delayedExecutor(wait.toMillis() + 1, TimeUnit.MILLISECONDS)
+          .execute(
+              () -> {
+                if (leaderWait.isOver()) {
+                  writes.refuse(new ApiException(UNAVAILABLE, NO_LEADER + CARRIED_OUT));
+                }
+              });
+    }
+  }
+
+  private boolean isLed() {
+    return managers.hasQuorum() || isAlone();
+  }
+
+  /**
+   * Whether this manager is the only one, and so will become the leader once it has started. A
+   * manager that was removed from the group may also see a single member, but not itself.
+   */
+  private boolean isAlone() {
+    List<Managers.Manager> members = managers.members();
+    return members.size() == 1 && members.getFirst().id().equals(managers.self());
+  }
+
+  /** How long a new request waits for a leader, as a {@link System#nanoTime()} value. */
+  private long deadline() {
+    return System.nanoTime() + (isAlone() ? ALONE : wait).toNanos();
+  }
+
+  /** The state of this manager's journal. */
+  public interface Journal {
+    /** Why no manager can write at present; empty if writes may be possible. */
+    Optional<String> trouble();
+
+    /** Whether this manager can write. */
+    boolean writes();
+
+    /** The index of the last event that this manager has. */
+    long length();
+
+    /** As {@link SwarmJournal#lengthIfLeading()}. */
+    CompletionStage<OptionalLong> lengthIfLeading();
+  }
+
+  /** Applies the same time limits to reads as to writes. */
+  private final class Leaderless implements LinearizableReads.Leaderless {
+    @Override
+    public long deadline() {
+      return LeaderRoute.this.deadline();
+    }
+
+    @Override
+    public boolean isHopeless() {
+      return leaderWait.isOver() || journal.trouble().isPresent();
+    }
+
+    @Override
+    public ApiException refusal() {
+      return new ApiException(UNAVAILABLE, journal.trouble().orElse(NO_LEADER));
+    }
+  }
+
+  @Override
+  public CompletionStage<ApiResponse> lead(ApiRequest request, Handler here) {
+    return open.answered(writes.answered(forwarder.lead(request, here)));
+  }
+
+  @Override
+  public CompletionStage<ApiResponse> read(ApiRequest request, Handler here) {
+    return open.answered(linearizableReads.answer(request, here));
+  }
+
+  @Override
+  public CompletionStage<Void> upToDate() {
+    return open.answered(linearizableReads.upToDate());
+  }
+
+  /** Fails all open requests and all later ones. */
+  @Override
+  public void close() {
+    open.close();
+  }
+
+  /**
+   * Waits until the view includes all events acknowledged before this call. Returns false if that
+   * takes longer than the limit.
+   */
+  public boolean isUpToDate(Duration limit) {
+    return upToDate()
+        .handle((there, refusal) -> refusal == null)
+        .toCompletableFuture()
+        .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  private CompletionStage<ForwardedRequest.Passed> passRead(ApiRequest request) {
+    return leader()
+        .map(address -> forwardedRequest.send(address, request, Map.of()))
+        .orElseGet(() -> CompletableFuture.completedFuture(new ForwardedRequest.NotHere()));
+  }
+
+  /** The control address of the leader, if it is another manager and its address is known. */
+  public Optional<InetSocketAddress> leader() {
+    return managers.leader().filter(id -> !id.equals(managers.self())).flatMap(this::address);
+  }
+
+  /** The control address of a manager. */
+  private Optional<InetSocketAddress> address(String id) {
+    return view.current()
+        .node(new NodeId(id))
+        .map(entry -> entry.value().managerStatus())
+        .map(ManagerStatus::address)
+        .map(ControlClient::address);
+  }
+
+  @Override
+  public Optional<String> stale() {
+    String asOf = "; as of event " + view.current().index();
+    if (!managers.hasQuorum()) {
+      return Optional.of("no leader is known" + asOf);
+    }
+    if (journal.trouble().isPresent()) {
+      return Optional.of("the journal takes no writes" + asOf);
+    }
+    return readIndexWait.isBehind() && !commands.hasLeader()
+        ? Optional.of("this manager has not caught up" + asOf)
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,91 @@
+package io.skep.api.forwarding;
+
+import io.skep.state.LiveView;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes responses wait until this manager's view has caught up with the leader, so that clients can
+ * read their own writes. Usually this takes milliseconds. If the view lags far behind, for example
+ * because the disk is full, one response waits until the timeout; after that responses are sent
+ * without waiting until the view has caught up.
+ *
+ * <p>Thread-safe.
+ */
+public final class ReadIndexWait {
+  private static final Duration OWN_LOG = Duration.ofSeconds(30);
+
+  private final LiveView view;
+  private final Duration timeout;
+  private final AtomicLong owed = new AtomicLong();
+
+  /**
+   * Creates a wait.
+   *
+   * @param timeout how long a response waits for the view
+   */
+  public ReadIndexWait(LiveView view, Duration timeout) {
+    this.view = view;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Completes when the view has reached this index of the manager's own log. The limit is longer
+   * than in {@link #reach}: the events are already on this host, for example after a start, and a
+   * leader cannot forward the request to another manager.
+   *
+   * @return false if that takes too long
+   */
+  CompletionStage<Boolean> read(long index) {
+    return view.reached(index)
+        .toCompletableFuture()
+        .thenApply(seen -> true)
+        .completeOnTimeout(false, OWN_LOG.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Whether clients got responses that refer to events which the view does not include yet. */
+  boolean isBehind() {
+    return view.current().index() < owed.get();
+  }
+
+  /**
+   * Completes when a response that refers to the event at this index can be sent: the view includes
+   * it, or the timeout has passed. Fails if the view is closed first.
+   *
+   * @return whether the view includes the event
+   */
+  CompletionStage<Boolean> reach(long index) {
+    if (view.current().index() >= index) {
+      return CompletableFuture.completedFuture(true);
+    }
+    if (isBehind()) {
+      owe(index);
+      return CompletableFuture.completedFuture(false);
+    }
+    return view.reached(index)
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((seen, failure) -> settle(index, failure));
+  }
+
+  private boolean settle(long index, @Nullable Throwable failure) {
+    if (failure instanceof TimeoutException) {
+      owe(index);
+    } else if (failure != null) {
+      throw new CompletionException(failure);
+    }
+    return failure == null;
+  }
+
+  /** Records that a response was sent although the view does not include this event. */
+  private void owe(long index) {
+    owed.accumulateAndGet(index, Math::max);
+  }
+}

@@ -1,0 +1,131 @@
+package io.skep.audit.tracing;
+
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.sdk.resources.Resource;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.skep.api.exec.TaskContainer;
+import io.skep.entity.task.TaskEvent;
+import io.skep.journal.EventNames;
+import io.skep.model.Cause;
+import io.skep.model.Meta;
+import io.skep.model.Release;
+import io.skep.model.TaskId;
+import io.skep.node.StartupException;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.ViewListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends each event as a span of OpenTelemetry whose parent is its cause. So a command is a trace,
+ * from the manager that took it to the containers, and no other node has to know of it. A trace
+ * does not go on under another leader.
+ */
+public final class Tracing implements ViewListener, AutoCloseable {
+  private static final int REMEMBERED = 100_000;
+
+  /** A later consequence, such as the end of a task after days, begins a trace of its own. */
+  private static final Duration LONGEST = Duration.ofHours(1);
+
+  private record Ended(SpanContext span, Instant time) {}
+
+  /** By the text of a cause, and the last one of each object by its persistence id. */
+  private final SequencedMap<String, Ended> recent = new LinkedHashMap<>();
+
+  private final SdkTracerProvider provider;
+  private final Tracer tracer;
+
+  public Tracing(String endpoint) {
+    try {
+      this.provider =
+          SdkTracerProvider.builder()
+              .setResource(
+                  Resource.builder()
+                      .put("service.name", "skep")
+                      .put("service.version", Release.CURRENT.version())
+                      .build())
+              .addSpanProcessor(
+                  BatchSpanProcessor.builder(
+                          OtlpHttpSpanExporter.builder().setEndpoint(endpoint).build())
+                      .setScheduleDelay(Duration.ofSeconds(1))
+                      .build())
+              .build();
+    } catch (IllegalArgumentException e) {
+      throw new StartupException("skep.traces.endpoint: " + e.getMessage(), e);
+    }
+    this.tracer = provider.get("io.skep");
+  }
+
+  @Override
+  public synchronized void changed(SwarmView view, List<LoggedEvent> events) {
+    Instant committed = Instant.now();
+    events.forEach(event -> trace(view, event, committed));
+    while (recent.size() > REMEMBERED) {
+      recent.pollFirstEntry();
+    }
+  }
+
+  private void trace(SwarmView view, LoggedEvent event, Instant end) {
+    Meta meta = event.recorded().meta();
+    Optional<Ended> parent =
+        Optional.ofNullable(recent.get(meta.cause().value()))
+            .filter(cause -> end.isBefore(cause.time().plus(LONGEST)));
+    Instant start =
+        parent
+            .map(
+                cause ->
+                    Collections.max(
+                        List.of(
+                            cause.time(),
+                            recent.getOrDefault(event.persistenceId(), cause).time())))
+            .orElse(meta.time());
+    Span span =
+        tracer
+            .spanBuilder(EventNames.of(event.recorded().event()))
+            .setParent(
+                parent
+                    .map(cause -> Context.root().with(Span.wrap(cause.span())))
+                    .orElse(Context.root()))
+            .setStartTimestamp(start)
+            .setAttribute("skep.event.index", event.index())
+            .setAttribute("skep.object", event.persistenceId())
+            .setAttribute("skep.principal", meta.principal().toString())
+            .setAttribute("skep.cause", meta.cause().value())
+            .startSpan();
+    if (event.recorded().event() instanceof TaskEvent.TaskStatusChanged changed) {
+      span.updateName("task " + changed.status().state());
+      Optional.ofNullable(changed.status().err())
+          .ifPresent(error -> span.setStatus(StatusCode.ERROR, error));
+      TaskContainer.of(view, new TaskId(event.id()))
+          .ifPresent(
+              container ->
+                  span.setAttribute("container.id", container.id())
+                      .setAttribute("container.name", container.name()));
+    }
+    span.end(end);
+    Ended ended = new Ended(span.getSpanContext(), end);
+    recent.put(Cause.event(event.index()).value(), ended);
+    recent.putLast(event.persistenceId(), ended);
+    if (meta.cause().requestId().isPresent()) {
+      recent.putIfAbsent(meta.cause().value(), ended);
+    }
+  }
+
+  @Override
+  public void close() {
+    provider.shutdown().join(1, TimeUnit.SECONDS);
+  }
+}

@@ -1,0 +1,95 @@
+package io.skep.command;
+
+import io.skep.entity.refusal.CommandRefused;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.Principal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records refused commands in the log, but repeated ones only once a minute with their number. So a
+ * client in a loop cannot fill the disk. Thread-safe.
+ */
+public final class RefusalLimit implements RefusalLog {
+  /** How long equal refusals are counted before their number is recorded. */
+  static final Duration PERIOD = Duration.ofMinutes(1);
+
+  /** How many different refusals of a client are recorded in that time; others are only counted. */
+  static final int DIFFERENT = 100;
+
+  /** How many characters of a name and of a reason are recorded; both may be a client's text. */
+  static final int LONGEST = 2_000;
+
+  private static final String MORE = "more commands were refused than are recorded each minute";
+
+  private record Refusal(Principal principal, String kind, String target, String reason) {}
+
+  /** The refusals since the last one that was recorded. */
+  private record Repeated(Meta last, long times) {}
+
+  private final BiConsumer<CommandRefused, Meta> recorder;
+  private final Map<Refusal, Repeated> recent = new LinkedHashMap<>();
+  private Instant begun = Instant.MIN;
+
+  /**
+   * Creates it.
+   *
+   * @param recorder writes an event; must not block
+   */
+  public RefusalLimit(BiConsumer<CommandRefused, Meta> recorder) {
+    this.recorder = recorder;
+  }
+
+  @Override
+  public synchronized void refused(Meta meta, EntityKind kind, String id, String reason) {
+    recordRepeated(meta.time());
+    Refusal exact = new Refusal(meta.principal(), kind.toString(), cut(id), cut(reason));
+    Refusal refusal =
+        recent.containsKey(exact) || different(meta.principal()) < DIFFERENT
+            ? exact
+            : new Refusal(meta.principal(), kind.toString(), "", MORE);
+    Repeated before = recent.get(refusal);
+    if (before == null) {
+      recent.put(refusal, new Repeated(meta, 0));
+      record(refusal, meta, null);
+    } else {
+      recent.put(refusal, new Repeated(meta, before.times() + 1));
+    }
+  }
+
+  private static String cut(String text) {
+    return text.codePointCount(0, text.length()) <= LONGEST
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, LONGEST)) + "…";
+  }
+
+  private long different(Principal principal) {
+    return recent.keySet().stream().filter(each -> each.principal().equals(principal)).count();
+  }
+
+  /** Records the numbers of repeated refusals, if the period has ended. Called regularly. */
+  public synchronized void recordRepeated(Instant now) {
+    if (now.isBefore(begun.plus(PERIOD))) {
+      return;
+    }
+    List<Map.Entry<Refusal, Repeated>> ended = List.copyOf(recent.entrySet());
+    recent.clear();
+    begun = now;
+    for (Map.Entry<Refusal, Repeated> each : ended) {
+      if (each.getValue().times() > 0) {
+        record(each.getKey(), each.getValue().last(), each.getValue().times());
+      }
+    }
+  }
+
+  private void record(Refusal refusal, Meta meta, @Nullable Long times) {
+    recorder.accept(
+        new CommandRefused(refusal.kind(), refusal.target(), refusal.reason(), times), meta);
+  }
+}

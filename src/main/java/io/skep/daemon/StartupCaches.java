@@ -1,0 +1,87 @@
+package io.skep.daemon;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the launcher create missing start-up caches in the background, for the next start. Creating
+ * them before the first start would extend the downtime when a node is upgraded.
+ *
+ * <p>The launcher chooses the time, and stops the creation when this process ends.
+ */
+public final class StartupCaches implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StartupCaches.class);
+
+  /** The path of the launcher. The launcher sets this property if a cache is missing. */
+  private static final String LAUNCHER = "skep.launcher";
+
+  private static final Duration END = Duration.ofSeconds(2);
+
+  private final Process process;
+  private volatile boolean closed;
+
+  private StartupCaches(Process process) {
+    this.process = process;
+  }
+
+  /** Starts the creation if a cache is missing. */
+  public static Optional<StartupCaches> missing() {
+    return Optional.ofNullable(System.getProperty(LAUNCHER)).flatMap(StartupCaches::begin);
+  }
+
+  /** Starts the creation; empty if the launcher cannot be run, which is logged. */
+  static Optional<StartupCaches> begin(String launcher) {
+    ProcessBuilder making = new ProcessBuilder(List.of(launcher, "make-caches", "beside"));
+    making.redirectErrorStream(true);
+    // Use the running build and JVM, even if others have been installed since.
+    making
+        .environment()
+        .putAll(Map.of("SKEP_NO_BUILD", "1", "JAVA_HOME", System.getProperty("java.home")));
+    try {
+      StartupCaches caches = new StartupCaches(making.start());
+      Thread.ofVirtual().name("skep-caches").start(caches::report);
+      return Optional.of(caches);
+    } catch (IOException e) {
+      LOG.warn("could not create the start-up caches; later starts will be slower", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Logs the result. The output is only a few lines, so the pipe can hold it until the end. */
+  private void report() {
+    try {
+      int exit = process.waitFor();
+      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (exit == 0) {
+        LOG.info("made the start-up caches; the next start is faster");
+      } else if (!closed) {
+        LOG.warn("a start-up cache is missing, the next start tries again: {}", said.strip());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      LOG.debug("closed meanwhile", e);
+    }
+  }
+
+  /** Stops the creation. The next daemon starts it again. */
+  @Override
+  public void close() throws IOException {
+    closed = true;
+    process.getOutputStream().close(); // the launcher stops when its standard input is closed
+    try {
+      if (!process.waitFor(END.toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.warn("the creation of the start-up caches did not stop within {}", END);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.skep.daemon.manager;
+
+import com.typesafe.config.Config;
+import io.skep.ca.Credentials;
+import io.skep.ca.Identity;
+import io.skep.journal.SwarmJournal;
+import io.skep.journal.cassandra.CassandraJournalExtension;
+import io.skep.journal.raft.RaftJournalConfig;
+import io.skep.journal.raft.RaftJournalExtension;
+import io.skep.membership.admission.NodeAuthorizer;
+import io.skep.model.NodeId;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
+import io.skep.node.StartupException;
+import io.skep.node.SwarmState;
+import io.skep.raft.GroupConfig;
+import io.skep.raft.TransportSecurity;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Opens the journal that the settings select, on a manager. */
+public final class JournalOpening {
+  private JournalOpening() {}
+
+  /**
+   * Why a new manager may not join the Raft group yet; empty if it may. With an external database
+   * it must first have read the swarm's events from there.
+   */
+  public static Optional<String> unfit(ManagerSystem system, Config all) {
+    return JournalPlace.isInCassandra(all) ? system.unread() : Optional.empty();
+  }
+
+  /**
+   * Opens the journal.
+   *
+   * @param nodeAuthorizer decides which nodes are managers
+   * @throws StartupException if it cannot be opened; for a damaged file, with its name and offset
+   */
+  public static SwarmJournal open(
+      ActorSystem<?> actors,
+      SwarmState state,
+      Path swarm,
+      NodeKeys nodeKeys,
+      Credentials credentials,
+      NodeAuthorizer nodeAuthorizer,
+      GroupConfig.Start start) {
+    JournalPlace.keepPlace(swarm, actors.settings().config());
+    RaftJournalConfig config =
+        RaftJournalConfig.of(actors.settings().config().getConfig("skep.raft-journal"))
+            .listening(
+                new GroupConfig.Listen(
+                    new InetSocketAddress(state.bindHost(), state.raftPort()),
+                    state.raft(),
+                    new TransportSecurity(
+                        credentials.keyManager(),
+                        credentials.trustManager(
+                            peer -> peer.isManager() && nodeAuthorizer.isPeer(peer.node())),
+                        new TransportSecurity.Peers() {
+                          @Override
+                          public String member(X509Certificate certificate) {
+                            return Identity.of(certificate).orElseThrow().node().value();
+                          }
+
+                          @Override
+                          public boolean maySpeak(String member) {
+                            return nodeAuthorizer.isPeer(new NodeId(member));
+                          }
+                        })),
+                start)
+            .sealedWith(nodeKeys.journal());
+    try {
+      SwarmJournal raft = RaftJournalExtension.get(actors).start(config);
+      // With Cassandra too, the managers elect their leader with Raft.
+      return JournalPlace.isInCassandra(actors.settings().config())
+          ? CassandraJournalExtension.get(actors).journal()
+          : raft;
+    } catch (IOException | RuntimeException e) {
+      throw new StartupException(
+          "the journal in " + JournalPlace.folder(swarm) + " does not open: " + rootOf(e), e);
+    }
+  }
+
+  private static String rootOf(Throwable failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    return Optional.ofNullable(root.getMessage()).orElse(root.toString());
+  }
+}

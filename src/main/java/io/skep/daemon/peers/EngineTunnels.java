@@ -1,0 +1,148 @@
+package io.skep.daemon.peers;
+
+import io.skep.access.Access;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.message.Duplex;
+import io.skep.ca.control.ControlClient;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.ControlRequest;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.dispatcher.SessionServer;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.protocol.Frame;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects this manager to the engines of other nodes. Workers have no port for that, and may be
+ * behind NAT: the leader asks the node in its session, and the node calls this manager. So the
+ * leader carries none of the data, and a tunnel outlives it.
+ */
+public final class EngineTunnels {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineTunnels.class);
+  private static final String PATH = "/control/v1/tunnel/";
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** The route at which the leader is asked. */
+  public static final String ASK = InternalRequest.PREFIX + "tunnel";
+
+  private record Wanted(NodeId node, String id, String manager) {}
+
+  private final Map<Wanted, CompletableFuture<Duplex>> waiting = new ConcurrentHashMap<>();
+  private final NodeContext context;
+  private final ActorSystem<?> actors;
+  private final ActorRef<SessionServer.Message> sessions;
+
+  public EngineTunnels(
+      NodeContext context, ActorSystem<?> actors, ActorRef<SessionServer.Message> sessions) {
+    this.context = context;
+    this.actors = actors;
+    this.sessions = sessions;
+  }
+
+  public ControlRoutes routes() {
+    return ControlRoutes.none().with("GET", PATH + "{id}", Access.MEMBER, this::accept);
+  }
+
+  /**
+   * Opens a connection to the engine of a node; throws {@link ApiException} 503 if the node does
+   * not call.
+   */
+  public Duplex open(Gate gate, NodeId node) {
+    Wanted wanted = new Wanted(node, gate.manager().ids().next(), context.state().advertised());
+    CompletableFuture<Duplex> called = new CompletableFuture<>();
+    waiting.put(wanted, called);
+    try {
+      ApiException.await(
+          InternalRequest.send(gate, Principal.system("tunnel"), ASK, wanted, this::ask));
+      return called.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    } catch (CompletionException late) {
+      throw new ApiException(
+          503,
+          "node %s did not connect to %s: run 'skep doctor' there"
+              .formatted(node, wanted.manager()));
+    } finally {
+      waiting.remove(wanted);
+      called.cancel(false);
+    }
+  }
+
+  /** Tells the node; for the leader. */
+  public CompletionStage<ApiResponse> ask(ApiRequest request) {
+    Wanted wanted = InternalRequest.read(request, Wanted.class);
+    Frame.Tunnel frame = new Frame.Tunnel(wanted.id(), wanted.manager());
+    if (wanted.node().equals(context.state().nodeId())) {
+      call(context, frame);
+      return CompletableFuture.completedFuture(ApiResponse.empty(204));
+    }
+    return AskPattern.ask(
+            sessions,
+            (ActorRef<Boolean> replyTo) -> new SessionServer.Tell(wanted.node(), frame, replyTo),
+            PATIENCE,
+            actors.scheduler())
+        .thenApply(
+            told ->
+                told
+                    ? ApiResponse.empty(204)
+                    : ApiResponse.error(503, "node " + wanted.node() + " is not available"));
+  }
+
+  /** Calls the manager, and serves the engine to it; for the node. Does not block. */
+  public static void call(NodeContext node, Frame.Tunnel wanted) {
+    CompletableFuture<Duplex> opened = new CompletableFuture<>();
+    node.client()
+        .webSocket(
+            ControlClient.address(wanted.manager()),
+            PATH + wanted.id(),
+            WebSocketDuplex.flow(false, opened::complete))
+        .first()
+        .whenComplete(
+            (upgrade, failure) -> {
+              if (failure == null && upgrade.isValid()) {
+                Thread.ofVirtual()
+                    .name("tunnel")
+                    .start(() -> node.api().serveEngine(opened.join()));
+              } else {
+                LOG.warn(
+                    "no tunnel to manager {}: {}",
+                    wanted.manager(),
+                    failure == null ? upgrade.invalidationReason() : failure.getMessage());
+              }
+            });
+  }
+
+  private CompletionStage<HttpResponse> accept(ControlRequest request) {
+    CompletableFuture<Duplex> called =
+        waiting.remove(
+            new Wanted(
+                request.identity().node(), request.parameter("id"), context.state().advertised()));
+    if (called == null) {
+      throw new ControlException(404, "no such tunnel was asked of this node");
+    }
+    return CompletableFuture.completedFuture(
+        request.upgrade(
+            WebSocketDuplex.flow(
+                true,
+                tunnel -> {
+                  if (!called.complete(tunnel)) {
+                    tunnel.close();
+                  }
+                })));
+  }
+}

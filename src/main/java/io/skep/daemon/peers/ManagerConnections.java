@@ -1,0 +1,275 @@
+package io.skep.daemon.peers;
+
+import io.skep.agent.session.AgentLink;
+import io.skep.agent.session.LinkListener;
+import io.skep.ca.control.CertificateRenewer;
+import io.skep.ca.control.ControlClient;
+import io.skep.ca.control.ControlManagerCalls;
+import io.skep.ca.control.ManagerRenewalClient;
+import io.skep.entity.cluster.ClusterEvent;
+import io.skep.protocol.Frame;
+import io.skep.protocol.TaskLogs;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a node to the managers: runs the session of its agent, renews its certificate, and
+ * stores the managers' addresses.
+ */
+public final class ManagerConnections {
+  private static final Logger LOG = LoggerFactory.getLogger(ManagerConnections.class);
+  private static final String REMOVED_WORDS =
+      "this node was removed from the swarm; its containers keep running until \"docker swarm"
+          + " leave\" is run here, and after that it can join again";
+
+  private static final String STRANDED =
+      "this node knows no manager of its swarm: run \"docker swarm leave\" here, and join again";
+
+  private static final String HUNG_UP = "they do not answer, or close the connection";
+
+  private static final String WAY =
+      ": start the managers, or see to it that this host reaches them. Containers here run on";
+
+  private static final String SHUT_OUT =
+      ". This node may also have been removed from the swarm: only if \"docker node ls\" on a"
+          + " manager lacks it, run \"docker swarm leave\" here, which removes its containers,"
+          + " and join again";
+
+  private final NodeContext context;
+  private final NodeGossip gossip;
+  private final ManagerDiscovery discovery;
+  private final Consumer<List<String>> saveManagers;
+  private final ActorRef<AgentLink.Message> link;
+  private final ActorRef<CertificateRenewer.Message> renewal;
+  private volatile List<String> managers;
+  private volatile boolean removed;
+  private volatile String failure = "";
+  private volatile List<Frame.Clock> clocks = List.of();
+  private volatile Frame.Managers heard = new Frame.Managers(0, null, null, List.of());
+
+  /**
+   * Creates the connections; the session starts in {@link #begin}.
+   *
+   * @param logs reads the logs of this node's tasks
+   * @param saveManagers stores the managers' addresses for the next start; called when they change
+   */
+  public ManagerConnections(
+      NodeContext context,
+      ActorSystem<?> actors,
+      NodeGossip gossip,
+      TaskLogs logs,
+      Consumer<List<String>> saveManagers) {
+    this.context = context;
+    this.gossip = gossip;
+    this.discovery = new ManagerDiscovery(context.settings().discovery());
+    this.saveManagers = saveManagers;
+    this.managers = context.state().managers();
+    SecureRandom random = new SecureRandom();
+    this.renewal =
+        actors.systemActorOf(
+            restarting(
+                CertificateRenewer.create(
+                    context.credentials(),
+                    new ManagerRenewalClient(context.client(), this::addresses),
+                    context.clock(),
+                    random::nextDouble,
+                    context.settings().renewal())),
+            "renewal",
+            Props.empty());
+    this.link =
+        actors.systemActorOf(
+            AgentLink.create(
+                context.agent(),
+                context.state().advertised(),
+                new ControlManagerCalls(
+                    context.client(), SystemMaterializer.get(actors).materializer()),
+                logs,
+                new Listener(),
+                context.settings().membership().link(),
+                random),
+            "link",
+            Props.empty());
+  }
+
+  private static <M> Behavior<M> restarting(Behavior<M> behavior) {
+    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
+  }
+
+  private List<InetSocketAddress> addresses() {
+    Set<String> all = new LinkedHashSet<>();
+    String leader = heard.leader();
+    if (leader != null) {
+      all.add(leader);
+    }
+    all.addAll(managers);
+    if (context.state().isManager()) {
+      all.add(context.state().advertised());
+    }
+    return all.stream().map(ControlClient::address).toList();
+  }
+
+  /** Connects to the managers that were known when this node stopped. */
+  public void begin() {
+    renewal.tell(new CertificateRenewer.AskPolicy());
+    link.tell(new AgentLink.Know(new Frame.Managers(0, null, null, managers)));
+  }
+
+  /**
+   * Updates the managers' addresses from this node's own view. While a new manager has not joined
+   * the Raft group yet, its view may be outdated, so the previously known addresses are kept too.
+   */
+  public void see(Frame.Managers seen) {
+    List<String> all =
+        context.state().member() ? seen.managers() : context.state().managersWith(seen.managers());
+    link.tell(
+        new AgentLink.Know(new Frame.Managers(seen.term(), seen.leader(), seen.gossip(), all)));
+  }
+
+  /** Sends a message to the agent's session actor. */
+  public void tell(AgentLink.Message message) {
+    link.tell(message);
+  }
+
+  /** The managers' addresses as last received from a manager. */
+  public Frame.Managers heard() {
+    return heard;
+  }
+
+  /** Sets the clocks that the leader reports as wrong. */
+  public void clocks(List<Frame.Clock> apart) {
+    clocks = apart;
+  }
+
+  /** The wrong clocks as last reported by the leader. */
+  public List<Frame.Clock> clocks() {
+    return clocks;
+  }
+
+  /** An error message if this node cannot reach the managers or was removed; otherwise empty. */
+  public String trouble() {
+    boolean stranded = managers.isEmpty() && !context.state().isManager();
+    return removed ? REMOVED_WORDS : failure.isEmpty() && stranded ? STRANDED : failure;
+  }
+
+  private static String unreached(String why, List<String> managers) {
+    return "no manager is reached at " + String.join(", ", managers) + " (" + why + ")";
+  }
+
+  /** A manager that refuses this node looks like one whose host is off, so both are named. */
+  static String advice(String why) {
+    return why.contains("certificate") || why.contains(HUNG_UP) ? WAY + SHUT_OUT : WAY;
+  }
+
+  /** Removes the names of exception classes from a message. */
+  static String plain(String why) {
+    return why.replaceFirst("(?s).*(Exception|Error): ", "").replaceFirst("\\.$", "");
+  }
+
+  /** Renews the certificate at once. */
+  void renew() {
+    renewal.tell(new CertificateRenewer.RenewNow());
+  }
+
+  /**
+   * Checks the certificate when a root rotation starts or finishes. Other nodes are notified
+   * through their sessions, but the leader's own agent has no such session.
+   */
+  public void look(SwarmView now, List<LoggedEvent> events) {
+    boolean another =
+        events.stream()
+            .map(each -> each.recorded().event())
+            .anyMatch(
+                event ->
+                    event instanceof ClusterEvent.RootRotationStarted
+                        || event instanceof ClusterEvent.RootRotationFinished);
+    if (another) {
+      renewal.tell(new CertificateRenewer.AskPolicy());
+    }
+  }
+
+  private final class Listener implements LinkListener {
+    /**
+     * Whether a manager has accepted the session; it then sends the managers' addresses at once.
+     */
+    private boolean greeted;
+
+    @Override
+    public void managers(Frame.Managers said) {
+      greeted = true;
+      heard = said;
+      failure = "";
+      if (said.gossip() != null) {
+        gossip.follow(said.gossip());
+      }
+      if (!said.managers().isEmpty() && !said.managers().equals(managers)) {
+        managers = said.managers();
+        saveManagers.accept(said.managers());
+      }
+    }
+
+    @Override
+    public void role(String role) {
+      removed = Frame.Role.REMOVED.equals(role);
+      if (removed) {
+        LOG.error("{}", REMOVED_WORDS);
+      } else if (!context.credentials().identity().role().is(role)) {
+        renew();
+      } else {
+        renewal.tell(new CertificateRenewer.AskPolicy());
+      }
+    }
+
+    @Override
+    public void clocks(List<Frame.Clock> apart) {
+      clocks = apart;
+    }
+
+    @Override
+    public void pace(Frame.Pace pace) {
+
+      renewal.tell(
+          new CertificateRenewer.AskEvery(
+              pace.times(context.settings().renewal().policyInterval())));
+    }
+
+    @Override
+    public void notReached(String why) {
+      discovery.search(found -> link.tell(new AgentLink.Discovered(found)));
+      String now = unreached(plain(why), managers) + advice(why);
+      if (failure.isEmpty() || (now.endsWith(SHUT_OUT) && !now.equals(failure))) {
+        LOG.warn("{}", now);
+      }
+      failure = now;
+    }
+
+    @Override
+    public void tunnel(Frame.Tunnel wanted) {
+      EngineTunnels.call(context, wanted);
+    }
+
+    @Override
+    public void disconnected() {
+      gossip.lose();
+      clocks = List.of();
+      if (!greeted) {
+        notReached(HUNG_UP);
+      }
+      greeted = false;
+    }
+  }
+}

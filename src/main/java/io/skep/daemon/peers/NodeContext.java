@@ -1,0 +1,37 @@
+package io.skep.daemon.peers;
+
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineCalls;
+import io.skep.api.http.ForwardedApi;
+import io.skep.ca.Credentials;
+import io.skep.ca.control.ControlClient;
+import io.skep.daemon.settings.Settings;
+import io.skep.node.NodeKeys;
+import io.skep.node.SwarmState;
+import io.skep.protocol.AgentMessage;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * What both workers and managers need in a swarm.
+ *
+ * @param folder the swarm's data directory
+ * @param founded completes when the swarm has stored this node, so that its agent can connect
+ * @param client sends requests to managers
+ * @param api executes requests that other managers forward
+ */
+public record NodeContext(
+    SwarmState state,
+    Path folder,
+    NodeKeys keys,
+    Credentials credentials,
+    Settings settings,
+    Engine engine,
+    EngineCalls calls,
+    InstantSource clock,
+    ActorRef<AgentMessage> agent,
+    CompletionStage<Void> founded,
+    ControlClient client,
+    ForwardedApi api) {}

@@ -1,0 +1,159 @@
+package io.skep.daemon.peers;
+
+import io.skep.ca.Identity;
+import io.skep.membership.Gossip;
+import io.skep.membership.GossipAddress;
+import io.skep.membership.Liveness;
+import io.skep.model.NodeId;
+import io.skep.node.SwarmState;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs this node's gossip. It starts in the background and may fail: without gossip, failed nodes
+ * are only detected later.
+ */
+public final class NodeGossip implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
+
+  private @Nullable Gossip gossip;
+  private @Nullable Consumer<Gossip> request;
+  private boolean closed;
+
+  /**
+   * Starts the gossip on a separate thread.
+   *
+   * @param allowed which nodes may take part
+   */
+  public void start(NodeContext context, Predicate<Identity> allowed) {
+    Thread.ofVirtual().name("gossip-start").start(() -> open(context, allowed));
+  }
+
+  private void open(NodeContext context, Predicate<Identity> allowed) {
+    SwarmState state = context.state();
+    SSLContext tls = context.credentials().guardedContext(peer -> allowed.test(peer.asWorker()));
+    Gossip started;
+    try {
+      started =
+          Gossip.start(
+              new GossipAddress(state.bindHost(), state.gossipPort()),
+              state.advertiseAddress(),
+              state.nodeId(),
+              tls,
+              context.settings().membership().gossip());
+    } catch (RuntimeException e) {
+      LOG.warn("could not start the gossip; a failure of this node will be detected later", e);
+      return;
+    }
+    if (!take(started)) {
+      started.close();
+    }
+  }
+
+  private synchronized boolean take(Gossip started) {
+    if (closed) {
+      return false;
+    }
+    gossip = started;
+    if (request != null) {
+      request.accept(started);
+    }
+    return true;
+  }
+
+  /** This node is the leader, so the other nodes join its gossip cluster. */
+  public void lead() {
+    request(Gossip::becomeSeed);
+  }
+
+  /** Joins the gossip of the leader at this address. */
+  void follow(String leader) {
+    GossipAddress address = GossipAddress.parse(leader);
+    request(running -> running.joinSeed(address));
+  }
+
+  /** The leader's gossip address is unknown. */
+  public void lose() {
+    request(Gossip::seedLost);
+  }
+
+  private synchronized void request(Consumer<Gossip> next) {
+    request = next;
+    if (gossip != null && !closed) {
+      next.accept(gossip);
+    }
+  }
+
+  /** This node's gossip address; empty before the gossip has started. */
+  public synchronized Optional<String> address() {
+    return Optional.ofNullable(gossip).map(running -> running.address().toString());
+  }
+
+  /**
+   * Those of the given nodes that the gossip reports as unreachable or as having left. Nodes that
+   * have not joined the gossip yet are not included: after a restart of this manager, agents may
+   * take longer to reconnect than the gossip takes to detect a failure.
+   */
+  public Set<NodeId> missing(Set<NodeId> nodes) {
+    Gossip running;
+    synchronized (this) {
+      running = gossip;
+    }
+    if (running == null) {
+      return Set.of();
+    }
+    Set<NodeId> missing = new HashSet<>(running.missing());
+    missing.retainAll(nodes);
+    return missing;
+  }
+
+  /** Removes a node from the gossip that has left the swarm for good. */
+  public synchronized void forget(NodeId node) {
+    if (gossip != null) {
+      gossip.remove(node);
+    }
+  }
+
+  @Override
+  public void close() {
+    end(Gossip::close);
+  }
+
+  /**
+   * Stops without leaving the cluster, as in a crash. The node will be back before the others
+   * detect it.
+   */
+  public void vanish() {
+    end(Gossip::kill);
+  }
+
+  private void end(Consumer<Gossip> how) {
+    Gossip running;
+    synchronized (this) {
+      closed = true;
+      running = gossip;
+    }
+    if (running != null) {
+      how.accept(running);
+    }
+  }
+
+  /** The nodes that answer the gossip. */
+  public synchronized Set<NodeId> reachable() {
+    return gossip == null
+        ? Set.of()
+        : gossip.nodes().entrySet().stream()
+            .filter(each -> each.getValue() == Liveness.REACHABLE)
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+  }
+}

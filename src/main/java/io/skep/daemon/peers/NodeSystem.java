@@ -1,0 +1,64 @@
+package io.skep.daemon.peers;
+
+import com.typesafe.config.Config;
+import io.skep.protocol.AgentMessage;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The actor system of a node in a swarm. It runs the node's agent and, on managers, the journal.
+ */
+public final class NodeSystem implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSystem.class);
+
+  private final ActorSystem<Void> actors;
+  private final Duration stopTimeout;
+
+  public NodeSystem(Config config, Duration stopTimeout) {
+    this.actors = ActorSystem.create(Behaviors.empty(), "skep-swarm", config);
+    this.stopTimeout = stopTimeout;
+  }
+
+  /** Starts an agent, which is restarted if it fails. */
+  public ActorRef<AgentMessage> agent(Behavior<AgentMessage> agent) {
+    return actors.systemActorOf(
+        Behaviors.supervise(agent)
+            .onFailure(
+                SupervisorStrategy.restartWithBackoff(
+                    Duration.ofSeconds(1), Duration.ofSeconds(30), 0.2)),
+        "agent",
+        Props.empty());
+  }
+
+  public ActorSystem<Void> actors() {
+    return actors;
+  }
+
+  /** Terminates the actor system, which closes the journal. Containers keep running. */
+  @Override
+  public void close() {
+    actors.terminate();
+    try {
+      actors
+          .getWhenTerminated()
+          .toCompletableFuture()
+          .get(stopTimeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException late) {
+      LOG.warn("the actor system did not terminate within {} ms", stopTimeout.toMillis());
+    } catch (ExecutionException e) {
+      LOG.warn("the actor system terminated with an error", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

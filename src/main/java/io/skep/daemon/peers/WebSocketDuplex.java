@@ -1,0 +1,132 @@
+package io.skep.daemon.peers;
+
+import io.skep.api.http.message.Duplex;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ws.BinaryMessage;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.OverflowStrategy;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A byte stream over a WebSocket, with backpressure. A WebSocket cannot be closed in one direction,
+ * so a text message says that; empty binary ones keep it alive.
+ */
+final class WebSocketDuplex implements Duplex {
+  private static final Duration QUIET = Duration.ofSeconds(20);
+
+  private final SinkQueueWithCancel<ByteString> in;
+  private final SourceQueueWithComplete<Message> out;
+  private final Runnable closing;
+  private ByteString unread = ByteString.emptyByteString();
+  private boolean ended;
+  private final AtomicBoolean outputEnded = new AtomicBoolean();
+
+  private WebSocketDuplex(
+      SinkQueueWithCancel<ByteString> in,
+      SourceQueueWithComplete<Message> out,
+      @Nullable SharedKillSwitch kill) {
+    this.in = in;
+    this.out = out;
+    this.closing = kill == null ? this::shutdownOutput : kill::shutdown;
+    // Data that nobody reads would keep the stream alive.
+    out.watchCompletion()
+        .whenComplete(
+            (done, failure) ->
+                CompletableFuture.delayedExecutor(QUIET.toSeconds(), TimeUnit.SECONDS)
+                    .execute(in::cancel));
+  }
+
+  /**
+   * Returns the handler of a WebSocket.
+   *
+   * @param owner whether this end closes it. The other one only ends its output, which a slow
+   *     reader would lose otherwise
+   */
+  static Flow<Message, Message, NotUsed> flow(boolean owner, Consumer<Duplex> opened) {
+    SharedKillSwitch kill = KillSwitches.shared("tunnel");
+    Sink<Message, SinkQueueWithCancel<ByteString>> received =
+        Flow.of(Message.class)
+            .flatMapConcat(WebSocketDuplex::bytes)
+            .via(kill.flow())
+            .toMat(Sink.queue(), Keep.right());
+    Source<Message, SourceQueueWithComplete<Message>> sent =
+        Source.<Message>queue(1, OverflowStrategy.backpressure(), 4)
+            .keepAlive(QUIET, () -> BinaryMessage.create(ByteString.emptyByteString()))
+            .via(kill.flow());
+    return Flow.fromSinkAndSourceCoupledMat(
+        received,
+        sent,
+        (in, out) -> {
+          opened.accept(new WebSocketDuplex(in, out, owner ? kill : null));
+          return NotUsed.getInstance();
+        });
+  }
+
+  /** An empty element stands for the end. */
+  private static Source<ByteString, ?> bytes(Message message) {
+    return message.isText()
+        ? message.asTextMessage().getStreamedText().map(text -> ByteString.emptyByteString())
+        : message.asBinaryMessage().getStreamedData().filter(ByteString::nonEmpty);
+  }
+
+  @Override
+  public int read(ByteBuffer into) throws IOException {
+    if (unread.isEmpty() && !ended) {
+      unread = join(in.pull()).orElseThrow(() -> new IOException("the tunnel is closed"));
+      ended = unread.isEmpty();
+    }
+    int read = unread.copyToBuffer(into);
+    unread = unread.drop(read);
+    return ended ? -1 : read;
+  }
+
+  @Override
+  public void write(ByteBuffer bytes) throws IOException {
+    send(BinaryMessage.create(ByteString.fromByteBuffer(bytes)));
+  }
+
+  @Override
+  public void shutdownOutput() {
+    if (!outputEnded.getAndSet(true)) {
+      var _ = out.offer(TextMessage.create("end"));
+    }
+  }
+
+  private void send(Message message) throws IOException {
+    if (!join(out.offer(message)).isEnqueued()) {
+      throw new IOException("the tunnel is closed");
+    }
+  }
+
+  private static <T> T join(CompletionStage<T> stage) throws IOException {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw new IOException("the tunnel broke off", e.getCause());
+    }
+  }
+
+  @Override
+  public void close() {
+    closing.run();
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.daemon.rehearsal;
+
+import io.skep.api.proxy.EngineProxy;
+import io.skep.daemon.manager.SwarmManager;
+import io.skep.daemon.settings.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link LeaderWarmup} once if this node is a follower. A leader does not need it. */
+public final class WarmupRunner implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WarmupRunner.class);
+
+  /**
+   * The polling interval. Also delays the warm-up, which must not compete for the CPU with the
+   * start of the node.
+   */
+  private static final Duration LOOK = Duration.ofSeconds(4);
+
+  private static final Duration END = Duration.ofSeconds(5);
+
+  private final Supplier<Optional<SwarmManager>> manager;
+  private final Settings settings;
+  private final EngineProxy engineProxy;
+  private final Path folder;
+  private final Thread thread;
+
+  private WarmupRunner(
+      Supplier<Optional<SwarmManager>> manager,
+      Settings settings,
+      EngineProxy engineProxy,
+      Path folder) {
+    this.manager = manager;
+    this.settings = settings;
+    this.engineProxy = engineProxy;
+    this.folder = folder;
+    this.thread = Thread.ofVirtual().name("skep-warmup").unstarted(this::warmUp);
+  }
+
+  /**
+   * Starts to wait for a suitable time.
+   *
+   * @param manager the manager part of this node, if it has one
+   * @param folder is created and deleted
+   */
+  public static WarmupRunner begin(
+      Supplier<Optional<SwarmManager>> manager,
+      Settings settings,
+      EngineProxy engineProxy,
+      Path folder) {
+    WarmupRunner warmupRunner = new WarmupRunner(manager, settings, engineProxy, folder);
+    if (settings.warmupWrites() > 0) {
+      warmupRunner.thread.start();
+    }
+    return warmupRunner;
+  }
+
+  private void warmUp() {
+    try {
+      Optional<SwarmManager> follows;
+      do {
+        Thread.sleep(LOOK);
+        follows = manager.get();
+        if (follows.filter(self -> self.system().leads()).isPresent()) {
+          return;
+        }
+      } while (follows.filter(self -> self.system().isSettled()).isEmpty());
+      LOG.info(
+          "warming up with a temporary swarm; its lines (manager warmup, term 1) do not concern"
+              + " the real one");
+      long began = System.nanoTime();
+      int writes = settings.warmupWrites();
+      int made =
+          LeaderWarmup.run(folder, settings, follows.get().active().secrets(), engineProxy, writes);
+      long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
+      LOG.info("warmed up as a leader with {} of {} writes in {} ms", made, writes, millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("the warm-up failed; this manager's first term as leader will start slowly", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    try {
+      if (thread.isAlive() && !thread.join(END)) {
+        LOG.warn("the warm-up in {} did not stop within {}", folder, END);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.skep.daemon.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.skep.agent.session.LinkSettings;
+import io.skep.dispatcher.FailureDetectorSettings;
+import io.skep.dispatcher.SessionSettings;
+import io.skep.membership.GossipSettings;
+import java.time.Duration;
+
+/**
+ * Settings for failure detection and for the sessions between agents and managers.
+ *
+ * @param gossip how nodes detect failures
+ * @param failureDetector when a node counts as down, and when as up again
+ * @param session the managers' side of sessions
+ * @param link the agents' side of sessions
+ */
+public record MembershipSettings(
+    GossipSettings gossip,
+    FailureDetectorSettings failureDetector,
+    SessionSettings session,
+    LinkSettings link) {
+  /** Reads the settings from {@code skep}. */
+  public static MembershipSettings read(Config skep) {
+    Config gossip = skep.getConfig("gossip");
+    Config nodes = skep.getConfig("nodes");
+    Config session = skep.getConfig("session");
+    return new MembershipSettings(
+        new GossipSettings(
+            gossip.getDuration("heartbeat"),
+            gossip.getDuration("pause"),
+            gossip.getDuration("patience"),
+            gossip.getDuration("forget")),
+        new FailureDetectorSettings(
+            noneOrAtLeast(nodes, "silent", Duration.ofSeconds(1)),
+            noneOrAtLeast(nodes, "slow-interval", Duration.ofSeconds(1)),
+            nodes.getString("quiet").equals("off") ? null : nodes.getDuration("quiet"),
+            nodes.getDuration("takeover"),
+            nodes.getDuration("flap-window"),
+            nodes.getDuration("hold-first"),
+            nodes.getDuration("hold-most"),
+            nodes.getDuration("restart-grace")),
+        new SessionSettings(
+            session.getDuration("beat"),
+            session.getDuration("silence"),
+            session.getInt("admitted")),
+        new LinkSettings(
+            session.getDuration("manager-silence"),
+            session.getDuration("retry-first"),
+            session.getDuration("retry-most")));
+  }
+
+  /** A number without a unit means milliseconds, so one that was meant as seconds is refused. */
+  private static Duration noneOrAtLeast(Config nodes, String key, Duration least) {
+    Duration given = nodes.getDuration(key);
+    if (!given.isZero() && given.compareTo(least) < 0) {
+      throw new ConfigException.BadValue(
+          nodes.getValue(key).origin(),
+          "skep.nodes." + key,
+          "%s (expected: at least %dms, with a unit, such as 5s)"
+              .formatted(nodes.getString(key), least.toMillis()));
+    }
+    return given;
+  }
+}

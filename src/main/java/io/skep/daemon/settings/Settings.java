@@ -1,0 +1,221 @@
+package io.skep.daemon.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValue;
+import io.skep.agent.AgentSettings;
+import io.skep.api.http.ListenAddress;
+import io.skep.audit.retention.RetentionSettings;
+import io.skep.audit.tracing.Tracing;
+import io.skep.audit.trail.TrailConfig;
+import io.skep.ca.control.ControlSettings;
+import io.skep.ca.control.RenewalSettings;
+import io.skep.journal.cassandra.CassandraConfig;
+import io.skep.journal.raft.RaftJournalConfig;
+import io.skep.membership.discovery.Discovery;
+import io.skep.model.limit.Limits;
+import io.skep.node.JournalKind;
+import io.skep.node.StartupException;
+import io.skep.state.checkpoint.ViewCheckpoints;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The daemon's settings. All keys are described in {@code reference.conf}.
+ *
+ * @param all the complete configuration, which Pekko and the plugins read themselves
+ * @param journal where the swarm's events are stored
+ * @param commandTimeout after which a command fails as unavailable
+ * @param entityIdle how long an entity stays in memory without a command
+ * @param entityMaximumWaiting the maximum number of commands that wait for one entity
+ * @param stopTimeout the maximum duration of a clean stop
+ * @param leaderWait how long a request waits for a leader
+ * @param warmupWrites the number of writes with which a follower warms up the leader's code
+ * @param keyMemory how long the response to a request with an idempotency key is remembered
+ * @param control limits of the control port
+ * @param renewal when a node renews its certificate
+ * @param agent timeouts of the agent
+ * @param membership failure detection and sessions
+ * @param findings the slips in the file; values that are errors are not in {@code all}
+ */
+public record Settings(
+    Config all,
+    JournalKind journal,
+    Duration commandTimeout,
+    Duration entityIdle,
+    int entityMaximumWaiting,
+    Duration stopTimeout,
+    Duration leaderWait,
+    int warmupWrites,
+    Duration keyMemory,
+    ControlSettings control,
+    RenewalSettings renewal,
+    AgentSettings agent,
+    MembershipSettings membership,
+    List<Finding> findings) {
+
+  /**
+   * Loads reference.conf and the given file, which takes precedence.
+   *
+   * @throws StartupException with the file and line of the error
+   */
+  public static Settings load(@Nullable Path file) {
+    try {
+      Config own = file == null ? ConfigFactory.empty() : parse(file);
+      Config known = defaults().resolve();
+      List<Finding> findings = new ArrayList<>(SettingNames.unknown(own, known));
+      SettingValues.Usable usable =
+          SettingValues.of(
+              ConfigFactory.defaultOverrides().withFallback(own).withFallback(defaults()).resolve(),
+              known);
+      findings.addAll(usable.findings());
+      return read(usable.all(), findings);
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new StartupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** What a daemon with these settings tells its operator. */
+  public List<String> warnings() {
+    return findings.stream().map(Finding::inEffect).toList();
+  }
+
+  /** The places that know the addresses of managers. */
+  public List<Discovery> discovery() {
+    return all.getStringList("skep.discovery").stream().map(Discovery::of).toList();
+  }
+
+  /** Where the API listens for other hosts, if anywhere. */
+  public Optional<ListenAddress.Tcp> tlsAddress() {
+    return Optional.of(all.getString("skep.tls.listen"))
+        .filter(text -> !text.isEmpty())
+        .map(text -> DaemonOptions.port("skep.tls.listen", text));
+  }
+
+  /**
+   * Also reads what only managers need, so that a wrong value shows before a promotion, and what
+   * the daemon reads later in its start.
+   *
+   * @throws StartupException with the value and what was expected
+   */
+  public Settings checked() {
+    try {
+      var _ = RetentionSettings.of(all.getConfig("skep"));
+      var _ = ViewCheckpoints.Limits.of(all.getConfig("skep.checkpoints"));
+      var _ = TrailConfig.of(all);
+      var _ = Limits.of(all);
+      var _ = discovery();
+      var _ = tlsAddress();
+      String traces = all.getString("skep.traces.endpoint");
+      if (!traces.isEmpty()) {
+        new Tracing(traces).close();
+      }
+      var _ = CassandraConfig.of(all);
+      var _ =
+          RaftJournalConfig.of(
+              ConfigFactory.parseString("dir = unused")
+                  .withFallback(all.getConfig("skep.raft-journal")));
+      PekkoTrial.run(all, defaults().resolve());
+      return this;
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new StartupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Skep's own settings that differ from their defaults. Secrets are never among them. */
+  public SortedMap<String, String> changed() {
+    SortedMap<String, String> changed = new TreeMap<>();
+    for (Map.Entry<String, ConfigValue> usual :
+        ConfigFactory.defaultReferenceUnresolved().withOnlyPath("skep").entrySet()) {
+      ConfigValue value = all.getValue(usual.getKey());
+      if (!value.equals(usual.getValue())) {
+        changed.put(usual.getKey(), String.valueOf(value.unwrapped()));
+      }
+    }
+    return changed;
+  }
+
+  private static Config defaults() {
+    return ConfigFactory.parseResources("skep-pekko.conf")
+        .withFallback(ConfigFactory.defaultReferenceUnresolved());
+  }
+
+  private static Config parse(Path file) {
+    if (!Files.isReadable(file) || Files.isDirectory(file)) {
+      throw new StartupException("--config: " + file + " (expected: a readable file)");
+    }
+    return SettingsFile.parse(file);
+  }
+
+  private static Settings read(Config all, List<Finding> findings) {
+    Config skep = all.getConfig("skep");
+    return new Settings(
+        all,
+        journal(skep),
+        skep.getDuration("command.timeout"),
+        skep.getDuration("entity.idle"),
+        skep.getInt("entity.maximum-waiting"),
+        skep.getDuration("stop-timeout"),
+        skep.getDuration("leader-wait"),
+        skep.getInt("practice-writes"),
+        skep.getDuration("api.key-memory"),
+        control(skep.getConfig("control")),
+        renewal(skep.getConfig("renewal")),
+        agent(skep.getConfig("agent")),
+        MembershipSettings.read(skep),
+        List.copyOf(findings));
+  }
+
+  private static ControlSettings control(Config control) {
+    return new ControlSettings(
+        control.getDuration("request-timeout"),
+        control.getDuration("connect-timeout"),
+        control.getDuration("idle-timeout"),
+        control.getBytes("max-body"),
+        control.getInt("max-connections"));
+  }
+
+  private static RenewalSettings renewal(Config renewal) {
+    return new RenewalSettings(
+        renewal.getDuration("policy-interval"),
+        renewal.getDuration("retry-first"),
+        renewal.getDuration("retry-most"));
+  }
+
+  private static JournalKind journal(Config skep) {
+    String name = skep.getString("journal");
+    for (JournalKind kind : JournalKind.values()) {
+      if (kind.name().equalsIgnoreCase(name)) {
+        return kind;
+      }
+    }
+    throw new ConfigException.BadValue(
+        skep.getValue("journal").origin(), "skep.journal", name + " (expected: raft or cassandra)");
+  }
+
+  private static AgentSettings agent(Config agent) {
+    return new AgentSettings(
+        agent.getDuration("heartbeat"),
+        agent.getDuration("resend"),
+        agent.getInt("batch"),
+        agent.getDuration("describe"),
+        agent.getDuration("sweep"),
+        agent.getDuration("engine-grace"),
+        agent.getDuration("retry-first"),
+        agent.getDuration("retry-most"),
+        agent.getDuration("call"),
+        agent.getDuration("pull"),
+        agent.getDuration("registry-wait"),
+        agent.getInt("calls"),
+        agent.getInt("long-calls"));
+  }
+}

@@ -1,0 +1,85 @@
+package io.skep.diagnosis.health;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.model.NodeId;
+import io.skep.protocol.Frame;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The nodes whose clocks are wrong, with the difference in whole seconds. Small variations do not
+ * count as changes.
+ */
+public final class WrongClocks {
+  private static final Logger LOG = LoggerFactory.getLogger(WrongClocks.class);
+
+  /**
+   * Differences smaller than this are within the measuring error and are not reported as changes.
+   */
+  private static final long SAME_SECONDS = 2;
+
+  private List<Frame.Clock> now = List.of();
+
+  /** The clocks found by the last call of {@link #changes}. */
+  public List<Frame.Clock> now() {
+    return now;
+  }
+
+  /** Removes all entries. */
+  public void clear() {
+    now = List.of();
+  }
+
+  /**
+   * Updates the list and logs each clock that is newly wrong.
+   *
+   * @param apart how far each clock is ahead of the others
+   * @return whether the list has changed
+   */
+  public boolean changes(Map<NodeId, Duration> apart, DisplayNames displayNames) {
+    List<Frame.Clock> found =
+        apart.entrySet().stream()
+            .map(
+                each ->
+                    new Frame.Clock(
+                        each.getKey(),
+                        displayNames.node(each.getKey()),
+                        Math.round(each.getValue().toMillis() / 1000.0)))
+            .sorted(Comparator.comparing(Frame.Clock::name))
+            .toList();
+    if (isSame(found)) {
+      return false;
+    }
+    found.stream().filter(each -> !has(each)).forEach(each -> LOG.warn("{}", words(each)));
+    now = found;
+    return true;
+  }
+
+  private boolean isSame(List<Frame.Clock> found) {
+    return found.size() == now.size() && found.stream().allMatch(this::has);
+  }
+
+  private boolean has(Frame.Clock clock) {
+    return now.stream()
+        .anyMatch(
+            known ->
+                known.node().equals(clock.node())
+                    && Math.abs(known.seconds() - clock.seconds()) < SAME_SECONDS);
+  }
+
+  /** An error message with a remedy. */
+  public static String words(Frame.Clock clock) {
+    return "The clock of node "
+        + clock.name()
+        + " is "
+        + Math.abs(clock.seconds())
+        + " s "
+        + (clock.seconds() < 0 ? "behind" : "ahead of")
+        + " those of the other nodes: set it there, and have it kept right (by chrony or"
+        + " systemd-timesyncd, for example).";
+  }
+}

@@ -1,0 +1,102 @@
+package io.skep.diagnosis.network;
+
+import io.skep.diagnosis.network.PathResults.Closed;
+import io.skep.model.NodeId;
+import io.skep.model.Release;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion.ReadHost;
+import io.skep.protocol.AgentQuestion.Sender;
+import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.HostReport;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks all nodes at the same time what on their hosts is in the way of the swarm's networks. */
+final class HostCheck {
+  /** Longer than a busy node needs to probe its firewalls. */
+  private static final Duration LIMIT = Duration.ofSeconds(25);
+
+  private HostCheck() {}
+
+  /**
+   * Checks the hosts; blocks.
+   *
+   * @param known the faults of the ways between them, which the report begins with
+   * @param closed those of them for which a host may know the command that helps
+   */
+  static NetworkReport of(
+      SwarmView view, List<NetworkFault> known, List<Closed> closed, AgentQuestions agents) {
+    NodeFaults nodes = new NodeFaults(view);
+    List<NetworkFault> unchecked = new ArrayList<>();
+    Map<Peer, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
+    for (Peer node : nodes.able().stream().sorted(Comparator.comparing(Peer::name)).toList()) {
+      NodeId id = new NodeId(node.id());
+      Release release = release(view, id);
+      if (release.format() <= Release.SECOND.format()) {
+        unchecked.add(HostFindings.notUpgraded(nodes.name(id), release));
+      } else if (known.stream().noneMatch(fault -> PathCheck.isUnchecked(fault, node))) {
+        List<Sender> unheard =
+            closed.stream().filter(way -> way.to().equals(node)).map(HostCheck::sender).toList();
+        asked.put(
+            node,
+            agents.ask(id, new ReadHost(node.address(), unheard), LIMIT).toCompletableFuture());
+      }
+    }
+    List<NetworkFault> faults = new ArrayList<>(known);
+    List<NetworkFault> oldLayout = new ArrayList<>();
+    Map<NetworkFault, NetworkFault> exact = new HashMap<>();
+    asked.forEach(
+        (node, later) -> {
+          AgentAnswer answer = later.join().orElse(new AgentAnswer.Unable("it does not answer"));
+          NodeId id = new NodeId(node.id());
+          NetworkReport own = HostFindings.of(nodes.name(id), id, answer);
+          faults.addAll(own.faults());
+          unchecked.addAll(own.unchecked());
+          oldLayout.addAll(own.oldLayout());
+          if (answer instanceof HostReport report) {
+            closed.stream()
+                .filter(way -> way.to().equals(node))
+                .forEach(way -> exact.put(way.fault(), withCommand(way, report)));
+          }
+        });
+    faults.replaceAll(fault -> exact.getOrDefault(fault, fault));
+    return new NetworkReport(view.nodes().size(), faults, unchecked, oldLayout);
+  }
+
+  private static Release release(SwarmView view, NodeId id) {
+    return view.node(id)
+        .flatMap(node -> Optional.ofNullable(node.value().description()))
+        .map(NodeDescription::release)
+        .orElse(Release.FIRST);
+  }
+
+  private static Sender sender(Closed way) {
+    return new Sender(way.from().address(), way.port());
+  }
+
+  /** The fault of a closed port, with the command if the host's own firewall closes it. */
+  static NetworkFault withCommand(Closed way, HostReport report) {
+    NetworkFault fault = way.fault();
+    return report.closed().stream()
+        .filter(port -> port.sender().equals(sender(way)))
+        .findFirst()
+        .map(
+            port ->
+                new NetworkFault(
+                    fault.from(),
+                    fault.to(),
+                    fault.problem(),
+                    HostFindings.on(fault.to(), port.command())))
+        .orElse(fault);
+  }
+}

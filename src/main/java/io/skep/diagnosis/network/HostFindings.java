@@ -1,0 +1,131 @@
+package io.skep.diagnosis.network;
+
+import io.skep.model.NodeId;
+import io.skep.model.Release;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.HostReport;
+import io.skep.protocol.HostReport.Blocked;
+import io.skep.protocol.HostReport.OldNetwork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Puts what a node has said about its host into words, each finding with what to do. */
+public final class HostFindings {
+  private static final String MANUAL = "docs/firewalls.md";
+  private static final int MOST_NAMED = 10;
+  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]*");
+
+  private HostFindings() {}
+
+  /**
+   * Returns the findings of one node.
+   *
+   * @param node its name for people
+   */
+  public static NetworkReport of(String node, NodeId id, AgentAnswer answer) {
+    if (!(answer instanceof HostReport report)) {
+      String reason =
+          answer instanceof AgentAnswer.Unable unable ? unable.reason() : "wrong answer";
+      return new NetworkReport(
+          1,
+          List.of(),
+          List.of(
+              finding(node, "its host was not checked: " + reason, "see the log of its daemon")),
+          List.of());
+    }
+    List<NetworkFault> faults = new ArrayList<>();
+    if (!report.problem().isEmpty()) {
+      faults.add(
+          finding(
+              node,
+              "cannot apply its network settings, so new tasks wait: " + report.problem(),
+              "remove this cause; the node tries again by itself"));
+    }
+    if (!report.heldPorts().isEmpty()) {
+      faults.add(
+          finding(
+              node,
+              "another program holds the published port " + some(report.heldPorts()),
+              "stop that program (ss -tulpn names it), or publish another port"));
+    }
+    report.blocked().forEach(each -> faults.add(blocked(node, each)));
+    return new NetworkReport(
+        1,
+        faults,
+        report.unchecked().stream()
+            .map(why -> finding(node, why, "compare its rules with " + MANUAL))
+            .toList(),
+        report.oldNetworks().stream().map(network -> oldLayout(node, id, network)).toList());
+  }
+
+  static NetworkFault notUpgraded(String node, Release release) {
+    return finding(
+        node,
+        "is not upgraded yet (Skep %s), so its host was not checked".formatted(release.version()),
+        "upgrade it: docs/upgrading.md");
+  }
+
+  private static NetworkFault blocked(String node, Blocked blocked) {
+    return finding(
+        node,
+        blocked.problem(),
+        blocked.command().isEmpty()
+            ? "let it pass as " + MANUAL + " describes"
+            : on(node, blocked.command()));
+  }
+
+  private static NetworkFault oldLayout(String node, NodeId id, OldNetwork network) {
+    StringBuilder problem = new StringBuilder("network " + network.name() + " has the old layout");
+    List<String> steps = new ArrayList<>();
+    if (!network.tasks().isEmpty()) {
+      problem.append("; tasks: ").append(some(network.tasks()));
+      steps.add("docker node update --availability drain " + id);
+      steps.add("wait until its tasks have stopped");
+    }
+    if (!network.containers().isEmpty()) {
+      problem.append("; plain containers: ").append(some(network.containers()));
+      steps.add(on(node, forEach("disconnect", network) + " && " + forEach("connect", network)));
+    }
+    if (!network.tasks().isEmpty()) {
+      steps.add("docker node update --availability active " + id);
+    }
+    if (steps.isEmpty()) {
+      steps.add("disconnect any stopped containers; the next container that joins makes it anew");
+    }
+    return finding(node, problem.toString(), String.join("; ", steps));
+  }
+
+  private static String forEach(String verb, OldNetwork network) {
+    return network.containers().stream()
+        .map(
+            container ->
+                "docker network %s %s %s".formatted(verb, word(network.name()), word(container)))
+        .collect(Collectors.joining(" && "));
+  }
+
+  /** A remedy that is a command for a node's shell. */
+  static String on(String node, String command) {
+    return "on " + node + ": " + command;
+  }
+
+  /** A name as one word of a command. */
+  static String word(String name) {
+    return PLAIN.matcher(name).matches() ? name : "'" + name.replace("'", "'\\''") + "'";
+  }
+
+  /** The first of these names, and how many more there are. */
+  static String some(List<String> names) {
+    String first = names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
+    return names.size() > MOST_NAMED
+        ? first + " and " + (names.size() - MOST_NAMED) + " more"
+        : first;
+  }
+
+  /** The problem may quote a program's output, which must not steer the reader's terminal. */
+  static NetworkFault finding(String node, String problem, String remedy) {
+    return new NetworkFault(
+        node, "", problem.replaceAll("[\\s\\p{Cc}\\p{Cf}]+", " ").strip(), remedy);
+  }
+}

@@ -1,0 +1,136 @@
+package io.skep.diagnosis.network;
+
+import io.skep.dispatcher.NetworkFeed;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.protocol.NetworkUpdate;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import io.skep.protocol.OverlayNetwork;
+import io.skep.protocol.ServingTasks;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What the managers tell nodes of the networks, and the reasons behind it. All maps are by id. */
+final class KnownNetworks {
+  private final SwarmView view;
+  private final NetworkUpdate told;
+  private final Map<String, Peer> nodes = new HashMap<>();
+  private final Map<String, OverlayNetwork> networks = new HashMap<>();
+
+  KnownNetworks(SwarmView view) {
+    this.view = view;
+    this.told = NetworkFeed.all(view);
+    told.nodes().forEach(node -> nodes.put(node.id(), node));
+    told.networks().forEach(network -> networks.put(network.id(), network));
+  }
+
+  SwarmView view() {
+    return view;
+  }
+
+  Optional<Peer> node(String id) {
+    return Optional.ofNullable(nodes.get(id));
+  }
+
+  List<Peer> nodes() {
+    return told.nodes();
+  }
+
+  /** The networks with these ids, by name. */
+  List<OverlayNetwork> networks(Collection<String> ids) {
+    return ids.stream()
+        .flatMap(id -> Optional.ofNullable(networks.get(id)).stream())
+        .sorted(Comparator.comparing(OverlayNetwork::name))
+        .toList();
+  }
+
+  Optional<TaskEndpoint> endpoint(String id) {
+    return one(told.tasks(), TaskEndpoint::id, id);
+  }
+
+  Optional<ServiceEndpoint> service(String id) {
+    return one(told.services(), ServiceEndpoint::id, id);
+  }
+
+  /** The service that publishes a port in the routing mesh. */
+  Optional<ServiceEndpoint> publisher(String protocol, long port) {
+    return told.services().stream()
+        .filter(
+            service ->
+                service.ports().stream()
+                    .anyMatch(
+                        each ->
+                            each.publishedPort() == port
+                                && protocol.equals(protocol(each.protocol()))))
+        .findFirst();
+  }
+
+  /** The protocol of a published port; TCP is the default. */
+  static String protocol(@Nullable String given) {
+    return given == null || given.isEmpty() ? "tcp" : given;
+  }
+
+  private static <T> Optional<T> one(List<T> all, Function<T, String> id, String wanted) {
+    return all.stream().filter(each -> id.apply(each).equals(wanted)).findFirst();
+  }
+
+  /** The tasks of a service that take connections. */
+  List<TaskEndpoint> ready(String service) {
+    List<TaskEndpoint> tasks =
+        told.tasks().stream().filter(task -> task.service().equals(service)).toList();
+    return ServingTasks.among(tasks, this::node).stream()
+        .sorted(Comparator.comparing(TaskEndpoint::name))
+        .toList();
+  }
+
+  /** Why a service has no ready task. */
+  String whyNone(String service) {
+    ServiceId id = new ServiceId(service);
+    String name = view.service(id).map(Versioned::value).map(Service::name).orElse(service);
+    String reasons =
+        view.tasks().values().stream()
+            .map(Versioned::value)
+            .filter(task -> task.serviceId().equals(id))
+            .sorted(Comparator.comparing(Task::createdAt).reversed())
+            .limit(3)
+            .map(KnownNetworks::state)
+            .collect(Collectors.joining("; "));
+    return name + " has no ready task: " + (reasons.isEmpty() ? "it has no tasks" : reasons);
+  }
+
+  /** The state of a task, and why it is in it. */
+  static String state(Task task) {
+    String error = task.status().err() == null ? task.status().message() : task.status().err();
+    return "%s.%d is %s (%s)"
+        .formatted(
+            task.serviceName(),
+            task.slot(),
+            task.state().toString().toLowerCase(Locale.ROOT),
+            error);
+  }
+
+  /** The name of a task for people, as in {@code web.1}. */
+  static String name(TaskEndpoint endpoint) {
+    return endpoint.service().isEmpty()
+        ? endpoint.name()
+        : endpoint.name().substring(0, endpoint.name().lastIndexOf('.'));
+  }
+
+  Optional<Task> task(TaskId id) {
+    return view.task(id).map(Versioned::value);
+  }
+}

@@ -1,0 +1,158 @@
+package io.skep.diagnosis.network;
+
+import io.skep.dispatcher.NetworkFeed;
+import io.skep.model.NodeId;
+import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks whether containers on different nodes can reach each other: nodes send probes to each
+ * other, all at the same time. One check runs at a time; requests that come meanwhile share the
+ * next. Thread-safe.
+ */
+public final class NetworkCheck {
+  private final LiveView live;
+  private final AgentQuestions agents;
+  private final Supplier<Map<NodeId, Duration>> clocksApart;
+  private final Executor threads;
+  private final ReentrantLock turn = new ReentrantLock(true);
+  private @Nullable Round next;
+
+  /**
+   * The result of a check.
+   *
+   * @param nodes how many nodes the swarm has
+   */
+  public record Result(int nodes, List<NetworkFault> faults) {
+    /** Copies the list. */
+    public Result {
+      faults = List.copyOf(faults);
+    }
+  }
+
+  /** A check that has not begun, and the nodes that want it. */
+  private static final class Round {
+    final CompletableFuture<Result> result = new CompletableFuture<>();
+    final CompletableFuture<NetworkReport> report = new CompletableFuture<>();
+    final Set<NodeId> nodes = new HashSet<>();
+    boolean withHosts;
+  }
+
+  /**
+   * Creates the checks of a manager.
+   *
+   * @param clocksApart the nodes with wrong clocks, and how far they are ahead
+   * @param threads runs checks; must allow blocking
+   */
+  public NetworkCheck(
+      LiveView live,
+      AgentQuestions agents,
+      Supplier<Map<NodeId, Duration>> clocksApart,
+      Executor threads) {
+    this.live = live;
+    this.agents = agents;
+    this.clocksApart = clocksApart;
+    this.threads = threads;
+  }
+
+  /** Creates the checks of a swarm in which no agent answers, as in a warm-up. */
+  public static NetworkCheck withoutAgents(LiveView live) {
+    return new NetworkCheck(
+        live,
+        (node, question, limit) -> CompletableFuture.completedFuture(Optional.empty()),
+        Map::of,
+        Runnable::run);
+  }
+
+  /** Checks the ways between all nodes, their hosts, and whether tasks lack their networks. */
+  public CompletionStage<NetworkReport> all() {
+    return with(live.current().nodes().keySet(), true).report;
+  }
+
+  /** Checks the ways between one node and all others; returns only faults that concern it. */
+  public CompletionStage<Result> of(NodeId node) {
+    return with(Set.of(node), false).result.thenApply(result -> concerning(node, result));
+  }
+
+  /** Follows a connection; see {@link NetworkTrace}. */
+  public CompletionStage<List<TraceStep>> trace(TraceEnd from, TraceEnd to) {
+    return CompletableFuture.supplyAsync(
+        () -> NetworkTrace.of(live.current(), from, to, agents, this), threads);
+  }
+
+  private Result concerning(NodeId node, Result all) {
+    String name = new NodeFaults(live.current()).name(node);
+    return new Result(
+        all.nodes(),
+        all.faults().stream()
+            .filter(fault -> fault.from().equals(name) || fault.to().equals(name))
+            .toList());
+  }
+
+  private synchronized Round with(Set<NodeId> nodes, boolean hosts) {
+    Round waiting = next;
+    Round round = waiting == null ? new Round() : waiting;
+    round.nodes.addAll(nodes);
+    round.withHosts |= hosts;
+    if (waiting == null) {
+      next = round;
+      threads.execute(() -> run(round));
+    }
+    return round;
+  }
+
+  private void run(Round round) {
+    turn.lock();
+    try {
+      synchronized (this) {
+        next = null;
+      }
+      check(round);
+    } catch (RuntimeException e) {
+      round.result.completeExceptionally(e);
+      round.report.completeExceptionally(e);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private void check(Round round) {
+    SwarmView view = live.current();
+    NodeFaults each = new NodeFaults(view);
+    List<NetworkFault> faults = new ArrayList<>(each.ofNodes());
+    faults.addAll(each.ofClocks(clocksApart.get()));
+    List<PathResults.Closed> closed = new ArrayList<>();
+    Map<Boolean, List<Peer>> byVersion =
+        each.able().stream()
+            .collect(Collectors.partitioningBy(peer -> peer.address().contains(":")));
+    for (List<Peer> group : byVersion.values()) {
+      // Nodes whose addresses are of different IP versions carry nothing to each other.
+      PathCheck.Found found = PathCheck.of(view, group, round.nodes, agents);
+      faults.addAll(found.faults());
+      closed.addAll(found.closed());
+    }
+    round.result.complete(new Result(view.nodes().size(), faults));
+    if (round.withHosts) {
+      NetworkReport hosts = HostCheck.of(view, faults, closed, agents);
+      List<NetworkFault> ports =
+          PublishFaults.of(NetworkFeed.all(view).services(), each.able(), agents);
+      round.report.complete(hosts.with(ports).with(TaskFaults.of(live.current())));
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.skep.diagnosis.network;
+
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Follows a connection hop by hop: through what the managers have decided, and through what the
+ * kernels of the nodes on its way hold at this moment.
+ */
+final class NetworkTrace {
+  private final KnownNetworks known;
+  private final AgentQuestions agents;
+  private final NetworkCheck check;
+  private final Trace trace = new Trace();
+
+  private NetworkTrace(SwarmView view, AgentQuestions agents, NetworkCheck check) {
+    this.known = new KnownNetworks(view);
+    this.agents = agents;
+    this.check = check;
+  }
+
+  /** Returns the steps; if one does not work, it is the last. Blocks for some seconds. */
+  static List<TraceStep> of(
+      SwarmView view, TraceEnd from, TraceEnd to, AgentQuestions agents, NetworkCheck check) {
+    NetworkTrace trace = new NetworkTrace(view, agents, check);
+    trace.follow(from, to);
+    return trace.trace.steps();
+  }
+
+  private void follow(TraceEnd from, TraceEnd to) {
+    Optional<ServiceEndpoint> published =
+        to instanceof TraceEnd.OfPort port
+            ? known.publisher(port.protocol(), port.number())
+            : Optional.empty();
+    if (to instanceof TraceEnd.OfPort port) {
+      if (published.isEmpty()) {
+        trace.stops("", "no service publishes port " + port.number() + "/" + port.protocol());
+      } else {
+        new PortTrace(known, agents, check, trace).follow(published.get(), port);
+      }
+    } else if (from instanceof TraceEnd.Outside) {
+      fromOutside(to);
+    } else {
+      between(from, to);
+    }
+  }
+
+  private void fromOutside(TraceEnd to) {
+    String service =
+        switch (to) {
+          case TraceEnd.OfService of -> of.id().value();
+          case TraceEnd.OfTask of ->
+              known.task(of.id()).map(Task::serviceId).map(ServiceId::value).orElse("");
+          case TraceEnd.OfContainer of -> "";
+          case TraceEnd.OfPort of -> "";
+          case TraceEnd.Outside outside -> "";
+        };
+    ServiceEndpoint found = known.service(service).orElse(null);
+    if (found == null || found.ports().isEmpty()) {
+      trace.stops(
+          "",
+          "it publishes no port in the routing mesh: docker service update --publish-add PORT:TARGET SERVICE");
+      return;
+    }
+    found.ports().stream()
+        .map(
+            port ->
+                new TraceEnd.OfPort(KnownNetworks.protocol(port.protocol()), port.publishedPort()))
+        .findFirst()
+        .ifPresent(port -> new PortTrace(known, agents, check, trace).follow(found, port));
+  }
+
+  private void between(TraceEnd from, TraceEnd to) {
+    TaskEndpoint client = container(from).orElse(null);
+    if (client == null) {
+      return;
+    }
+    ContainerTrace way = new ContainerTrace(known, agents, check, trace, client);
+    if (to instanceof TraceEnd.OfService service) {
+      String name =
+          known
+              .view()
+              .service(service.id())
+              .map(Versioned::value)
+              .map(each -> each.name())
+              .orElse("");
+      known
+          .service(service.id().value())
+          .ifPresentOrElse(
+              way::toService, () -> trace.stops("", name + " is in no overlay network"));
+    } else {
+      container(to).ifPresent(way::toContainer);
+    }
+  }
+
+  /** The container at an end; empty, with a step that says why, if it is in no network. */
+  private Optional<TaskEndpoint> container(TraceEnd end) {
+    if (end instanceof TraceEnd.OfTask(TaskId id)) {
+      Optional<TaskEndpoint> endpoint = known.endpoint(id.value());
+      if (endpoint.filter(TaskEndpoint::ready).isEmpty()) {
+        Task task = known.task(id).orElseThrow();
+        boolean runs = task.state() == TaskState.RUNNING;
+        String state = KnownNetworks.state(task);
+        trace.stops("", runs && endpoint.isEmpty() ? state + ", but in no overlay network" : state);
+        return Optional.empty();
+      }
+      return endpoint;
+    }
+    return end instanceof TraceEnd.OfContainer(String id) ? known.endpoint(id) : Optional.empty();
+  }
+}

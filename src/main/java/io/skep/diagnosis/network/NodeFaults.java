@@ -1,0 +1,91 @@
+package io.skep.diagnosis.network;
+
+import io.skep.dispatcher.NetworkFeed;
+import io.skep.entity.node.Node;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** What keeps a node from all others, as far as managers know it without asking. */
+final class NodeFaults {
+  private static final String PACKAGES = "iproute2 nftables iptables util-linux";
+
+  private final SwarmView view;
+
+  NodeFaults(SwarmView view) {
+    this.view = view;
+  }
+
+  /** The name of a node, or its id if it has none. */
+  String name(NodeId id) {
+    return NetworkFeed.node(view, id)
+        .map(Peer::name)
+        .filter(name -> !name.isEmpty())
+        .orElse(id.value());
+  }
+
+  /** The nodes that can send and receive probes. */
+  List<Peer> able() {
+    return view.nodes().entrySet().stream()
+        .filter(node -> fault(node.getKey(), node.getValue().value()).isEmpty())
+        .flatMap(node -> NetworkFeed.node(view, node.getKey()).stream())
+        .filter(peer -> !peer.address().isEmpty())
+        .toList();
+  }
+
+  /** The faults of nodes that are down or lack something. */
+  List<NetworkFault> ofNodes() {
+    return view.nodes().entrySet().stream()
+        .flatMap(node -> fault(node.getKey(), node.getValue().value()).stream())
+        .toList();
+  }
+
+  /** The faults of clocks. Certificates and the order of events depend on them. */
+  List<NetworkFault> ofClocks(Map<NodeId, Duration> ahead) {
+    List<NetworkFault> faults = new ArrayList<>();
+    ahead.forEach(
+        (id, by) ->
+            faults.add(
+                new NetworkFault(
+                    name(id),
+                    "",
+                    "its clock is %d s %s"
+                        .formatted(by.abs().toSeconds(), by.isNegative() ? "behind" : "ahead"),
+                    "set it, and keep it right: timedatectl set-ntp true")));
+    return faults;
+  }
+
+  private Optional<NetworkFault> fault(NodeId id, Node node) {
+    if (!node.isReady()) {
+      String message = Objects.requireNonNullElse(node.status().message(), "");
+      return Optional.of(
+          new NetworkFault(
+              name(id),
+              "",
+              "is " + node.status().state() + (message.isEmpty() ? "" : ": " + message),
+              "start its daemon, or remove the node: docker node rm --force " + id));
+    }
+    return missing(node)
+        .map(
+            reason ->
+                new NetworkFault(
+                    name(id),
+                    "",
+                    reason,
+                    reason.contains("the program")
+                        ? "apt install " + PACKAGES + ", then restart its daemon"
+                        : "see \"What a node needs\" in docs/networking.md"));
+  }
+
+  /** What a node lacks to carry networks, in its own words; empty if it lacks nothing. */
+  static Optional<String> missing(Node node) {
+    return Optional.ofNullable(node.description()).flatMap(NodeDescription::apart);
+  }
+}

@@ -1,0 +1,138 @@
+package io.skep.diagnosis.network;
+
+import io.skep.agent.engine.OverlayNames;
+import io.skep.dispatcher.NetworkFeed;
+import io.skep.model.NodeId;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentAnswer.Encryption;
+import io.skep.protocol.AgentAnswer.Path;
+import io.skep.protocol.AgentAnswer.PathsClosed;
+import io.skep.protocol.AgentAnswer.PathsOpen;
+import io.skep.protocol.AgentAnswer.PathsTried;
+import io.skep.protocol.AgentAnswer.Unable;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AgentQuestion.ClosePaths;
+import io.skep.protocol.AgentQuestion.OpenPaths;
+import io.skep.protocol.AgentQuestion.TryPaths;
+import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.OverlayNetwork;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * One check of the ways between nodes. In each of its three steps all nodes are asked at the same
+ * time: to listen, to send probes, and whom they have heard.
+ */
+final class PathCheck {
+  /** Longer than a busy node needs for a step. */
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** What must pass in a swarm without networks: the default of their largest packet. */
+  private static final int DEFAULT_MTU = 1450;
+
+  private static final String UNCHECKED = "cannot be checked: ";
+
+  private final AgentQuestions agents;
+  private final Map<String, Peer> nodes = new LinkedHashMap<>();
+  private final List<NetworkFault> faults = new ArrayList<>();
+
+  /** What a check has found; each closed port is among the faults too. */
+  record Found(List<NetworkFault> faults, List<PathResults.Closed> closed) {}
+
+  private PathCheck(AgentQuestions agents, List<Peer> nodes) {
+    this.agents = agents;
+    nodes.forEach(node -> this.nodes.put(node.id(), node));
+  }
+
+  /**
+   * Checks the ways between nodes; blocks.
+   *
+   * @param wanted only ways that begin or end at one of them are tried
+   */
+  static Found of(SwarmView view, List<Peer> nodes, Set<NodeId> wanted, AgentQuestions agents) {
+    List<OverlayNetwork> networks =
+        view.shared().networks().keySet().stream()
+            .flatMap(id -> NetworkFeed.network(view, id).stream())
+            .toList();
+    int mtu = networks.stream().mapToInt(OverlayNames::mtu).max().orElse(DEFAULT_MTU);
+    boolean encrypted = networks.stream().anyMatch(OverlayNetwork::isEncrypted);
+    return new PathCheck(agents, nodes).run(NetworkFeed.port(view), mtu, encrypted, wanted);
+  }
+
+  private Found run(int port, int mtu, boolean encrypted, Set<NodeId> wanted) {
+    List<Peer> all = List.copyOf(nodes.values());
+    Map<String, PathsOpen> open = ask(PathsOpen.class, id -> new OpenPaths(port, mtu, all));
+    Map<String, Map<String, Path>> tried = new HashMap<>();
+    ask(PathsTried.class, id -> new TryPaths(number(open, id), partners(id, wanted)))
+        .forEach((id, answer) -> tried.put(id, answer.paths()));
+    Map<String, Set<String>> heard = new HashMap<>();
+    Map<String, Encryption> encryption = new HashMap<>();
+    ask(PathsClosed.class, id -> new ClosePaths(number(open, id)))
+        .forEach(
+            (id, answer) -> {
+              heard.put(id, Set.copyOf(answer.heard()));
+              if (encrypted && answer.encryption() != null) {
+                encryption.put(id, answer.encryption());
+              }
+            });
+    Map<String, String> devices = new HashMap<>();
+    open.forEach((id, answer) -> devices.put(id, answer.device()));
+    PathResults results = new PathResults(port, mtu, nodes, devices, tried, heard, encryption);
+    faults.addAll(results.faults());
+    return new Found(faults, results.closedPorts());
+  }
+
+  /** Whether this fault says that the node did not take part. */
+  static boolean isUnchecked(NetworkFault fault, Peer node) {
+    return fault.from().equals(node.name()) && fault.problem().startsWith(UNCHECKED);
+  }
+
+  private static long number(Map<String, PathsOpen> open, String id) {
+    return Objects.requireNonNull(open.get(id)).check();
+  }
+
+  private List<String> partners(String id, Set<NodeId> wanted) {
+    boolean isWanted = wanted.contains(new NodeId(id));
+    return nodes.keySet().stream()
+        .filter(other -> !other.equals(id))
+        .filter(other -> isWanted || wanted.contains(new NodeId(other)))
+        .toList();
+  }
+
+  /**
+   * Asks all nodes. One without an answer of the expected kind takes no further part, since the
+   * others cannot reach it now, whatever the way is like.
+   */
+  private <T extends AgentAnswer> Map<String, T> ask(
+      Class<T> kind, Function<String, AgentQuestion> question) {
+    Map<String, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
+    for (String id : nodes.keySet()) {
+      asked.put(id, agents.ask(new NodeId(id), question.apply(id), LIMIT).toCompletableFuture());
+    }
+    Map<String, T> answers = new HashMap<>();
+    asked.forEach(
+        (id, future) -> {
+          AgentAnswer answer = future.join().orElse(new Unable("it does not answer"));
+          if (kind.isInstance(answer)) {
+            answers.put(id, kind.cast(answer));
+          } else {
+            Peer node = Objects.requireNonNull(nodes.remove(id));
+            String reason = answer instanceof Unable unable ? unable.reason() : "wrong answer";
+            faults.add(
+                new NetworkFault(node.name(), "", UNCHECKED + reason, "see the log of its daemon"));
+          }
+        });
+    return answers;
+  }
+}

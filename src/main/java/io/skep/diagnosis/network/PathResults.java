@@ -1,0 +1,171 @@
+package io.skep.diagnosis.network;
+
+import io.skep.agent.engine.OverlayNames;
+import io.skep.protocol.AgentAnswer.Encryption;
+import io.skep.protocol.AgentAnswer.Path;
+import io.skep.protocol.NetworkUpdate.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What nodes have found out about the ways between them. All maps are by node id.
+ *
+ * @param port the UDP port that the probes took
+ * @param mtu the size of the largest packet that must pass, in bytes
+ * @param nodes those that took part
+ * @param devices the network device by which each node sends
+ * @param tried the ways that each node tried, by the node at their end
+ * @param heard the nodes whose probes have arrived
+ * @param encryption whether nodes can take part in encrypted networks; empty if there is none
+ */
+record PathResults(
+    int port,
+    int mtu,
+    Map<String, Peer> nodes,
+    Map<String, String> devices,
+    Map<String, Map<String, Path>> tried,
+    Map<String, Set<String>> heard,
+    Map<String, Encryption> encryption) {
+
+  /** Packets of one node that do not arrive at a UDP port of another. */
+  record Closed(Peer from, Peer to, int port) {
+    NetworkFault fault() {
+      return closed(from, to, port);
+    }
+  }
+
+  private static final String MTU_OPTION = "--opt " + OverlayNames.MTU;
+
+  /** Names what is broken, one fault for each direction. */
+  List<NetworkFault> faults() {
+    List<NetworkFault> faults = new ArrayList<>();
+    for (Peer from : nodes.values()) {
+      unableToEncrypt(from).ifPresent(faults::add);
+      tried
+          .getOrDefault(from.id(), Map.of())
+          .forEach(
+              (id, path) -> {
+                Peer to = nodes.get(id);
+                if (to != null) {
+                  fault(from, to, path).ifPresent(faults::add);
+                  if (isTunnelClosed(from, to)) {
+                    faults.add(closed(from, to, OverlayNames.tunnelPort(port)));
+                  }
+                }
+              });
+    }
+    return faults;
+  }
+
+  /** The ways behind those of the {@link #faults} that name a closed port. */
+  List<Closed> closedPorts() {
+    Set<NetworkFault> faults = Set.copyOf(faults());
+    List<Closed> all = new ArrayList<>();
+    for (Peer from : nodes.values()) {
+      for (String id : tried.getOrDefault(from.id(), Map.of()).keySet()) {
+        Peer to = nodes.get(id);
+        if (to != null && !faults.isEmpty()) {
+          Stream.of(port, OverlayNames.tunnelPort(port))
+              .map(each -> new Closed(from, to, each))
+              .filter(each -> faults.contains(each.fault()))
+              .forEach(all::add);
+        }
+      }
+    }
+    return all;
+  }
+
+  private Optional<NetworkFault> unableToEncrypt(Peer node) {
+    return Optional.ofNullable(encryption.get(node.id()))
+        .map(Encryption::missing)
+        .filter(missing -> !missing.isEmpty())
+        .map(
+            missing ->
+                new NetworkFault(
+                    node.name(),
+                    "",
+                    "cannot take part in encrypted networks: " + missing,
+                    "apt install wireguard-tools wireguard-go, then restart its daemon"));
+  }
+
+  /** Whether both nodes can encrypt, but such packets do not arrive. */
+  private boolean isTunnelClosed(Peer from, Peer to) {
+    Encryption here = encryption.get(from.id());
+    Encryption there = encryption.get(to.id());
+    return here != null
+        && there != null
+        && here.missing().isEmpty()
+        && there.missing().isEmpty()
+        && !there.heard().contains(from.id());
+  }
+
+  private Optional<NetworkFault> fault(Peer from, Peer to, Path path) {
+    if (!path.answered()) {
+      return unanswered(from, to);
+    }
+    if (path.largest() == 0) {
+      return Optional.of(checksums(from, to, "packets arrive with wrong checksums"));
+    }
+    if (path.largest() < mtu) {
+      return Optional.of(
+          new NetworkFault(
+              from.name(),
+              to.name(),
+              "packets of more than %d bytes are lost".formatted(path.largest()),
+              "raise the MTU between these hosts by %d, or create networks with %s=%d"
+                  .formatted(mtu - path.largest(), MTU_OPTION, path.largest())));
+    }
+    return path.transfers() || isExplained(to, from)
+        ? Optional.empty()
+        : Optional.of(checksums(from, to, "small packets pass, but transfers over TCP break off"));
+  }
+
+  /** Whether the way back has a fault for which transfers fail in both directions. */
+  private boolean isExplained(Peer from, Peer to) {
+    Path back = tried.getOrDefault(from.id(), Map.of()).get(to.id());
+    return back != null && back.largest() < mtu;
+  }
+
+  /** An answer may be missing because of either direction; the other node knows which. */
+  private Optional<NetworkFault> unanswered(Peer from, Peer to) {
+    if (!hears(to, from)) {
+      return Optional.of(closed(from, to, port));
+    }
+    return hears(from, to)
+        ? Optional.of(
+            new NetworkFault(
+                from.name(),
+                to.name(),
+                "most packets are lost or late",
+                "see whether the hosts or the network between them are overloaded"))
+        : Optional.empty(); // The other node names it.
+  }
+
+  private static NetworkFault closed(Peer from, Peer to, int port) {
+    return new NetworkFault(
+        from.name(),
+        to.name(),
+        "UDP port %d is closed".formatted(port),
+        "let UDP packets from %s to %s port %d pass every firewall"
+            .formatted(from.address(), to.address(), port));
+  }
+
+  private boolean hears(Peer node, Peer other) {
+    return heard.getOrDefault(node.id(), Set.of()).contains(other.id());
+  }
+
+  /** Network cards, above all those of VMware, compute wrong checksums inside of VXLAN. */
+  private NetworkFault checksums(Peer from, Peer to, String problem) {
+    String device = devices.getOrDefault(from.id(), "");
+    return new NetworkFault(
+        from.name(),
+        to.name(),
+        problem,
+        "on %s: ethtool -K %s tx-checksum-ip-generic off"
+            .formatted(from.name(), device.isEmpty() ? "DEVICE" : device));
+  }
+}

@@ -1,0 +1,136 @@
+package io.skep.diagnosis.network;
+
+import io.skep.model.NodeId;
+import io.skep.model.address.PublishLabels;
+import io.skep.model.address.PublishScope;
+import io.skep.model.spec.PortConfig;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentAnswer.PortRoutes;
+import io.skep.protocol.AgentQuestion.ReadPort;
+import io.skep.protocol.AgentQuestions;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
+import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Follows a connection from outside, through any node, to a service with a published port. */
+final class PortTrace {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private final KnownNetworks known;
+  private final AgentQuestions agents;
+  private final NetworkCheck check;
+  private final Trace trace;
+
+  PortTrace(KnownNetworks known, AgentQuestions agents, NetworkCheck check, Trace trace) {
+    this.known = known;
+    this.agents = agents;
+    this.check = check;
+    this.trace = trace;
+  }
+
+  void follow(ServiceEndpoint service, TraceEnd.OfPort port) {
+    String published = port.number() + "/" + port.protocol();
+    trace.passes("", service.name() + " publishes port " + published + " on all nodes");
+    PublishScope scope =
+        PublishLabels.of(service.publishing())
+            .scope(new PortConfig(null, port.protocol(), 0, port.number(), null));
+    if (scope.equals(PublishScope.NONE)) {
+      trace.stops("", "the port is closed, as a label " + PublishLabels.ADDRESS + " is faulty");
+      return;
+    }
+    if (!scope.equals(PublishScope.ANY)) {
+      trace.passes(
+          "",
+          "only at their addresses within " + scope + ", by the label " + PublishLabels.ADDRESS);
+    }
+    List<TaskEndpoint> ready = known.ready(service.id());
+    if (ready.isEmpty()) {
+      trace.stops("", known.whyNone(service.id()));
+      return;
+    }
+    trace.passes(
+        "",
+        "ready: "
+            + ready.stream()
+                .map(task -> KnownNetworks.name(task) + " on " + nodeName(task.node()))
+                .collect(Collectors.joining(", ")));
+    Peer node = known.node(ready.getFirst().node()).orElseThrow();
+    Set<String> others =
+        known.nodes().stream()
+            .filter(each -> !each.down() && !each.equals(node))
+            .map(Peer::name)
+            .collect(Collectors.toCollection(TreeSet::new));
+    Ways ways = Ways.check(check, node, others);
+    if (isTakenByAll(port, scope, ready)) {
+      ways.tell(trace);
+    }
+  }
+
+  private String nodeName(String id) {
+    return known.node(id).map(Peer::name).orElse(id);
+  }
+
+  /** Whether the kernel of each node sends connections to the nodes with ready tasks. */
+  private boolean isTakenByAll(TraceEnd.OfPort port, PublishScope scope, List<TaskEndpoint> ready) {
+    Set<Integer> expected =
+        ready.stream()
+            .flatMap(task -> known.node(task.node()).stream())
+            .map(Peer::number)
+            .collect(Collectors.toSet());
+    Map<Peer, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
+    for (Peer node : known.nodes()) {
+      if (!node.down()) {
+        ReadPort question =
+            new ReadPort(
+                port.protocol(),
+                port.number(),
+                scope.equals(PublishScope.ANY) ? List.of() : scope.blocks());
+        asked.put(node, agents.ask(new NodeId(node.id()), question, LIMIT).toCompletableFuture());
+      }
+    }
+    boolean all = true;
+    boolean any = false;
+    for (Map.Entry<Peer, CompletableFuture<Optional<AgentAnswer>>> each : asked.entrySet()) {
+      Optional<AgentAnswer> answer = each.getValue().join();
+      if (answer.orElse(null) instanceof PortRoutes routes && routes.withoutAddress()) {
+        trace.passes(each.getKey().name(), "takes no clients, as it has no such address");
+      } else {
+        any = true;
+        all &= takes(each.getKey(), answer, expected);
+      }
+    }
+    return any ? all : trace.stops("", "no node has an address within " + scope);
+  }
+
+  private boolean takes(Peer node, Optional<AgentAnswer> answer, Set<Integer> expected) {
+    if (!(answer.orElse(null) instanceof PortRoutes routes)) {
+      return trace.stops(node.name(), "its daemon does not say where the port leads");
+    }
+    Set<Integer> goes = new TreeSet<>(routes.nodes());
+    if (!routes.here().isEmpty()) {
+      goes.add(node.number());
+    }
+    if (goes.isEmpty()) {
+      return trace.stops(
+          node.name(),
+          "the port is not taken here: another program has it, or the log of the daemon says why");
+    }
+    String names =
+        known.nodes().stream()
+            .filter(each -> goes.contains(each.number()))
+            .map(Peer::name)
+            .collect(Collectors.joining(", "));
+    return goes.equals(expected)
+        ? trace.passes(node.name(), "the port leads to tasks on " + names)
+        : trace.stops(node.name(), "the port leads to " + names + ", and not to all ready tasks");
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.diagnosis.network;
+
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskRejection.NoAddressLeft;
+import io.skep.model.NodeId;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.NetworkAttachment;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.state.Endpoints;
+import io.skep.state.SharedObjects;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The tasks that wait for their networks or run without them, as managers know it. */
+final class TaskFaults {
+  private static final String NO_NODE = "-";
+
+  /** What some tasks have in common; its problem follows their names. */
+  private record Cause(String node, String problem, String remedy) {}
+
+  private TaskFaults() {}
+
+  static List<NetworkFault> of(SwarmView view) {
+    NodeFaults nodes = new NodeFaults(view);
+    Map<Cause, Set<String>> tasks = new LinkedHashMap<>();
+    view.tasks().values().stream()
+        .map(Versioned::value)
+        .filter(task -> task.isRunnable() && !task.removed())
+        .forEach(
+            task ->
+                cause(view, nodes, task)
+                    .ifPresent(
+                        cause ->
+                            tasks.computeIfAbsent(cause, key -> new TreeSet<>()).add(name(task))));
+    return tasks.entrySet().stream()
+        .map(
+            each ->
+                HostFindings.finding(
+                    each.getKey().node(),
+                    HostFindings.some(List.copyOf(each.getValue()))
+                        + ": "
+                        + each.getKey().problem(),
+                    each.getKey().remedy()))
+        .sorted(Comparator.comparing(NetworkFault::from).thenComparing(NetworkFault::problem))
+        .toList();
+  }
+
+  private static Optional<Cause> cause(SwarmView view, NodeFaults nodes, Task task) {
+    NodeId id = task.nodeId();
+    String node = id == null ? NO_NODE : nodes.name(id);
+    String error = Objects.requireNonNullElse(task.status().err(), "");
+    if (error.startsWith(TaskStatus.AWAITS_NETWORKS)) {
+      return Optional.of(new Cause(node, error, "see the log of its daemon"));
+    }
+    if (error.startsWith(NoAddressLeft.BEGINNING)) {
+      return Optional.of(new Cause(node, error, "see what uses them: skep explain network NAME"));
+    }
+    return isOutside(view, task)
+        ? Optional.of(
+            new Cause(
+                node,
+                "kept from an earlier release, outside the service's networks and published ports",
+                "docker service update --force " + HostFindings.word(task.serviceName())))
+        : Optional.empty();
+  }
+
+  /** Whether it runs without the addresses that it would get today. */
+  private static boolean isOutside(SwarmView view, Task task) {
+    if (task.state() != TaskState.RUNNING || !task.heldAddresses().isEmpty()) {
+      return false;
+    }
+    // The task's own spec counts: that of its service may be ahead of it, during an update.
+    SharedObjects shared = view.shared();
+    EndpointSpec endpoint = task.endpoint();
+    List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
+    List<NetworkAttachment> networks = task.spec().networks();
+    return (ports != null
+            && shared.ingress().isPresent()
+            && ports.stream().anyMatch(Endpoints::isIngress))
+        || (networks != null
+            && networks.stream()
+                .map(each -> Endpoints.idOf(each.target(), shared))
+                .anyMatch(id -> id != null && shared.addresses().of(id).isPresent()));
+  }
+
+  private static String name(Task task) {
+    return task.slot() == 0 ? task.serviceName() : task.serviceName() + "." + task.slot();
+  }
+}

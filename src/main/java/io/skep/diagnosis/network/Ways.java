@@ -1,0 +1,41 @@
+package io.skep.diagnosis.network;
+
+import io.skep.model.NodeId;
+import io.skep.protocol.NetworkUpdate.Peer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The last step of a trace: whether packets really pass between its nodes.
+ *
+ * @param others the names of the nodes at the other end
+ */
+record Ways(Peer node, Set<String> others, CompletableFuture<NetworkCheck.Result> later) {
+
+  /** Begins to send probes between a node and others, if there are any. */
+  static Ways check(NetworkCheck check, Peer node, Set<String> others) {
+    return new Ways(
+        node,
+        others,
+        others.isEmpty()
+            ? CompletableFuture.completedFuture(new NetworkCheck.Result(0, List.of()))
+            : check.of(new NodeId(node.id())).toCompletableFuture());
+  }
+
+  /** Waits for the result, and adds it to a trace. */
+  void tell(Trace trace) {
+    List<NetworkFault> faults =
+        later.join().faults().stream()
+            .filter(fault -> !fault.to().isEmpty())
+            .filter(fault -> others.contains(fault.to()) || others.contains(fault.from()))
+            .toList();
+    for (NetworkFault fault : faults) {
+      trace.stops(
+          fault.from(), "to " + fault.to() + ": " + fault.problem() + ". " + fault.remedy());
+    }
+    if (faults.isEmpty() && !others.isEmpty()) {
+      trace.passes(node.name(), "packets pass to and from " + String.join(", ", others));
+    }
+  }
+}

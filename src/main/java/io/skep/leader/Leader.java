@@ -1,0 +1,176 @@
+package io.skep.leader;
+
+import io.skep.command.Commands;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the leader's actors while this node is the leader: entities, orchestrators, scheduler,
+ * dispatcher. The actors of a new term start only after those of the previous one have stopped, so
+ * that all writes carry the term in which they were decided.
+ */
+public final class Leader extends AbstractBehavior<Leader.Message> {
+  /** The messages of this actor. */
+  public sealed interface Message {}
+
+  /** This node has become the leader. */
+  public record Lead(long term) implements Message {}
+
+  /** This node is no longer the leader in this term. */
+  public record StepDown(long term) implements Message {}
+
+  /** This node is stopping. Completes the promise when the leader's actors have stopped. */
+  public record End(CompletableFuture<Void> ended) implements Message {}
+
+  private record TryAgain() implements Message {}
+
+  private record Settled(long term, @Nullable Throwable failure) implements Message {}
+
+  /** Reports when this node's earlier writes are complete. */
+  public interface Writes {
+    /**
+     * Completes when the result of each earlier write by this node is known, and the view includes
+     * all committed events.
+     */
+    CompletionStage<?> settled();
+  }
+
+  /** The delay before the leader's actors are restarted after a failure. */
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
+
+  private final Function<Long, Behavior<Void>> services;
+  private final LeaderCommands commands;
+  private final Writes writes;
+  private @Nullable ActorRef<Void> running;
+  private long runningTerm;
+  private long ledTerm;
+  private long settlingTerm;
+  private boolean leaving;
+  private @Nullable CompletableFuture<Void> end;
+
+  private Leader(
+      ActorContext<Message> context,
+      Function<Long, Behavior<Void>> services,
+      LeaderCommands commands,
+      Writes writes) {
+    super(context);
+    this.services = services;
+    this.commands = commands;
+    this.writes = writes;
+  }
+
+  /**
+   * Creates the actor.
+   *
+   * @param services creates the behavior that runs during a term; it must register its {@link
+   *     Commands} with {@code commands}
+   * @param writes of this node. A term starts only after the writes of the previous one are
+   *     visible, as the leader's actors would otherwise repeat the same decisions
+   */
+  public static Behavior<Message> create(
+      Function<Long, Behavior<Void>> services, LeaderCommands commands, Writes writes) {
+    return Behaviors.setup(context -> new Leader(context, services, commands, writes));
+  }
+
+  @Override
+  public Receive<Message> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Lead.class, this::lead)
+        .onMessage(StepDown.class, this::stepDown)
+        .onMessage(End.class, this::end)
+        .onMessage(TryAgain.class, again -> startTerm())
+        .onMessage(Settled.class, this::settled)
+        .onSignal(Terminated.class, ended -> ended())
+        .build();
+  }
+
+  private Behavior<Message> lead(Lead message) {
+    if (message.term() > ledTerm && end == null) {
+      ledTerm = message.term();
+      endTerm();
+      return startTerm();
+    }
+    return this;
+  }
+
+  private Behavior<Message> stepDown(StepDown message) {
+    if (ledTerm <= message.term()) {
+      ledTerm = 0;
+      endTerm();
+    }
+    return this;
+  }
+
+  private Behavior<Message> end(End message) {
+    end = message.ended();
+    ledTerm = 0;
+    endTerm();
+    if (running == null) {
+      end.complete(null);
+    }
+    return this;
+  }
+
+  /**
+   * Waits for the results of earlier writes before it starts the actors. Between terms nothing
+   * writes, so no more can follow.
+   */
+  private Behavior<Message> startTerm() {
+    if (running == null && ledTerm > 0 && settlingTerm != ledTerm) {
+      long term = ledTerm;
+      settlingTerm = term;
+      getContext().pipeToSelf(writes.settled(), (seen, failure) -> new Settled(term, failure));
+    }
+    return this;
+  }
+
+  private Behavior<Message> settled(Settled settled) {
+    if (settled.term() == settlingTerm) {
+      settlingTerm = 0;
+    }
+    if (settled.failure() != null) {
+      getContext().getLog().info("cannot lead in term {}: {}", settled.term(), settled.failure());
+    } else if (running == null && settled.term() == ledTerm) {
+      runningTerm = ledTerm;
+      ActorRef<Void> started = getContext().spawnAnonymous(services.apply(runningTerm));
+      getContext().watch(started);
+      running = started;
+    }
+    return this;
+  }
+
+  private void endTerm() {
+    commands.follow(null);
+    if (running != null) {
+      leaving = true;
+      getContext().stop(running);
+    }
+  }
+
+  private Behavior<Message> ended() {
+    boolean failed = !leaving;
+    running = null;
+    leaving = false;
+    commands.follow(null);
+    if (end != null) {
+      end.complete(null);
+      return this;
+    }
+    if (failed) {
+      getContext().getLog().error("the leader's actors of term {} have failed", runningTerm);
+      getContext().scheduleOnce(AFTER_FAILURE, getContext().getSelf(), new TryAgain());
+      return this;
+    }
+    return startTerm();
+  }
+}

@@ -1,0 +1,140 @@
+package io.skep.leader;
+
+import io.skep.command.Commands;
+import io.skep.entity.CommandResult;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.network.NetworkCommand;
+import io.skep.entity.node.NodeCommand;
+import io.skep.entity.payload.PayloadCommand;
+import io.skep.entity.refusal.CommandRefused;
+import io.skep.entity.request.RequestCommand;
+import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.subscription.SubscriptionCommand;
+import io.skep.entity.task.TaskCommand;
+import io.skep.model.ConfigId;
+import io.skep.model.Meta;
+import io.skep.model.NetworkId;
+import io.skep.model.NodeId;
+import io.skep.model.SecretId;
+import io.skep.model.ServiceId;
+import io.skep.model.SubscriptionId;
+import io.skep.model.TaskId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes commands to the leader's entities on this node. They fail as unavailable while another
+ * node is the leader.
+ */
+public final class LeaderCommands implements Commands {
+  /** Swarm's message when there is no leader. */
+  private static final CommandResult NO_LEADER =
+      new CommandResult.Unavailable(
+          "The swarm does not have a leader. It's possible that too few managers are online. Make"
+              + " sure more than half of the managers are online.");
+
+  private final CompletableFuture<Void> led = new CompletableFuture<>();
+  private volatile @Nullable Commands leader;
+
+  /** Sets the target of the commands; null when this node is not the leader. */
+  public void follow(@Nullable Commands next) {
+    leader = next;
+    if (next != null) {
+      led.complete(null);
+    }
+  }
+
+  /** Whether this node is the leader and its entities accept commands. */
+  public boolean hasLeader() {
+    return leader != null;
+  }
+
+  /** Completes when this node becomes the leader for the first time. */
+  public CompletionStage<Void> led() {
+    return led.minimalCompletionStage();
+  }
+
+  private CompletionStage<CommandResult> lead(
+      Function<Commands, CompletionStage<CommandResult>> order) {
+    Commands now = leader;
+    return now == null ? CompletableFuture.completedFuture(NO_LEADER) : order.apply(now);
+  }
+
+  @Override
+  public CompletionStage<CommandResult> cluster(ClusterCommand command, Meta meta) {
+    return lead(commands -> commands.cluster(command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> node(NodeId id, NodeCommand command, Meta meta) {
+    return lead(commands -> commands.node(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta) {
+    return lead(commands -> commands.service(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> task(TaskId id, TaskCommand command, Meta meta) {
+    return lead(commands -> commands.task(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> secret(SecretId id, PayloadCommand command, Meta meta) {
+    return lead(commands -> commands.secret(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> config(ConfigId id, PayloadCommand command, Meta meta) {
+    return lead(commands -> commands.config(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> network(NetworkId id, NetworkCommand command, Meta meta) {
+    return lead(commands -> commands.network(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> subscription(
+      SubscriptionId id, SubscriptionCommand command, Meta meta) {
+    return lead(commands -> commands.subscription(id, command, meta));
+  }
+
+  @Override
+  public long acknowledged(SubscriptionId id) {
+    Commands now = leader;
+    return now == null ? 0 : now.acknowledged(id);
+  }
+
+  @Override
+  public CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta) {
+    return lead(commands -> commands.request(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> refusal(
+      String requestId, CommandRefused refused, Meta meta) {
+    return lead(commands -> commands.refusal(requestId, refused, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta) {
+    return lead(commands -> commands.history(removed, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
+    return lead(commands -> commands.access(change, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
+    return lead(commands -> commands.exec(id, entered, meta));
+  }
+}

@@ -1,0 +1,102 @@
+package io.skep.membership.admission;
+
+import io.skep.ca.CertificateAuthority;
+import io.skep.ca.ExternalAuthorities;
+import io.skep.ca.Identity;
+import io.skep.ca.PkiException;
+import io.skep.ca.SecretCipher;
+import io.skep.ca.SignerUnavailable;
+import io.skep.ca.control.ControlException;
+import io.skep.entity.cluster.Cluster;
+import io.skep.entity.cluster.RootRotation;
+import io.skep.model.Sealed;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Signs the certificates of nodes. If external CAs are configured for the current root, they sign,
+ * otherwise the root's key does. There is no fallback to the key when an external CA fails.
+ */
+public final class CertificateIssuer {
+  private final SecretCipher secretCipher;
+  private final ExternalAuthorities external;
+  private final InstantSource clock;
+
+  public CertificateIssuer(
+      SecretCipher secretCipher, ExternalAuthorities external, InstantSource clock) {
+    this.secretCipher = secretCipher;
+    this.external = external;
+    this.clock = clock;
+  }
+
+  /** The rights that this join token grants. */
+  public JoinTokenGrant entrance(Cluster cluster, String token, Instant now) {
+    return JoinTokenGrant.by(token, cluster, secretCipher, now);
+  }
+
+  /**
+   * Returns PEM of the certificate and its chain. Fails with a {@link ControlException}; its status
+   * is 503 if a retry may succeed.
+   */
+  public CompletionStage<String> sign(Cluster cluster, String request, Identity identity) {
+    List<String> urls =
+        ExternalAuthorities.urls(cluster.spec().caConfig(), signing(cluster), root(cluster));
+    if (urls.isEmpty()) {
+      return CompletableFuture.completedFuture(here(cluster, request, identity));
+    }
+    return CompletableFuture.supplyAsync(
+        () -> outside(cluster, urls, request, identity),
+        task -> Thread.ofVirtual().name("external-ca").start(task));
+  }
+
+  private static String root(Cluster cluster) {
+    return String.valueOf(cluster.tlsInfo().trustRoot());
+  }
+
+  /**
+   * The root that signs. During a root rotation this is the new one, cross-signed by the old one.
+   */
+  private static String signing(Cluster cluster) {
+    RootRotation rotation = cluster.rotation();
+    return rotation == null ? root(cluster) : String.valueOf(rotation.tlsInfo().trustRoot());
+  }
+
+  private static String intermediates(Cluster cluster) {
+    RootRotation rotation = cluster.rotation();
+    return rotation == null ? "" : rotation.crossSigned();
+  }
+
+  private String outside(Cluster cluster, List<String> urls, String request, Identity identity) {
+    String roots = cluster.rotation() == null ? root(cluster) : root(cluster) + signing(cluster);
+    try {
+      return external
+          .at(urls, roots)
+          .sign(request, identity, intermediates(cluster), root(cluster));
+    } catch (SignerUnavailable e) {
+      throw new ControlException(
+          503, "rpc error: code = Unavailable desc = external CA: " + e.getMessage());
+    } catch (PkiException e) {
+      throw new ControlException(
+          500, "rpc error: code = Unknown desc = external CA: " + e.getMessage());
+    }
+  }
+
+  private String here(Cluster cluster, String request, Identity identity) {
+    RootRotation rotation = cluster.rotation();
+    Sealed key = rotation == null ? cluster.caKey() : rotation.caKey();
+    if (key == null) {
+      throw new ControlException(
+          503, "rpc error: code = Unavailable desc = no external CA URLs and no root key");
+    }
+    try {
+      return CertificateAuthority.of(
+              signing(cluster), secretCipher.open(key), intermediates(cluster))
+          .sign(request, identity, cluster.spec().certificateLife(), clock.instant());
+    } catch (PkiException e) {
+      throw new ControlException(400, String.valueOf(e.getMessage()));
+    }
+  }
+}

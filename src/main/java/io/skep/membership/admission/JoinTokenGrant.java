@@ -1,0 +1,67 @@
+package io.skep.membership.admission;
+
+import io.skep.ca.JoinToken;
+import io.skep.ca.SecretCipher;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.JoinService;
+import io.skep.command.Commands;
+import io.skep.entity.CommandResult;
+import io.skep.entity.cluster.Cluster;
+import io.skep.entity.cluster.ClusterCommand.UseJoinPass;
+import io.skep.entity.cluster.JoinPass;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeRole;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rights that a join token grants. It is one of the swarm's two tokens, or an additional one
+ * that expires.
+ *
+ * @param fingerprint of a token with a limited number of uses; null for the swarm's two tokens
+ */
+public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
+  /** Throws {@link JoinService#invalidToken} if the token is not valid now. */
+  public static JoinTokenGrant by(
+      String token, Cluster cluster, SecretCipher secretCipher, Instant now) {
+    return JoinToken.role(
+            token,
+            secretCipher.open(cluster.workerToken()),
+            secretCipher.open(cluster.managerToken()))
+        .map(role -> new JoinTokenGrant(role, null))
+        .orElseGet(() -> counted(JoinToken.fingerprint(token), cluster, now));
+  }
+
+  private static JoinTokenGrant counted(String fingerprint, Cluster cluster, Instant now) {
+    JoinPass pass =
+        cluster
+            .pass(fingerprint)
+            .filter(each -> each.isOpen(now))
+            .orElseThrow(JoinService::invalidToken);
+    return new JoinTokenGrant(NodeRole.of(pass.role()), fingerprint);
+  }
+
+  /**
+   * Counts the use. This is the last step of a join, and fails if another machine has taken the
+   * last use meanwhile.
+   */
+  public CompletionStage<Void> use(Commands commands, NodeId node, Meta meta) {
+    if (fingerprint == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return commands
+        .cluster(new UseJoinPass(fingerprint, node, meta.time()), meta)
+        .thenAccept(
+            commandResult -> {
+              switch (commandResult) {
+                case CommandResult.Done done -> {}
+                case CommandResult.Refused refused -> throw JoinService.invalidToken();
+                case CommandResult.Unavailable away ->
+                    throw new ControlException(503, away.reason());
+              }
+            });
+  }
+}

@@ -1,0 +1,91 @@
+package io.skep.membership.admission;
+
+import io.skep.ca.Credentials;
+import io.skep.ca.Identity;
+import io.skep.entity.node.Node;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which nodes may act in which role now. A certificate only states the role at the time it
+ * was signed; the current role comes from the view.
+ *
+ * <p>A node that is not in the view was removed, was added so recently that the view does not
+ * include it yet, or never existed. Removed nodes are always refused. Other unknown nodes are
+ * refused by the leader, whose view is complete; other managers accept them as workers, which have
+ * no access to secrets there.
+ */
+public final class NodeAuthorizer implements Predicate<Identity> {
+  private final Credentials credentials;
+  private volatile @Nullable Known known;
+
+  /** The view, and whether this manager is the leader and so has a complete view. */
+  private record Known(LiveView view, BooleanSupplier leads) {}
+
+  public NodeAuthorizer(Credentials credentials) {
+    this.credentials = credentials;
+  }
+
+  /**
+   * Sets the view. Before that, only workers are accepted.
+   *
+   * @param leads whether this manager is the leader and so has a complete view
+   */
+  public void follow(LiveView view, BooleanSupplier leads) {
+    known = new Known(view, leads);
+  }
+
+  /** Whether this node may act in this role, on the control port and in the gossip. */
+  @Override
+  public boolean test(Identity peer) {
+    Known now = known;
+    if (now == null) {
+      return !peer.isManager();
+    }
+    SwarmView view = now.view().current();
+    Optional<Node> node = view.node(peer.node()).map(Versioned::value);
+    if (node.isEmpty()) {
+      return !peer.isManager()
+          && !view.removedNodes().has(peer.node())
+          && !now.leads().getAsBoolean();
+    }
+    return !peer.isManager() || manages(node.get());
+  }
+
+  /**
+   * Whether this node may communicate with this manager as another manager. A manager that was
+   * offline for long has an outdated view, and would never catch up if it refused unknown managers.
+   * So, unless it is the leader, it also accepts the managers in its last {@link
+   * io.skep.ca.Roster}.
+   */
+  public boolean isPeer(NodeId peer) {
+    Known now = known;
+    if (now != null) {
+      SwarmView view = now.view().current();
+      if (view.removedNodes().has(peer)) {
+        return false;
+      }
+      if (view.node(peer).filter(node -> manages(node.value())).isPresent()) {
+        return true;
+      }
+      if (now.leads().getAsBoolean()) {
+        return false;
+      }
+    }
+    List<NodeId> told = credentials.roster().managers();
+    return told.isEmpty() || told.contains(peer);
+  }
+
+  /** A demoted manager remains a manager until it has left the Raft group. */
+  private static boolean manages(Node node) {
+    return node.managerStatus() != null || NodeRole.MANAGER.is(node.spec().role());
+  }
+}
