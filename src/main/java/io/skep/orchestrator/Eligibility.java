@@ -14,10 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a node meets the placement constraints of a spec. */
-final class Eligibility {
+public final class Eligibility {
   private Eligibility() {}
 
-  static boolean meets(NodeId id, Node node, @Nullable Placement placement) {
+  /** Whether the node meets all constraints of the placement. */
+  public static boolean meets(NodeId id, Node node, @Nullable Placement placement) {
     List<String> constraints = placement == null ? null : placement.constraints();
     if (constraints == null || constraints.isEmpty()) {
       return true;

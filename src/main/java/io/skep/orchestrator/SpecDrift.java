@@ -9,6 +9,7 @@ import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ResolutionMode;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
@@ -45,7 +46,7 @@ public final class SpecDrift {
     if (task.revision() == service.revision()) {
       return false;
     }
-    if (Rebalancing.moves(service.spec(), task)
+    if (task.revision() < RebalanceLabel.revision(service.spec(), task.slot())
         || view.shared().homes().isCalledBack(task)
         || !SocketLabels.of(service.spec())
             .equals(SocketLabels.of(task.serviceLabels(), task.spec()))

@@ -3,6 +3,7 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.automation.Rebalancing;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
@@ -26,7 +27,6 @@ import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
-import io.skep.orchestrator.Rebalancing;
 import io.skep.testdata.Seeds;
 import java.io.IOException;
 import java.time.Duration;

@@ -10,21 +10,19 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
-import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.DisplayNames;
+import io.skep.automation.Rebalancing;
 import io.skep.entity.CommandResult;
 import io.skep.entity.service.Service;
-import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceCommand;
 import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limit;
-import io.skep.model.spec.DataPolicy;
 import io.skep.orchestrator.Effort;
-import io.skep.orchestrator.Rebalancing;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
@@ -68,10 +66,10 @@ public final class RebalanceRoutes {
     for (ServiceId id : named.isEmpty() ? new TreeMap<>(start.serviceNames()).values() : named) {
       request.requireClient();
       Service service = start.service(id).orElseThrow().value();
-      Optional<String> obstacle = obstacle(service, !named.isEmpty());
+      Optional<String> obstacle = Rebalancing.obstacle(start, id, !named.isEmpty());
       Effort effort = swarm.questions().effort(request);
       Rebalancing plan =
-          obstacle.isPresent() || service.spec().replicas().isEmpty()
+          obstacle.isPresent()
               ? null
               : Rebalancing.of(view, id, meta, () -> new TaskId(swarm.ids().next()), effort)
                   .orElse(null);
@@ -80,12 +78,7 @@ public final class RebalanceRoutes {
             Optional.of("its plan takes too long; see the setting " + Limit.PLAN_TIME.setting());
       }
       if (plan != null && !request.isDryRun()) {
-        obstacle =
-            update(
-                swarm,
-                id,
-                new UpdateService(plan.spec(), service.revision(), service.registryAuth()),
-                meta);
+        obstacle = update(swarm, id, plan.command(), meta);
       }
       if (obstacle.isPresent()) {
         skipped.put(service.name(), obstacle.get());
@@ -113,37 +106,12 @@ public final class RebalanceRoutes {
 
   /** Returns why it was refused, so that the other services can go on. */
   private static Optional<String> update(
-      ActiveSwarm swarm, ServiceId id, UpdateService command, Meta meta) {
+      ActiveSwarm swarm, ServiceId id, ServiceCommand command, Meta meta) {
     CommandResult result = ApiException.await(swarm.commands().service(id, command, meta));
     if (result instanceof CommandResult.Refused refused) {
       return Optional.of(refused.why().message());
     }
     ErrorResponses.requireDone(result);
     return Optional.empty();
-  }
-
-  private static Optional<String> obstacle(Service service, boolean isNamed) {
-    if (!service.hasSettled()) {
-      return Optional.of("its update is not complete");
-    }
-    if (service.spec().label("io.skep.approval").isPresent()) {
-      return Optional.of("its changes need approval");
-    }
-    boolean writes =
-        DockerMapper.tree(service.spec())
-            .at("/TaskTemplate/ContainerSpec/Mounts")
-            .valueStream()
-            .filter(mount -> !mount.path("Source").asText().endsWith(".sock"))
-            .anyMatch(mount -> mount.has("Source") && !mount.path("ReadOnly").asBoolean());
-    DataPolicy policy = DataPolicy.of(service.spec());
-    if (writes && policy instanceof DataPolicy.Never) {
-      return Optional.of("it has the label " + DataPolicy.LABEL + "=never");
-    }
-    return writes
-            && !isNamed
-            && !(policy instanceof DataPolicy.Freely)
-            && service.spec().replicas().isPresent()
-        ? Optional.of("its data would stay behind; name it to move it anyway")
-        : Optional.empty();
   }
 }

@@ -109,6 +109,11 @@ public record Policy(
             || protection.stream().map(Rule::parse).anyMatch(rule -> rule.touches(action));
   }
 
+  /** Whether these labels of a service make its updates need a second person. */
+  public boolean protectsServiceBy(Map<String, String> labels) {
+    return ca != null && LABELLED.covers(new Action(Verb.UPDATE, Kind.SERVICE, labels));
+  }
+
   /** Returns an approval that has not expired, whether it is given or pending. */
   public Optional<Approval> approval(String id, Instant now) {
     return Optional.ofNullable(approvals.get(id)).filter(each -> now.isBefore(each.expiresAt()));

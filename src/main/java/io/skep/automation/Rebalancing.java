@@ -1,16 +1,24 @@
-package io.skep.orchestrator;
+package io.skep.automation;
 
 import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
+import io.skep.model.Immutable;
 import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.Placement;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.Eligibility;
+import io.skep.orchestrator.Forecast;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -31,35 +39,63 @@ import java.util.stream.Stream;
  * parallelism, delay and order, and goes on under another leader.
  *
  * @param spec the one to update the service to
+ * @param command makes that update, unless the service has changed meanwhile
  * @param end the swarm afterwards, by the {@link Forecast}
  */
-public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
+public record Rebalancing(
+    ServiceSpec spec, ServiceCommand command, List<Move> moves, SwarmView end) {
   private static final int MOST_MOVES = 200;
 
   /** A task that is expected to move. */
   public record Move(long slot, NodeId from, NodeId to, List<LeftData> leftBehind) {}
 
   /** The tasks on a node; the scheduler looks at those of the service first. */
-  private record Load(long own, long all) {
-    static final Comparator<Load> ORDER =
-        Comparator.comparingLong(Load::own).thenComparingLong(Load::all);
+  private record Tasks(long own, long all) {
+    static final Comparator<Tasks> ORDER =
+        Comparator.comparingLong(Tasks::own).thenComparingLong(Tasks::all);
 
-    Load plus(Load other) {
-      return new Load(own + other.own, all + other.all);
+    Tasks plus(Tasks other) {
+      return new Tasks(own + other.own, all + other.all);
     }
   }
 
-  static boolean moves(ServiceSpec spec, Task task) {
-    return task.revision() < RebalanceLabel.revision(spec, task.slot());
+  /**
+   * Returns why a service must stay where it is; empty if it may move.
+   *
+   * @param isNamed whether the user has asked for this very service
+   */
+  public static Optional<String> obstacle(SwarmView view, ServiceId id, boolean isNamed) {
+    Service service = view.service(id).orElseThrow().value();
+    ServiceSpec spec = service.spec();
+    if (!service.hasSettled()) {
+      return Optional.of("its update is not complete");
+    }
+    // A request to rebalance is about all services, so nobody has approved it for this one.
+    if (view.policy().protectsServiceBy(Immutable.sortedOrEmpty(spec.labels()))) {
+      return Optional.of("its changes need approval");
+    }
+    if (!spec.writesToStorage()) {
+      return Optional.empty();
+    }
+    DataPolicy policy = DataPolicy.of(spec);
+    if (policy instanceof DataPolicy.Never) {
+      return Optional.of("it has the label " + DataPolicy.LABEL + "=never");
+    }
+    return isNamed || policy instanceof DataPolicy.Freely || spec.replicas().isEmpty()
+        ? Optional.empty()
+        : Optional.of("its data would stay behind; name it to move it anyway");
   }
 
   /**
-   * Plans up to 200 moves; empty if the scheduler would not spread the service more evenly, or if
-   * the effort is used up.
+   * Plans up to 200 moves; empty if the service is not replicated, if the scheduler would not
+   * spread it more evenly, or if the effort is used up.
    */
   public static Optional<Rebalancing> of(
       SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids, Effort effort) {
     Service service = view.service(id).orElseThrow().value();
+    if (service.spec().replicas().isEmpty()) {
+      return Optional.empty();
+    }
     Map<Long, NodeId> before = places(view, id);
     // Resources, ports and preferences may send a task back to its node. It need not restart then.
     for (List<Long> slots = surplus(view, id, service); !slots.isEmpty(); ) {
@@ -88,8 +124,14 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
               .filter(move -> !move.from().equals(move.to()))
               .toList();
       if (moves.size() == slots.size()) {
-        return Load.ORDER.compare(unevenness(end, id), unevenness(view, id)) < 0
-            ? Optional.of(new Rebalancing(spec, moves, end))
+        return Tasks.ORDER.compare(unevenness(end, id), unevenness(view, id)) < 0
+            ? Optional.of(
+                new Rebalancing(
+                    spec,
+                    new ServiceCommand.UpdateService(
+                        spec, service.revision(), service.registryAuth()),
+                    moves,
+                    end))
             : Optional.empty();
       }
       slots = moves.stream().map(Move::slot).toList();
@@ -99,19 +141,20 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
 
   /** Takes slots from the fullest node, as long as that would not make the emptiest as full. */
   private static List<Long> surplus(SwarmView view, ServiceId id, Service service) {
-    Map<NodeId, Load> loads = new TreeMap<>();
+    TaskSpec template = service.spec().taskTemplate();
+    Placement placement = template == null ? null : template.placement();
+    Map<NodeId, Tasks> loads = new TreeMap<>();
     view.nodes()
         .forEach(
             (node, entry) -> {
               if (entry.value().isReady()
                   && entry.value().isActive()
-                  && Eligibility.meets(
-                      node, entry.value(), ServiceContext.template(service).placement())) {
+                  && Eligibility.meets(node, entry.value(), placement)) {
                 loads.put(node, load(view, id, node));
               }
             });
     Comparator<NodeId> byLoad =
-        Comparator.comparing(node -> Objects.requireNonNull(loads.get(node)), Load.ORDER);
+        Comparator.comparing(node -> Objects.requireNonNull(loads.get(node)), Tasks.ORDER);
     Map<Long, NodeId> movable = places(view, id);
     movable.values().retainAll(loads.keySet());
     List<Long> slots = new ArrayList<>();
@@ -119,11 +162,11 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
       Map.Entry<Long, NodeId> fullest =
           Collections.max(movable.entrySet(), Map.Entry.comparingByValue(byLoad));
       NodeId emptiest = Collections.min(loads.keySet(), byLoad);
-      loads.merge(fullest.getValue(), new Load(-1, -1), Load::plus);
+      loads.merge(fullest.getValue(), new Tasks(-1, -1), Tasks::plus);
       if (byLoad.compare(emptiest, fullest.getValue()) >= 0) {
         break;
       }
-      loads.merge(emptiest, new Load(1, 1), Load::plus);
+      loads.merge(emptiest, new Tasks(1, 1), Tasks::plus);
       slots.add(fullest.getKey());
       movable.remove(slots.getLast());
     }
@@ -145,17 +188,17 @@ public record Rebalancing(ServiceSpec spec, List<Move> moves, SwarmView end) {
     return places;
   }
 
-  private static Load load(SwarmView view, ServiceId id, NodeId node) {
+  private static Tasks load(SwarmView view, ServiceId id, NodeId node) {
     return runnable(view, view.tasksOn(node))
-        .map(task -> new Load(task.serviceId().equals(id) ? 1 : 0, 1))
-        .reduce(new Load(0, 0), Load::plus);
+        .map(task -> new Tasks(task.serviceId().equals(id) ? 1 : 0, 1))
+        .reduce(new Tasks(0, 0), Tasks::plus);
   }
 
   /** The sums of the squares, which are smallest if all nodes have the same. */
-  private static Load unevenness(SwarmView view, ServiceId id) {
+  private static Tasks unevenness(SwarmView view, ServiceId id) {
     return view.nodes().keySet().stream()
         .map(node -> load(view, id, node))
-        .map(each -> new Load(each.own * each.own, each.all * each.all))
-        .reduce(new Load(0, 0), Load::plus);
+        .map(each -> new Tasks(each.own * each.own, each.all * each.all))
+        .reduce(new Tasks(0, 0), Tasks::plus);
   }
 }
