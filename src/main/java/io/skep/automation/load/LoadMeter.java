@@ -1,0 +1,72 @@
+package io.skep.automation.load;
+
+import io.skep.automation.Load;
+import io.skep.automation.LoadQuestion;
+import io.skep.automation.runtime.LoadSource;
+import io.skep.model.TaskId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** Measures the tasks of a sample, all at once, and asks Prometheus. */
+public final class LoadMeter implements LoadSource {
+  /** The engines of the swarm. */
+  @FunctionalInterface
+  public interface Engines {
+    /**
+     * Returns the engine's JSON with the statistics of a task's container over a second. Blocks.
+     *
+     * @throws IOException with the same words for all tasks of a node
+     */
+    byte[] statistics(TaskId task) throws IOException;
+  }
+
+  private final Engines engines;
+  private final Prometheus prometheus;
+
+  /**
+   * Creates it.
+   *
+   * @param prometheus its URL; empty if there is none
+   */
+  public LoadMeter(Engines engines, String prometheus) {
+    this.engines = engines;
+    this.prometheus = new Prometheus(prometheus);
+  }
+
+  @Override
+  public Load measure(LoadQuestion question) throws IOException, InterruptedException {
+    double query = question.query().isEmpty() ? 0 : prometheus.value(question.query());
+    List<TaskUsage> usages = usages(question.sample());
+    return new Load(
+        usages.stream().mapToDouble(TaskUsage::cpu).average().orElse(0),
+        usages.stream().mapToDouble(TaskUsage::memory).average().orElse(0),
+        query);
+  }
+
+  private List<TaskUsage> usages(List<TaskId> sample) throws IOException, InterruptedException {
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    try {
+      List<Future<TaskUsage>> pending =
+          sample.stream()
+              .map(task -> threads.submit(() -> TaskUsage.of(engines.statistics(task))))
+              .toList();
+      List<TaskUsage> usages = new ArrayList<>();
+      for (Future<TaskUsage> each : pending) {
+        usages.add(each.get());
+      }
+      return usages;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw new IOException("no statistics of a task: " + cause.getMessage(), cause);
+      }
+      throw new IllegalStateException(e);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.skep.automation.load;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+
+/**
+ * What one container uses, as {@code docker stats} shows it.
+ *
+ * @param cpu in percent of a core
+ * @param memory in MiB, without inactive files
+ */
+record TaskUsage(double cpu, double memory) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String USED = "/cpu_usage/total_usage";
+
+  /** Reads an engine's statistics; those of a container that has stopped are empty. */
+  static TaskUsage of(byte[] statistics) throws IOException {
+    try {
+      JsonNode stats = JSON.readTree(statistics);
+      double before = stats.at("/precpu_stats" + USED).asDouble();
+      double used = stats.at("/cpu_stats" + USED).asDouble() - before;
+      if (before == 0 || used < 0) {
+        throw new IOException("its engine has none");
+      }
+      Duration span =
+          Duration.between(
+              Instant.parse(stats.path("preread").asText()),
+              Instant.parse(stats.path("read").asText()));
+      if (!span.isPositive()) {
+        throw new IOException("the clock of its node was set back");
+      }
+      JsonNode details = stats.at("/memory_stats/stats");
+      // The first name is that of cgroup v1.
+      double inactive =
+          details.path("total_inactive_file").asDouble(details.path("inactive_file").asDouble());
+      double bytes = Math.max(0, stats.at("/memory_stats/usage").asDouble() - inactive);
+      return new TaskUsage(100 * used / span.toNanos(), bytes / (1 << 20));
+    } catch (JacksonException | DateTimeParseException | ArithmeticException e) {
+      throw new IOException("its engine's answer cannot be read", e);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.skep.automation.registry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How an engine reaches registries.
+ *
+ * @param mirrors those of Docker Hub
+ * @param secure whether a registry that the settings name, as host and port, is a secure one
+ * @param insecureRanges the subnets in which all other registries are insecure
+ */
+record EngineSettings(
+    List<URI> mirrors, Map<String, Boolean> secure, List<String> insecureRanges, Proxies proxies) {
+  /** Those of an engine without a configuration. */
+  static final EngineSettings DEFAULT =
+      new EngineSettings(
+          List.of(), Map.of(), List.of("127.0.0.0/8", "::1/128"), new Proxies("", "", ""));
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Reads the answer to {@code /info}. */
+  static EngineSettings of(byte[] json) throws IOException {
+    JsonNode info = JSON.readTree(json);
+    JsonNode config = info.path("RegistryConfig");
+    Map<String, Boolean> secure = new HashMap<>();
+    config
+        .path("IndexConfigs")
+        .properties()
+        .forEach(each -> secure.put(each.getKey(), each.getValue().path("Secure").asBoolean(true)));
+    return new EngineSettings(
+        texts(config.path("Mirrors"))
+            .flatMap(mirror -> url(mirror.replaceFirst("/+$", "")).stream())
+            .toList(),
+        Map.copyOf(secure),
+        config.has("InsecureRegistryCIDRs")
+            ? texts(config.path("InsecureRegistryCIDRs")).toList()
+            : DEFAULT.insecureRanges,
+        new Proxies(
+            info.path("HttpProxy").asText(""),
+            info.path("HttpsProxy").asText(""),
+            info.path("NoProxy").asText("")));
+  }
+
+  private static Stream<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText);
+  }
+
+  /** Parses a URL; empty if it has no valid host. */
+  static Optional<URI> url(String text) {
+    try {
+      return Optional.of(new URI(text)).filter(uri -> uri.getHost() != null);
+    } catch (URISyntaxException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the URLs at which a registry may be, in the order in which to try them. Plain HTTP is
+   * first on this host, where it is the rule and nobody can listen in.
+   */
+  List<URI> addresses(String registry) {
+    URI secured = url("https://" + registry).orElse(null);
+    if (secured == null || !isInsecure(secured)) {
+      return Stream.ofNullable(secured).toList();
+    }
+    URI plain = URI.create("http://" + registry);
+    return Hosts.isLoopback(plain.getHost()) ? List.of(plain, secured) : List.of(secured, plain);
+  }
+
+  /** Whether the registry may use plain HTTP or any certificate. May ask DNS. */
+  boolean isInsecure(URI registry) {
+    Boolean named = secure.get(registry.getRawAuthority());
+    if (named != null) {
+      return !named;
+    }
+    try {
+      return Stream.of(InetAddress.getAllByName(registry.getHost()))
+          .anyMatch(address -> insecureRanges.stream().anyMatch(it -> Hosts.isIn(address, it)));
+    } catch (UnknownHostException onlyForTheProxy) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package io.skep.automation.registry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.automation.DigestAnswer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * One HEAD request for a manifest, with the authentication that the registry asks for.
+ *
+ * @param base the registry's URL
+ */
+record ManifestHead(Redirects http, URI base, ImageTag image, Credentials credentials) {
+  /** With fewer types than the engine accepts, a registry would pick another manifest. */
+  private static final String ACCEPT =
+      String.join(
+          ", ",
+          "application/vnd.oci.image.index.v1+json",
+          "application/vnd.docker.distribution.manifest.list.v2+json",
+          "application/vnd.oci.image.manifest.v1+json",
+          "application/vnd.docker.distribution.manifest.v2+json",
+          "application/vnd.docker.distribution.manifest.v1+prettyjws");
+
+  private static final Pattern DIGEST =
+      Pattern.compile("sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}");
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  static boolean isDigest(String text) {
+    return DIGEST.matcher(text).matches();
+  }
+
+  /** Blocks; throws {@link IOException} if there is no answer that says anything about the tag. */
+  DigestAnswer ask() throws IOException, InterruptedException {
+    try {
+      URI manifest = URI.create(base + "/v2/" + image.repository() + "/manifests/" + image.tag());
+      List<HttpResponse<byte[]>> responses = http.send(head(manifest));
+      return responses.getLast().statusCode() == 401
+          ? authenticated(responses.getLast())
+          : answer(responses);
+    } catch (IllegalArgumentException e) {
+      // Its message may quote a token.
+      throw new IOException("it names an address or a token that cannot be used");
+    }
+  }
+
+  private static HttpRequest.Builder head(URI manifest) {
+    return HttpRequest.newBuilder(manifest).HEAD().header("Accept", ACCEPT);
+  }
+
+  private DigestAnswer authenticated(HttpResponse<byte[]> refusal)
+      throws IOException, InterruptedException {
+    Credentials shown = isAtRegistry(refusal) ? credentials : Credentials.NONE;
+    List<Challenge> challenges = Challenge.of(refusal.headers().allValues("WWW-Authenticate"));
+    Optional<Challenge> bearer = offered(challenges, "bearer");
+    Optional<String> authorization;
+    if (!shown.registryToken().isEmpty()) {
+      authorization = Optional.of("Bearer " + shown.registryToken());
+    } else if (bearer.isPresent()) {
+      HttpResponse<byte[]> granted = http.send(tokenRequest(bearer.get(), shown)).getLast();
+      if (granted.statusCode() != 200) {
+        // OAuth refuses an identity token with 400.
+        int status = granted.statusCode();
+        return status == 400 || status == 401 || status == 403
+            ? denied(refusal)
+            : failure(granted, "its token service");
+      }
+      authorization = Optional.of("Bearer " + token(granted));
+    } else if (offered(challenges, "basic").isPresent()) {
+      authorization = shown.basic();
+    } else {
+      throw new IOException("it offers neither token nor basic authentication");
+    }
+    return authorization.isEmpty()
+        ? denied(refusal)
+        : answer(http.send(head(refusal.uri()).header("Authorization", authorization.get())));
+  }
+
+  private static Optional<Challenge> offered(List<Challenge> challenges, String scheme) {
+    return challenges.stream().filter(each -> each.scheme().equals(scheme)).findFirst();
+  }
+
+  private HttpRequest.Builder tokenRequest(Challenge challenge, Credentials shown) {
+    String scope = challenge.parameter("scope");
+    String service = challenge.parameter("service");
+    String form =
+        field("scope", scope.isEmpty() ? "repository:" + image.repository() + ":pull" : scope)
+            + (service.isEmpty() ? "" : "&" + field("service", service));
+    String realm = challenge.parameter("realm");
+    if (!shown.identityToken().isEmpty()) {
+      return HttpRequest.newBuilder(URI.create(realm))
+          .header("Content-Type", "application/x-www-form-urlencoded")
+          .POST(
+              HttpRequest.BodyPublishers.ofString(
+                  form
+                      + "&grant_type=refresh_token&client_id=docker&"
+                      + field("refresh_token", shown.identityToken())));
+    }
+    String account = shown.basic().isEmpty() ? "" : "&" + field("account", shown.username());
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(
+            URI.create(realm + (realm.contains("?") ? "&" : "?") + form + account));
+    shown.basic().ifPresent(basic -> request.header("Authorization", basic));
+    return request;
+  }
+
+  private static String field(String name, String value) {
+    return name + "=" + URLEncoder.encode(value, UTF_8);
+  }
+
+  private static String token(HttpResponse<byte[]> granted) throws IOException {
+    try {
+      JsonNode body = JSON.readTree(granted.body());
+      String access = body.path("access_token").asText("");
+      String token = access.isEmpty() ? body.path("token").asText("") : access;
+      if (token.isEmpty()) {
+        throw new IOException("its token service grants no token");
+      }
+      return token;
+    } catch (JacksonException e) {
+      // Its message quotes the body.
+      throw new IOException("its token service answers without JSON");
+    }
+  }
+
+  private DigestAnswer answer(List<HttpResponse<byte[]>> responses) throws IOException {
+    HttpResponse<byte[]> last = responses.getLast();
+    return switch (last.statusCode()) {
+      // A registry that redirects to its storage names the digest in the redirect.
+      case 200 ->
+          responses.reversed().stream()
+              .flatMap(each -> each.headers().firstValue("Docker-Content-Digest").stream())
+              .filter(ManifestHead::isDigest)
+              .findFirst()
+              .map(DigestAnswer.Found::new)
+              .orElseThrow(() -> new IOException("the answer has no Docker-Content-Digest"));
+      case 401, 403 -> denied(last);
+      case 404 -> new DigestAnswer.Failed("the registry does not have this tag");
+      default -> failure(last, "the registry");
+    };
+  }
+
+  private boolean isAtRegistry(HttpResponse<?> response) {
+    return Redirects.isSameOrigin(base, response.uri());
+  }
+
+  private DigestAnswer denied(HttpResponse<?> refusal) throws IOException {
+    if (!isAtRegistry(refusal)) {
+      throw new IOException("it redirects to " + refusal.uri().getHost() + ", which refuses it");
+    }
+    return new DigestAnswer.Failed(
+        (credentials.equals(Credentials.NONE)
+                ? "the registry does not have it, or wants credentials"
+                : "the registry refuses the stored credentials, which may have expired")
+            + "; run docker login and docker service update --with-registry-auth");
+  }
+
+  private static DigestAnswer failure(HttpResponse<?> response, String who) throws IOException {
+    int status = response.statusCode();
+    Duration wait = retryAfter(response.headers());
+    if (status == 429 || (status == 503 && wait.isPositive())) {
+      return new DigestAnswer.Throttled(
+          who + " wants fewer requests (status " + status + ")", wait);
+    }
+    if (status >= 500 && status != 501) {
+      return new DigestAnswer.Failed(who + " fails with status " + status);
+    }
+    throw new IOException(who + " answers with status " + status);
+  }
+
+  /** Reads seconds or a date, which is compared with the registry's own clock if possible. */
+  private static Duration retryAfter(HttpHeaders headers) {
+    String text = headers.firstValue("Retry-After").orElse("").strip();
+    if (text.matches("\\d{1,12}")) {
+      return Duration.ofSeconds(Long.parseLong(text));
+    }
+    Instant now = headers.firstValue("Date").flatMap(ManifestHead::date).orElseGet(Instant::now);
+    return date(text)
+        .map(until -> Duration.between(now, until))
+        .filter(Duration::isPositive)
+        .orElse(Duration.ZERO);
+  }
+
+  private static Optional<Instant> date(String text) {
+    try {
+      return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+}

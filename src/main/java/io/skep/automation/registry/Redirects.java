@@ -1,0 +1,71 @@
+package io.skep.automation.registry;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Sends requests and follows their redirects. Secrets go only to the origin that they are meant
+ * for, and never in plain text unless the registry is an insecure one.
+ */
+record Redirects(HttpClient http, boolean insecure) {
+  private static final Set<Integer> STATUSES = Set.of(301, 302, 303, 307, 308);
+  private static final int MOST = 5;
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  /** In bytes; the only bodies are those with tokens. */
+  private static final long LARGEST = 1 << 20;
+
+  /** Returns all responses; the last one is no redirect. */
+  List<HttpResponse<byte[]>> send(HttpRequest.Builder builder)
+      throws IOException, InterruptedException {
+    HttpRequest request = builder.timeout(PATIENCE).header("User-Agent", "skep").build();
+    List<HttpResponse<byte[]>> responses = new ArrayList<>();
+    while (responses.size() <= MOST) {
+      if (!insecure && !"https".equalsIgnoreCase(request.uri().getScheme())) {
+        throw new IOException("it leads to plain HTTP at " + request.uri().getHost());
+      }
+      HttpResponse<byte[]> response =
+          http.send(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), LARGEST));
+      responses.add(response);
+      Optional<String> location = response.headers().firstValue("Location");
+      if (!STATUSES.contains(response.statusCode()) || location.isEmpty()) {
+        return responses;
+      }
+      request = redirected(request, location.get());
+    }
+    throw new IOException("it redirects more than " + MOST + " times");
+  }
+
+  private static HttpRequest redirected(HttpRequest request, String location) throws IOException {
+    URI next = request.uri().resolve(location);
+    boolean stays = isSameOrigin(request.uri(), next);
+    if (!stays && request.method().equals("POST")) {
+      throw new IOException("it redirects the identity token to " + next.getHost());
+    }
+    return HttpRequest.newBuilder(
+            request, (name, value) -> stays || !name.equalsIgnoreCase("Authorization"))
+        .uri(next)
+        .build();
+  }
+
+  static boolean isSameOrigin(URI one, URI other) {
+    return one.getScheme().equalsIgnoreCase(other.getScheme())
+        && one.getHost().equalsIgnoreCase(other.getHost())
+        && port(one) == port(other);
+  }
+
+  /** Returns the port, also where it is the scheme's default. */
+  static int port(URI uri) {
+    int usual = "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80;
+    return uri.getPort() < 0 ? usual : uri.getPort();
+  }
+}

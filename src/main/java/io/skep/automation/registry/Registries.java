@@ -1,0 +1,136 @@
+package io.skep.automation.registry;
+
+import io.skep.automation.DigestAnswer;
+import io.skep.automation.DigestQuestion;
+import io.skep.automation.runtime.DigestSource;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds digests with HEAD requests, which no registry counts as pulls. It takes the way that the
+ * engine would take: through its mirrors and proxies, and with its certificates.
+ */
+public final class Registries implements DigestSource {
+  private static final Logger LOG = LoggerFactory.getLogger(Registries.class);
+  private static final URI DOCKER_HUB = URI.create("https://registry-1.docker.io");
+  private static final Path CERTIFICATES = Path.of("/etc/docker/certs.d");
+  private static final Duration CONNECT = Duration.ofSeconds(10);
+
+  /** An engine starts several processes for {@code /info}. */
+  private static final Duration SETTINGS_LAST = Duration.ofMinutes(1);
+
+  private final RegistryEngine engine;
+  private final RegistryTls tls;
+  private final URI hub;
+  private final ReentrantLock reading = new ReentrantLock();
+  private EngineSettings settings = EngineSettings.DEFAULT;
+  private long settingsEnd = System.nanoTime();
+
+  /** Uses the settings of this engine, and the certificates in its usual directory. */
+  public Registries(RegistryEngine engine) {
+    this(engine, CERTIFICATES, DOCKER_HUB);
+  }
+
+  Registries(RegistryEngine engine, Path certificates, URI hub) {
+    this.engine = engine;
+    this.tls = new RegistryTls(certificates);
+    this.hub = hub;
+  }
+
+  @Override
+  public DigestAnswer digest(DigestQuestion question) throws InterruptedException {
+    if (question.viaEngine()) {
+      return fetch(question);
+    }
+    ImageTag image = ImageTag.of(question.image());
+    Credentials credentials = Credentials.of(question.credentials());
+    EngineSettings known = settings();
+    if (!image.registry().isEmpty()) {
+      return atFirstThatWorks(known, image, credentials);
+    }
+    for (URI mirror : known.mirrors()) {
+      // The credentials are for Docker Hub alone.
+      if (head(known, mirror, image, Credentials.NONE) instanceof DigestAnswer.Found found) {
+        return found;
+      }
+    }
+    return head(known, hub, image, credentials);
+  }
+
+  /** An insecure registry may speak either protocol. */
+  private DigestAnswer atFirstThatWorks(
+      EngineSettings known, ImageTag image, Credentials credentials) throws InterruptedException {
+    List<URI> bases = known.addresses(image.registry());
+    DigestAnswer answer =
+        new DigestAnswer.NeedsEngine(image.registry() + " is no host name that Skep can use");
+    for (URI base : bases) {
+      DigestAnswer next = head(known, base, image, credentials);
+      if (!(next instanceof DigestAnswer.NeedsEngine(String reason))) {
+        return next;
+      }
+      answer =
+          answer instanceof DigestAnswer.NeedsEngine(String first) && !base.equals(bases.getFirst())
+              ? new DigestAnswer.NeedsEngine(first + "; " + reason)
+              : next;
+    }
+    return answer;
+  }
+
+  private DigestAnswer head(EngineSettings known, URI base, ImageTag image, Credentials credentials)
+      throws InterruptedException {
+    boolean insecure = known.isInsecure(base);
+    try (HttpClient http =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT)
+            .proxy(known.proxies())
+            .sslContext(tls.context(base, insecure))
+            .build()) {
+      return new ManifestHead(new Redirects(http, insecure), base, image, credentials).ask();
+    } catch (IOException e) {
+      LOG.debug("HEAD at {} failed", base, e);
+      String why = Objects.requireNonNullElse(e.getMessage(), "it cannot be reached");
+      return new DigestAnswer.NeedsEngine("HEAD at " + base + " failed: " + why);
+    }
+  }
+
+  private DigestAnswer fetch(DigestQuestion question) throws InterruptedException {
+    try {
+      String digest = engine.fetchDigest(question.image(), question.credentials());
+      return ManifestHead.isDigest(digest)
+          ? new DigestAnswer.Found(digest)
+          : new DigestAnswer.Failed("its answer is no digest");
+    } catch (IOException e) {
+      String words = String.valueOf(e.getMessage());
+      return words.contains("toomanyrequests") || words.contains("Too Many Requests")
+          ? new DigestAnswer.Throttled(words, Duration.ZERO)
+          : new DigestAnswer.Failed(words);
+    }
+  }
+
+  /** Returns the last known ones while the engine does not answer. */
+  private EngineSettings settings() throws InterruptedException {
+    reading.lockInterruptibly();
+    try {
+      if (System.nanoTime() - settingsEnd >= 0) {
+        try {
+          settings = EngineSettings.of(engine.info());
+        } catch (IOException e) {
+          LOG.debug("the engine does not tell its settings for registries", e);
+        }
+        settingsEnd = System.nanoTime() + SETTINGS_LAST.toNanos();
+      }
+      return settings;
+    } finally {
+      reading.unlock();
+    }
+  }
+}

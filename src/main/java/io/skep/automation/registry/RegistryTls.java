@@ -1,0 +1,124 @@
+package io.skep.automation.registry;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.skep.ca.Pem;
+import io.skep.ca.PkiException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Trusts whom the engine trusts, and shows its client certificates. The files are read for each
+ * request, as the engine does.
+ *
+ * @param directory has a directory for each registry, with authorities in {@code *.crt}, and client
+ *     certificates in {@code NAME.cert} and {@code NAME.key}
+ */
+record RegistryTls(Path directory) {
+  /** Where Debian, Red Hat, SUSE and Alpine keep the authorities of the system. */
+  private static final List<Path> BUNDLES =
+      Stream.of(
+              "/etc/ssl/certs/ca-certificates.crt",
+              "/etc/pki/tls/certs/ca-bundle.crt",
+              "/etc/ssl/ca-bundle.pem",
+              "/etc/ssl/cert.pem")
+          .map(Path::of)
+          .toList();
+
+  /** Returns the context for a registry; an insecure one may show any certificate. */
+  SSLContext context(URI registry, boolean insecure) throws IOException {
+    Path own = directory.resolve(registry.getRawAuthority());
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(
+          keys(own).getKeyManagers(),
+          insecure ? new TrustManager[] {new AnyCertificate()} : trusting(authorities(own)),
+          null);
+      return context;
+    } catch (GeneralSecurityException | PkiException e) {
+      throw new IOException("the certificates in " + own + " are unusable: " + e.getMessage(), e);
+    }
+  }
+
+  private static KeyManagerFactory keys(Path own) throws IOException, GeneralSecurityException {
+    KeyStore store = emptyStore();
+    for (Path chain : files(own, ".cert")) {
+      Path key = Path.of(chain.toString().replaceFirst("cert$", "key"));
+      store.setKeyEntry(
+          "client" + store.size(),
+          Pem.privateKey(Files.readString(key, ISO_8859_1)),
+          new char[0],
+          Pem.certificates(Files.readString(chain, ISO_8859_1)).toArray(X509Certificate[]::new));
+    }
+    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, new char[0]);
+    return keys;
+  }
+
+  private static List<Certificate> authorities(Path own)
+      throws IOException, GeneralSecurityException {
+    List<Certificate> authorities = new ArrayList<>(ofSystem());
+    for (Path file : files(own, ".crt")) {
+      authorities.addAll(Pem.certificates(Files.readString(file, ISO_8859_1)));
+    }
+    return authorities;
+  }
+
+  /** Those of the JDK serve if the system has none. */
+  private static List<? extends Certificate> ofSystem()
+      throws IOException, GeneralSecurityException {
+    Path bundle = BUNDLES.stream().filter(Files::isReadable).findFirst().orElse(null);
+    if (bundle != null) {
+      try (InputStream in = Files.newInputStream(bundle)) {
+        return List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
+      }
+    }
+    TrustManagerFactory usual =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    usual.init((KeyStore) null);
+    return List.of(((X509TrustManager) usual.getTrustManagers()[0]).getAcceptedIssuers());
+  }
+
+  private static TrustManager[] trusting(List<Certificate> authorities)
+      throws IOException, GeneralSecurityException {
+    KeyStore store = emptyStore();
+    for (Certificate authority : authorities) {
+      store.setCertificateEntry("root" + store.size(), authority);
+    }
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(store);
+    return trust.getTrustManagers();
+  }
+
+  private static List<Path> files(Path folder, String ending) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+    }
+  }
+
+  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    return store;
+  }
+}

@@ -1,0 +1,39 @@
+package io.skep.automation.runtime;
+
+import io.skep.automation.Autoscaler;
+import io.skep.automation.Trouble;
+import io.skep.command.Commands;
+import io.skep.model.IdSource;
+import io.skep.model.limit.Limits;
+import io.skep.state.LiveView;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.Behavior;
+
+/** The leader's duty that runs the {@link Autoscaler}. */
+public final class AutoscalerActor {
+  private AutoscalerActor() {}
+
+  /**
+   * Returns the behavior, which takes no messages from others.
+   *
+   * @param interval between two measurements of a service
+   * @param troubles is told all lasting troubles whenever they change; must not block
+   */
+  public static Behavior<?> create(
+      LiveView view,
+      Commands commands,
+      InstantSource clock,
+      IdSource ids,
+      Limits limits,
+      Duration interval,
+      LoadSource loads,
+      Consumer<List<Trouble>> troubles) {
+    return LoopActor.create(
+        new LoopActor.Surroundings(view, commands, clock, ids, troubles),
+        () -> new Autoscaler(limits, interval),
+        loads::measure);
+  }
+}
