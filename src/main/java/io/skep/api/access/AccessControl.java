@@ -101,7 +101,7 @@ public final class AccessControl implements RequestFilter {
       if (rule.kind().isShared() && rule.kind() != Kind.NETWORK) {
         ApiException.await(Gate.upToDate(lifecycle));
       }
-      requireApproved(request, rule, swarm, new RequestActions(request, rule, swarm, container));
+      requireApproved(request, rule, swarm, pinned(request, rule, swarm, container));
     }
     if (container != null || !trusted) {
       record(request, rule, container, trusted);
@@ -166,7 +166,7 @@ public final class AccessControl implements RequestFilter {
     if (!now.get().allow(new Action(Verb.PRIVILEGED, Kind.HOST))) {
       requireUnambiguous(request);
     }
-    RequestActions exactly = new RequestActions(request, rule, swarm, container);
+    RequestActions exactly = pinned(request, rule, swarm, container);
     Rights rights = now.get();
     if (exactly.missing().isPresent() && !roughly.stream().allMatch(rights::allow)) {
       throw exactly.missing().get();
@@ -175,6 +175,15 @@ public final class AccessControl implements RequestFilter {
     redaction.apply(request, rule, rights, swarm.view());
     request.continueWhile(() -> exactly.actions().stream().allMatch(now.get()::allow));
     return exactly;
+  }
+
+  /** Works out what a request would do, and makes sure that what is judged is what is done. */
+  private static RequestActions pinned(
+      IncomingRequest request, RouteRule rule, ActiveSwarm swarm, @Nullable TaskContainer container)
+      throws IOException {
+    RequestActions wanted = RequestActions.of(request, rule, swarm, container);
+    wanted.pinRequest();
+    return wanted;
   }
 
   /** A worker knows no objects of the swarm, so a right must hold for all of their kind. */

@@ -3,6 +3,7 @@ package io.skep.api.access;
 import io.skep.access.Kind;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
@@ -33,8 +34,8 @@ record Labelled(String id, String name, Map<String, String> labels) {
         var found = NetworkRoutes.find(view, asked);
         yield of(found.id(), found.value().name(), found.value().spec().labels());
       }
-      case SECRET -> payload(EntityKind.SECRET, view.shared().secrets(), asked);
-      case CONFIG -> payload(EntityKind.CONFIG, view.shared().configs(), asked);
+      case SECRET -> of(payload(EntityKind.SECRET, view.shared().secrets(), asked));
+      case CONFIG -> of(payload(EntityKind.CONFIG, view.shared().configs(), asked));
       case SWARM, HISTORY, ACCESS, CONTAINER, IMAGE, VOLUME, HOST ->
           throw new IllegalArgumentException(kind + " has no labels");
     };
@@ -63,11 +64,14 @@ record Labelled(String id, String name, Map<String, String> labels) {
             .orElse(task.serviceLabels()));
   }
 
-  private static <K> Labelled payload(
+  /** Finds a secret or a config. */
+  static <K> Found<K, SealedPayload> payload(
       EntityKind kind, Map<K, Versioned<SealedPayload>> all, String asked) {
-    var found =
-        ObjectLookup.find(
-            kind, asked, all, Object::toString, (id, each) -> each.name().equals(asked));
+    return ObjectLookup.find(
+        kind, asked, all, Object::toString, (id, each) -> each.name().equals(asked));
+  }
+
+  private static <K> Labelled of(Found<K, SealedPayload> found) {
     return of(found.id(), found.value().name(), found.value().spec().labels());
   }
 

@@ -3,12 +3,12 @@ package io.skep.api.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Action;
 import io.skep.access.Kind;
+import io.skep.access.Needs;
 import io.skep.access.Verb;
 import io.skep.api.exec.ExecConfig;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
-import io.skep.api.http.ApiVersion;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Json;
@@ -17,35 +17,26 @@ import io.skep.api.network.NetworkRequest;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
-import io.skep.api.revision.RevisionRoutes;
-import io.skep.api.service.ServiceNetworks;
 import io.skep.audit.history.SpecDiff;
-import io.skep.entity.service.Service;
 import io.skep.model.Immutable;
 import io.skep.model.ObjectRejection.OutOfSequence;
 import io.skep.model.json.DockerJson;
-import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.TaskSpec;
-import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.spec.swarm.SwarmSpec;
-import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out what a request would do. Bodies are read as their handlers read them, and names in the
- * path are replaced by ids, so that what is judged is what is done.
+ * Translates a request into the actions that it needs; {@link Needs} has the rules. Bodies are read
+ * as their handlers read them.
  */
 final class RequestActions {
   private static final int SHORT_ID = 12;
@@ -59,6 +50,15 @@ final class RequestActions {
   private String detail = "";
   private String outcome = "";
   private @Nullable ApiException missing;
+  private @Nullable String judgedId;
+  private @Nullable ServiceSpec judgedBody;
+
+  private RequestActions(IncomingRequest request, RouteRule rule, ActiveSwarm swarm) {
+    this.request = request;
+    this.rule = rule;
+    this.swarm = swarm;
+    this.view = swarm.view().current();
+  }
 
   /**
    * Analyzes a request; throws {@link ApiException} if it is malformed, or changes an object that
@@ -66,16 +66,18 @@ final class RequestActions {
    *
    * @param container that of a task, if the request is about one
    */
-  RequestActions(
+  static RequestActions of(
       IncomingRequest request, RouteRule rule, ActiveSwarm swarm, @Nullable TaskContainer container)
       throws IOException {
-    this.request = request;
-    this.rule = rule;
-    this.swarm = swarm;
     if (rule.scope() == RouteRule.Scope.OBJECT) {
       request.body(); // before the view, as a client can delay it
     }
-    this.view = swarm.view().current();
+    RequestActions wanted = new RequestActions(request, rule, swarm);
+    wanted.read(container);
+    return wanted;
+  }
+
+  private void read(@Nullable TaskContainer container) throws IOException {
     switch (rule.scope()) {
       case PUBLIC, NAMED, LOCAL, SOME, LIST -> {}
       case ALL -> all();
@@ -96,6 +98,19 @@ final class RequestActions {
 
   List<Action> actions() {
     return actions;
+  }
+
+  /**
+   * Replaces the names in the request by the ids of the objects that were judged, so that its
+   * handler cannot find others.
+   */
+  void pinRequest() {
+    if (judgedId != null) {
+      request.pin(rule.position(), judgedId);
+    }
+    if (judgedBody != null) {
+      request.replaceBody(DockerMapper.tree(judgedBody));
+    }
   }
 
   /** What the request would do, for a second person. Has no content of secrets, and no keys. */
@@ -132,7 +147,7 @@ final class RequestActions {
     if (container == null) {
       need(Kind.CONTAINER, null);
       if (enters) {
-        actions.add(new Action(Verb.PRIVILEGED, Kind.CONTAINER));
+        actions.addAll(Needs.toEnterPlainContainer());
       }
       return;
     }
@@ -144,13 +159,13 @@ final class RequestActions {
     if (rule.method().equals("PUT")) {
       detail += ", with any content";
     }
-    TaskSpec task = container.task().spec();
-    ServiceSpec service =
-        view.service(container.task().serviceId()).map(each -> each.value().spec()).orElse(null);
-    if (enters
-        && ((exec != null && exec.privileged())
-            || HostAccess.isGiven(view, task, networks(service, task)))) {
-      actions.add(new Action(Verb.PRIVILEGED, Kind.SERVICE, labels));
+    if (enters) {
+      ServiceSpec service =
+          view.service(container.task().serviceId()).map(each -> each.value().spec()).orElse(null);
+      boolean extended = exec != null && exec.privileged();
+      actions.addAll(
+          Needs.toEnter(
+              service, container.task().spec(), labels, extended, new ViewReferences(view)));
     }
   }
 
@@ -174,7 +189,7 @@ final class RequestActions {
       this.missing = missing;
       need(rule.kind(), null);
       if (!rule.method().equals("GET")) {
-        actions.add(new Action(Verb.PRIVILEGED, Kind.NETWORK));
+        actions.addAll(Needs.toChangeLocalNetwork(null));
       }
       return;
     }
@@ -183,10 +198,10 @@ final class RequestActions {
     NetworkSpec network =
         rule.kind() == Kind.NETWORK ? NetworkRoutes.find(view, found.id()).value().spec() : null;
     if (network == null || !network.predefined()) {
-      request.pin(rule.position(), found.id());
+      judgedId = found.id();
     }
     if (network != null && rule.method().equals("DELETE")) {
-      ofHosts(network, true);
+      actions.addAll(Needs.toChange(network));
     }
     if (rule.method().equals("POST")) {
       requireKnownVersion();
@@ -230,15 +245,16 @@ final class RequestActions {
         NodeSpec spec = DockerMapper.read(request.json(), NodeSpec.class);
         need(Kind.NODE, Immutable.sortedOrEmpty(spec.labels()));
         detail = SpecDiff.of(DockerMapper.tree(old), DockerMapper.tree(spec)).toString();
-        if (!Objects.equals(old.role(), spec.role())) {
-          actions.add(new Action(Verb.PRIVILEGED, Kind.NODE));
-        }
+        actions.addAll(Needs.toChange(old, spec));
       }
       case NETWORK -> {
         NetworkRequest sent = DockerMapper.read(request.json(), NetworkRequest.class);
         object = String.valueOf(sent.name());
         need(Kind.NETWORK, sent.spec().labels());
-        ofHosts(sent.spec(), sent.spans() && !"local".equals(sent.scope()));
+        actions.addAll(
+            sent.spans() && !"local".equals(sent.scope())
+                ? Needs.toChange(sent.spec())
+                : Needs.toChangeLocalNetwork(sent.spec().labels()));
       }
       default -> {
         Named sent = DockerMapper.read(request.json(), Named.class);
@@ -253,97 +269,17 @@ final class RequestActions {
   @DockerJson
   record Named(@Nullable String name, @Nullable Map<String, String> labels) {}
 
-  /** All networks but plain overlays concern the interfaces or ports of hosts. */
-  private void ofHosts(NetworkSpec network, boolean ofSwarm) {
-    if (!ofSwarm || !network.spans() || network.ingress()) {
-      actions.add(new Action(Verb.PRIVILEGED, Kind.NETWORK, network.labels()));
-    }
-  }
-
   private void service(@Nullable String id) throws IOException {
-    Service old = id == null ? null : ObjectLookup.service(view, id).value();
-    ServiceSpec spec = wanted(id, old);
-    need(Kind.SERVICE, spec.labels());
-    JsonNode changes =
-        SpecDiff.of(
-            old == null ? Json.object() : DockerMapper.tree(old.spec()), DockerMapper.tree(spec));
-    detail = changes.toString();
-    outcome = DockerMapper.tree(spec).toString();
-    if (old != null && sendsCredentialsElsewhere(old, spec)) {
-      actions.add(new Action(Verb.PRIVILEGED, Kind.SERVICE, spec.labels()));
-    }
-    TaskSpec task = spec.taskTemplate();
-    boolean onlyScales = old != null && old.spec().withMode(spec.mode()).equals(spec);
-    if (task != null && !onlyScales) {
-      contents(spec, task);
-    }
-  }
-
-  /** Whether stored credentials of a registry would go to another one. */
-  private boolean sendsCredentialsElsewhere(Service old, ServiceSpec spec) {
-    if (rule.operation().equals("rollback")
-        || request.query().text("rollback").equals("previous")
-        || !request.head().headers().value("X-Registry-Auth").orElse("").isEmpty()) {
-      return false;
-    }
-    ServiceSpec previous =
-        request.query().text("registryAuthFrom").equals("previous-spec")
-                && old.previousRegistryAuth() != null
-            ? old.previousSpec()
-            : null;
-    return Stream.concat(
-            Stream.ofNullable(previous),
-            Stream.ofNullable(old.registryAuth() == null ? null : old.spec()))
-        .anyMatch(
-            owner -> !ImageName.registry(owner.image()).equals(ImageName.registry(spec.image())));
-  }
-
-  private ServiceSpec wanted(@Nullable String id, @Nullable Service old) throws IOException {
-    if (rule.operation().equals("rollback")) {
-      return RevisionRoutes.revision(
-              swarm, String.valueOf(id), RevisionRoutes.number(request.query().text("revision")))
-          .spec();
-    }
-    if (old != null && request.query().text("rollback").equals("previous")) {
-      return Objects.requireNonNullElse(old.previousSpec(), old.spec());
-    }
-    ServiceSpec sent =
-        DockerMapper.serviceSpec(
-            request.json(), request.target().version().orElse(ApiVersion.MAXIMUM));
-    ErrorResponses.require(ServiceSpecs.unreadable(sent));
-    ServiceSpec pinned = ServiceNetworks.resolved(view, sent);
-    request.replaceBody(DockerMapper.tree(pinned));
-    return ServiceSpecs.stored(pinned, "");
-  }
-
-  private void contents(ServiceSpec spec, TaskSpec task) {
-    List<NetworkAttachment> networks = networks(spec, task);
-    networks.forEach(each -> use(Kind.NETWORK, String.valueOf(each.target())));
-    JsonNode container = DockerMapper.tree(task).path("ContainerSpec");
-    container.path("Secrets").forEach(each -> use(Kind.SECRET, each.path("SecretID").asText()));
-    container.path("Configs").forEach(each -> use(Kind.CONFIG, each.path("ConfigID").asText()));
-    for (JsonNode mount : container.path("Mounts")) {
-      if (mount.path("Type").asText().equals("volume")
-          && !mount.path("Source").asText("").isEmpty()) {
-        actions.add(
-            new Action(Verb.USE, Kind.VOLUME, Map.of("name", mount.path("Source").asText())));
-      }
-    }
-    if (HostAccess.isGiven(view, task, networks)) {
-      actions.add(new Action(Verb.PRIVILEGED, Kind.SERVICE, spec.labels()));
-    }
-  }
-
-  private void use(Kind kind, String asked) {
-    actions.add(new Action(Verb.USE, kind, Labelled.find(view, kind, asked).labels()));
-  }
-
-  private static List<NetworkAttachment> networks(@Nullable ServiceSpec service, TaskSpec task) {
-    return Stream.concat(
-            Stream.ofNullable(task.networks()),
-            Stream.ofNullable(service == null ? null : service.networks()))
-        .flatMap(List::stream)
-        .toList();
+    ServiceRequest sent = ServiceRequest.read(request, rule, swarm, view, id);
+    judgedBody = sent.body();
+    need(Kind.SERVICE, sent.spec().labels());
+    actions.addAll(Needs.toKeepCredentials(sent.credentialOwners(), sent.spec()));
+    actions.addAll(Needs.toDeploy(sent.old(), sent.spec(), new ViewReferences(view)));
+    JsonNode after = DockerMapper.tree(sent.spec());
+    detail =
+        SpecDiff.of(sent.old() == null ? Json.object() : DockerMapper.tree(sent.old()), after)
+            .toString();
+    outcome = after.toString();
   }
 
   /** All that decides what the request does, but not the version of the object that it has seen. */

@@ -1,0 +1,145 @@
+package io.skep.access;
+
+import io.skep.model.Immutable;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.node.NodeSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The actions that a request needs because of what its spec says. They come on top of its own verb,
+ * such as {@code update}, on the object.
+ */
+public final class Needs {
+  private Needs() {}
+
+  /**
+   * Returns what it takes to give a service this spec. Scaling takes nothing, whatever the service
+   * has already.
+   *
+   * @param old null for a new service
+   * @param spec in its stored form
+   */
+  public static List<Action> toDeploy(
+      @Nullable ServiceSpec old, ServiceSpec spec, References references) {
+    TaskSpec task = spec.taskTemplate();
+    if (task == null || (old != null && old.withMode(spec.mode()).equals(spec))) {
+      return List.of();
+    }
+    List<Action> actions = new ArrayList<>();
+    List<NetworkSpec> networks = networks(spec, task, references);
+    networks.forEach(network -> actions.add(use(Kind.NETWORK, network.labels())));
+    if (task.containerSpec() != null) {
+      actions.addAll(uses(task.containerSpec(), references));
+    }
+    actions.addAll(privilegedIf(HostAccess.isGivenBy(task, networks), Kind.SERVICE, spec.labels()));
+    return actions;
+  }
+
+  /**
+   * Returns what it takes to let a new spec keep stored credentials: with an image of another
+   * registry, that one would get them.
+   *
+   * @param owners the specs for whose registries the credentials were given
+   */
+  public static List<Action> toKeepCredentials(List<ServiceSpec> owners, ServiceSpec spec) {
+    String registry = ImageName.registry(spec.image());
+    return privilegedIf(
+        owners.stream().anyMatch(owner -> !ImageName.registry(owner.image()).equals(registry)),
+        Kind.SERVICE,
+        spec.labels());
+  }
+
+  /**
+   * Returns what it takes to enter the container of a task.
+   *
+   * @param service null if it is removed
+   * @param labels those by which the task is judged
+   * @param extended whether the command is to get all capabilities
+   */
+  public static List<Action> toEnter(
+      @Nullable ServiceSpec service,
+      TaskSpec task,
+      Map<String, String> labels,
+      boolean extended,
+      References references) {
+    return privilegedIf(
+        extended || HostAccess.isGivenInside(task, networks(service, task, references)),
+        Kind.SERVICE,
+        labels);
+  }
+
+  /** Returns what it takes to enter a container of no service, which may have any access. */
+  public static List<Action> toEnterPlainContainer() {
+    return List.of(new Action(Verb.PRIVILEGED, Kind.CONTAINER));
+  }
+
+  /** Returns what it takes to change a node: its role decides who has the keys of the swarm. */
+  public static List<Action> toChange(NodeSpec old, NodeSpec spec) {
+    return privilegedIf(!Objects.equals(old.role(), spec.role()), Kind.NODE, null);
+  }
+
+  /** Returns what it takes to create or remove a network of the swarm. */
+  public static List<Action> toChange(NetworkSpec network) {
+    return privilegedIf(HostAccess.isGivenBy(network), Kind.NETWORK, network.labels());
+  }
+
+  /**
+   * Returns what it takes to create or remove a network of the manager's own engine.
+   *
+   * @param labels null if they are not known
+   */
+  public static List<Action> toChangeLocalNetwork(@Nullable Map<String, String> labels) {
+    return List.of(new Action(Verb.PRIVILEGED, Kind.NETWORK, labels));
+  }
+
+  private static List<Action> uses(ContainerSpec container, References references) {
+    return Stream.of(
+            all(container.secrets())
+                .map(each -> references.secret(Objects.requireNonNullElse(each.secretId(), "")))
+                .map(secret -> use(Kind.SECRET, secret.labels())),
+            all(container.configs())
+                .map(each -> references.config(Objects.requireNonNullElse(each.configId(), "")))
+                .map(config -> use(Kind.CONFIG, config.labels())),
+            all(container.mounts()).flatMap(Needs::volume))
+        .flatMap(actions -> actions)
+        .toList();
+  }
+
+  private static Stream<Action> volume(Mount mount) {
+    String name = mount.source();
+    return "volume".equals(mount.type()) && name != null && !name.isEmpty()
+        ? Stream.of(use(Kind.VOLUME, Map.of("name", name)))
+        : Stream.empty();
+  }
+
+  /** Clients before API 1.25 put the networks beside the template. */
+  private static List<NetworkSpec> networks(
+      @Nullable ServiceSpec service, TaskSpec task, References references) {
+    return Stream.concat(all(task.networks()), all(service == null ? null : service.networks()))
+        .map(each -> references.network(String.valueOf(each.target())))
+        .toList();
+  }
+
+  private static Action use(Kind kind, @Nullable Map<String, String> labels) {
+    return new Action(Verb.USE, kind, Immutable.sortedOrEmpty(labels));
+  }
+
+  private static List<Action> privilegedIf(
+      boolean needed, Kind kind, @Nullable Map<String, String> labels) {
+    return needed ? List.of(new Action(Verb.PRIVILEGED, kind, labels)) : List.of();
+  }
+
+  private static <T> Stream<T> all(@Nullable List<T> list) {
+    return list == null ? Stream.empty() : list.stream();
+  }
+}

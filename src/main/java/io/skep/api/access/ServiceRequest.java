@@ -1,0 +1,79 @@
+package io.skep.api.access;
+
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.http.ApiVersion;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.revision.RevisionRoutes;
+import io.skep.api.service.ServiceNetworks;
+import io.skep.entity.service.Service;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.validation.ServiceSpecs;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a create, an update or a rollback would make of a service.
+ *
+ * @param old null for a new service
+ * @param spec what the service would have
+ * @param body the spec as it was sent, but with the ids of its networks; null for a rollback
+ * @param credentialOwners the specs whose stored credentials may go with the new one
+ */
+record ServiceRequest(
+    @Nullable ServiceSpec old,
+    ServiceSpec spec,
+    @Nullable ServiceSpec body,
+    List<ServiceSpec> credentialOwners) {
+  /** Reads a request as its handler does; the id is null for a new service. */
+  static ServiceRequest read(
+      IncomingRequest request,
+      RouteRule rule,
+      ActiveSwarm swarm,
+      SwarmView view,
+      @Nullable String id)
+      throws IOException {
+    Service old = id == null ? null : ObjectLookup.service(view, id).value();
+    if (old != null && rule.operation().equals("rollback")) {
+      ServiceSpec earlier =
+          RevisionRoutes.revision(
+                  swarm,
+                  String.valueOf(id),
+                  RevisionRoutes.number(request.query().text("revision")))
+              .spec();
+      return new ServiceRequest(old.spec(), earlier, null, List.of());
+    }
+    if (old != null && request.query().text("rollback").equals("previous")) {
+      return new ServiceRequest(
+          old.spec(), Objects.requireNonNullElse(old.previousSpec(), old.spec()), null, List.of());
+    }
+    ServiceSpec sent =
+        DockerMapper.serviceSpec(
+            request.json(), request.target().version().orElse(ApiVersion.MAXIMUM));
+    ErrorResponses.require(ServiceSpecs.unreadable(sent));
+    ServiceSpec body = ServiceNetworks.resolved(view, sent);
+    ServiceSpec stored = ServiceSpecs.stored(body, "");
+    return old == null
+        ? new ServiceRequest(null, stored, body, List.of())
+        : new ServiceRequest(old.spec(), stored, body, credentialOwners(request, old));
+  }
+
+  private static List<ServiceSpec> credentialOwners(IncomingRequest request, Service old) {
+    if (!request.head().headers().value("X-Registry-Auth").orElse("").isEmpty()) {
+      return List.of();
+    }
+    boolean fromPrevious =
+        request.query().text("registryAuthFrom").equals("previous-spec")
+            && old.previousRegistryAuth() != null;
+    return Stream.concat(
+            Stream.ofNullable(fromPrevious ? old.previousSpec() : null),
+            Stream.ofNullable(old.registryAuth() == null ? null : old.spec()))
+        .toList();
+  }
+}
