@@ -22,7 +22,7 @@ public final class AutoscalerActor {
    * @param interval between two measurements of a service
    * @param troubles is told all lasting troubles whenever they change; must not block
    */
-  public static Behavior<?> create(
+  public static Behavior<LoopActor.Message> create(
       LiveView view,
       Commands commands,
       InstantSource clock,

@@ -21,7 +21,7 @@ public final class ImageTrackerActor {
    * @param secrets opens the registry credentials of services
    * @param troubles is told all lasting troubles whenever they change; must not block
    */
-  public static Behavior<?> create(
+  public static Behavior<LoopActor.Message> create(
       LiveView view,
       Commands commands,
       InstantSource clock,

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Drives a {@link ControlLoop}, and decides nothing. Each question has a virtual thread, so that a
  * slow one delays no other; those threads are interrupted when the actor ends.
  */
-final class LoopActor<Q, A> {
+public final class LoopActor<Q, A> {
   private static final Logger LOG = LoggerFactory.getLogger(LoopActor.class);
 
   /** Answers a question; blocks. */
@@ -57,7 +57,8 @@ final class LoopActor<Q, A> {
       IdSource ids,
       Consumer<List<Trouble>> troubles) {}
 
-  private sealed interface Message {}
+  /** Its messages, all of which it sends to itself. */
+  public sealed interface Message {}
 
   private record Tick() implements Message {}
 
@@ -90,7 +91,7 @@ final class LoopActor<Q, A> {
   }
 
   /** Returns the behavior, which makes a new loop at each start. */
-  static <Q, A> Behavior<?> create(
+  static <Q, A> Behavior<Message> create(
       Surroundings around, Supplier<ControlLoop<Q, A>> loops, Source<Q, A> source) {
     return Behaviors.<Message>setup(
         context ->
