@@ -34,6 +34,7 @@ import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.socket.MountedSockets;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
+import io.skep.leader.Duties;
 import io.skep.model.Release;
 import io.skep.node.DataDirectory;
 import io.skep.node.StartupException;
@@ -173,9 +174,10 @@ public final class Daemon implements AutoCloseable {
     EngineProxy engineProxy = EngineProxy.at(options.engine());
     Metrics metrics = new Metrics(new DaemonMetrics(host::membership, options.settings()));
     ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
+    host.leadWith(outside(metrics));
     host.onManaging(
-        observers(metrics)
-            .andThen(automation(engineProxy, clients.engines()))
+        automation(engineProxy, clients.engines())
+            .andThen(manager -> manager.system().journal().measure(metrics::wrote))
             .andThen(manager -> clients.follow(manager.system().view())));
     MountedSockets sockets = new MountedSockets(options.hosts(), engineProxy, clients.identities());
     routes = metrics.timed(routes(host, engineProxy, metrics, clients, sockets));
@@ -212,26 +214,13 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  /** Metrics and traces count each event once, on the manager that has written it. */
-  private Consumer<SwarmManager> observers(Metrics metrics) {
+  private Duties.Outside outside(Metrics metrics) {
     Optional<Tracing> tracing =
         Optional.of(options.settings().all().getString("skep.traces.endpoint"))
             .filter(url -> !url.isEmpty())
             .map(url -> new Tracing(url));
     tracing.ifPresent(started::push);
-    return manager -> {
-      manager.system().journal().measure(metrics::wrote);
-      manager
-          .system()
-          .view()
-          .listen(
-              (view, events) -> {
-                if (manager.system().leads()) {
-                  metrics.decided(view, events);
-                  tracing.ifPresent(traces -> traces.changed(view, events));
-                }
-              });
-    };
+    return new Duties.Outside(metrics::decided, tracing.map(traces -> traces::changed));
   }
 
   private Consumer<SwarmManager> automation(EngineProxy engineProxy, NodeEngines engines) {

@@ -15,9 +15,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the leader's actors while this node is the leader: entities, orchestrators, scheduler,
- * dispatcher. The actors of a new term start only after those of the previous one have stopped, so
- * that all writes carry the term in which they were decided.
+ * Runs the leader's actors while this node is the leader: the entities and the {@link Duties}. The
+ * actors of a new term start only after those of the previous one have stopped, so that all writes
+ * carry the term in which they were decided.
  */
 public final class Leader extends AbstractBehavior<Leader.Message> {
   /** The messages of this actor. */

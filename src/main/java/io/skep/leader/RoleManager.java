@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -107,6 +108,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
         .onMessage(Look.class, look -> look())
         .onMessage(Done.class, done -> done())
         .onSignal(PostStop.class, signal -> stopped())
+        .onSignal(PreRestart.class, signal -> stopped())
         .build();
   }
 

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <K> identifies what the planner plans for
  */
-final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
+public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
   /** How long to wait before planning again, after a plan that had no effect. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -64,7 +64,7 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
   private static final Logger LOG = LoggerFactory.getLogger(PlanExecutor.class);
 
   /** The messages that the actor receives. */
-  sealed interface Message<K> {}
+  public sealed interface Message<K> {}
 
   private record Touched<K>(Set<K> keys) implements Message<K> {}
 
@@ -123,7 +123,7 @@ final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
    *
    * @param committed the index of the last committed event
    */
-  static <K> Behavior<Message<K>> create(
+  public static <K> Behavior<Message<K>> create(
       Planner<K> planner,
       LiveView live,
       Commands commands,

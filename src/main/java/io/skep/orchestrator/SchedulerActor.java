@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * of the last one. Tasks without a suitable node stay pending with the reason, and are tried again
  * when nodes or resources may have become available.
  */
-final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
+public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerActor.class);
   private static final Principal PRINCIPAL = Principal.system("scheduler");
   private static final PortStatus NO_PORTS = new PortStatus(null);
@@ -60,7 +60,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
   private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
 
   /** The messages that the actor receives. */
-  sealed interface Message {}
+  public sealed interface Message {}
 
   private record Changed(SwarmView view, List<LoggedEvent> events) implements Message {}
 
@@ -108,7 +108,7 @@ final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
     flushSoon();
   }
 
-  static Behavior<Message> create(LiveView live, Commands commands, InstantSource clock) {
+  public static Behavior<Message> create(LiveView live, Commands commands, InstantSource clock) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(

@@ -3,7 +3,6 @@ package io.skep.orchestrator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.skep.dispatcher.NodeMonitoring;
 import io.skep.entity.CommandResult;
 import io.skep.entity.cluster.ClusterCommand.InitializeSwarm;
 import io.skep.entity.cluster.ClusterEvent.SwarmInitialized;
@@ -14,6 +13,7 @@ import io.skep.entity.task.SchedulingRound;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskEvent;
+import io.skep.leader.Orchestration;
 import io.skep.model.Cause;
 import io.skep.model.ClusterId;
 import io.skep.model.IdSource;
@@ -43,7 +43,6 @@ import io.skep.state.Versioned;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,17 +93,7 @@ final class OrchestratorTest {
   }
 
   private ActorRef<DispatcherMessage> lead(long term) {
-    return kit.spawn(
-        Orchestrator.create(
-            live,
-            commands,
-            () -> live.current().index(),
-            InstantSource.system(),
-            ids,
-            term,
-            Sealed::base64,
-            NodeMonitoring.silence()),
-        "term" + term);
+    return kit.spawn(Orchestration.create(live, commands, ids, term), "term" + term);
   }
 
   @AfterEach

@@ -4,6 +4,7 @@ import io.skep.journal.EventLog;
 import io.skep.state.LiveView;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,32 +14,33 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class AuditTrail {
-  private final Optional<TrailConfig> config;
+  private final TrailConfig config;
   private final EventLog log;
   private final LiveView view;
   private final InstantSource clock;
   private @Nullable Thread writer;
 
-  /**
-   * Creates it; nothing is written before {@link #lead}.
-   *
-   * @param config empty if the trail is off
-   */
-  public AuditTrail(
-      Optional<TrailConfig> config, EventLog log, LiveView view, InstantSource clock) {
+  /** Creates it; nothing is written before {@link #lead}. */
+  public AuditTrail(TrailConfig config, EventLog log, LiveView view, InstantSource clock) {
     this.config = config;
     this.log = log;
     this.view = view;
     this.clock = clock;
   }
 
-  /** Starts to write, as this node has become the leader. */
-  public synchronized void lead() {
-    if (config.isPresent() && writer == null) {
+  /**
+   * Starts to write, as this node has become the leader.
+   *
+   * @param waits gets why nothing is written; empty when it is again
+   * @param failed gets the failure that has ended the writing
+   */
+  public synchronized void lead(Consumer<Optional<String>> waits, Consumer<Throwable> failed) {
+    if (writer == null) {
       writer =
           Thread.ofVirtual()
               .name("audit-trail")
-              .start(new TrailWriter(config.get(), log, view, clock));
+              .uncaughtExceptionHandler((thread, failure) -> failed.accept(failure))
+              .start(new TrailWriter(config, log, view, clock, waits));
     }
   }
 

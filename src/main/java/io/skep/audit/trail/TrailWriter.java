@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ final class TrailWriter implements Runnable {
   private final EventHistory history;
   private final LiveView live;
   private final InstantSource clock;
+  private final Consumer<Optional<String>> waits;
   private Lifetimes lifetimes;
   private String lastFailure = "";
   private int failures;
@@ -54,7 +56,13 @@ final class TrailWriter implements Runnable {
   /** Tables, and the last event that they had when this writer connected. */
   private record Target(TrailTables tables, long after) {}
 
-  TrailWriter(TrailConfig config, EventLog log, LiveView live, InstantSource clock) {
+  TrailWriter(
+      TrailConfig config,
+      EventLog log,
+      LiveView live,
+      InstantSource clock,
+      Consumer<Optional<String>> waits) {
+    this.waits = waits;
     this.config = config;
     this.log = log;
     this.history = new EventHistory(log);
@@ -84,14 +92,18 @@ final class TrailWriter implements Runnable {
       for (TrailTables tables : tables(session)) {
         Optional<Progress> before = tables.progress();
         if (before.isPresent() && !isOfThisLog(before.get())) {
-          LOG.error(
-              "the audit trail is not written: keyspace {} has that of another swarm (expected: one"
-                  + " of its own: another name in skep.trail.keyspace, or the old keyspace dropped)",
-              config.cassandra().keyspace());
+          String why =
+              "keyspace "
+                  + config.cassandra().keyspace()
+                  + " has that of another swarm (expected: one of its own: another name in"
+                  + " skep.trail.keyspace, or the old keyspace dropped)";
+          LOG.error("the audit trail is not written: {}", why);
+          waits.accept(Optional.of("the trail is not written: " + why));
           return false;
         }
         targets.add(new Target(tables, before.map(Progress::index).orElse(0L)));
       }
+      waits.accept(Optional.empty());
       follow(targets);
     } catch (IOException
         | DriverException
@@ -203,6 +215,7 @@ final class TrailWriter implements Runnable {
     writing = false;
     failures++;
     String reason = CassandraSessions.reason(failure);
+    waits.accept(Optional.of(config.cassandra().place() + ": " + reason));
     if (Lifetimes.isBeyondHorizon(reason) && lifetimes.horizon().equals(Instant.MAX)) {
       lifetimes = new Lifetimes(config.ttl(), Lifetimes.DEFAULT_HORIZON);
       LOG.warn(

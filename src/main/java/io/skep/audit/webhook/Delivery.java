@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,12 +46,14 @@ final class Delivery implements Runnable {
   private static final int SKIPPED = 1_000;
 
   private static final Duration AFTER_TROUBLE = Duration.ofSeconds(1);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
   /** What is sent to where, and for how long again. */
   private record Target(Endpoint endpoint, SubscribedEvents wanted, Duration retry) {}
 
   private final SubscriptionId id;
   private final Webhooks.Context context;
+  private final Consumer<Throwable> failed;
 
   /** Has a permit when the subscription has changed. */
   private final Semaphore changed = new Semaphore(0);
@@ -62,7 +65,8 @@ final class Delivery implements Runnable {
 
   private long acknowledged;
 
-  Delivery(SubscriptionId id, Webhooks.Context context) {
+  Delivery(SubscriptionId id, Webhooks.Context context, Consumer<Throwable> failed) {
+    this.failed = failed;
     this.id = id;
     this.context = context;
     this.thread = Thread.ofVirtual().name("webhook-" + id).unstarted(this);
@@ -86,19 +90,33 @@ final class Delivery implements Runnable {
   @Override
   public void run() {
     try {
+      for (int failures = 1; !sendAll(); failures++) {
+        Thread.sleep(Math.min(LONGEST_PAUSE.toMillis(), failures * AFTER_TROUBLE.toMillis()));
+      }
+    } catch (InterruptedException | CancellationException ended) {
+      LOG.debug("events are no longer sent for subscription {}", id);
+    }
+  }
+
+  /** Sends until the subscription is removed; returns false after a failure. */
+  private boolean sendAll() throws InterruptedException {
+    try {
       Optional<Target> target = subscription().flatMap(this::target);
       while (target.isPresent()) {
         changed.drainPermits();
         Optional<Subscription> now = subscription();
         if (now.isEmpty()) {
-          return;
+          break;
         }
         advance(target.get(), now.get().progress());
       }
-    } catch (InterruptedException | CancellationException ended) {
-      LOG.debug("events are no longer sent for subscription {}", id);
-    } catch (ExecutionException failed) {
-      LOG.error("events are no longer sent for subscription {}", id, failed);
+      return true;
+    } catch (CancellationException ended) {
+      throw ended;
+    } catch (ExecutionException | RuntimeException failure) {
+      LOG.error("the delivery for subscription {} has failed, and starts again", id, failure);
+      failed.accept(failure);
+      return false;
     }
   }
 

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Sends events to the webhooks of all subscriptions while this node is the leader, on a virtual
@@ -54,12 +55,18 @@ public final class Webhooks {
   }
 
   private final Context context;
+  private final Consumer<Throwable> failed;
   private final ViewListener listener = this::changed;
   private final Map<SubscriptionId, Delivery> running = new HashMap<>();
   private boolean leads;
 
-  /** Creates it; nothing is sent before {@link #lead}. */
-  public Webhooks(Context context) {
+  /**
+   * Creates it; nothing is sent before {@link #lead}.
+   *
+   * @param failed gets each failure of a delivery, which then starts again
+   */
+  public Webhooks(Context context, Consumer<Throwable> failed) {
+    this.failed = failed;
     this.context = context;
   }
 
@@ -82,7 +89,7 @@ public final class Webhooks {
    * Stores what all subscribers have acknowledged, as this manager is about to stop; waits until
    * that is done, but not longer than the limit.
    */
-  public void store(Duration limit) {
+  public static void store(Context context, Duration limit) {
     Meta meta = context.meta();
     CompletableFuture<?>[] all =
         context.view().current().shared().subscriptions().keySet().stream()
@@ -117,7 +124,7 @@ public final class Webhooks {
     } else if (delivery != null) {
       delivery.wake();
     } else if (entry != null && entry.value().spec().webhook() != null && leads) {
-      Delivery next = new Delivery(id, context);
+      Delivery next = new Delivery(id, context, failed);
       running.put(id, next);
       next.start();
     }

@@ -2,13 +2,12 @@ package io.skep.daemon.manager;
 
 import io.skep.agent.session.AgentLink;
 import io.skep.api.control.SwarmJoinService;
-import io.skep.audit.history.DisplayNames;
 import io.skep.ca.control.ManagerAddress;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeGossip;
-import io.skep.diagnosis.health.WrongClocks;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.SessionServer;
+import io.skep.leader.Agents;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.raft.Leadership;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Informs agents, both the connected ones and this node's own, about the managers and the leader.
  * While this node is the leader, it also informs them about nodes with wrong clocks.
  */
-final class LeaderAnnouncer implements LeaderServices.Leading, AutoCloseable {
+final class LeaderAnnouncer implements Agents, AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
   private final ManagerSystem system;
@@ -31,7 +30,6 @@ final class LeaderAnnouncer implements LeaderServices.Leading, AutoCloseable {
   private final ManagerConnections links;
   private final ActorRef<SessionServer.Message> gate;
   private final NodeClocks clocks;
-  private final WrongClocks wrong = new WrongClocks();
   private final Leadership.Subscription subscription;
   private final Cancellable timer;
   private Frame.@Nullable Managers said;
@@ -52,7 +50,7 @@ final class LeaderAnnouncer implements LeaderServices.Leading, AutoCloseable {
     this.timer =
         actors
             .scheduler()
-            .scheduleWithFixedDelay(PERIOD, PERIOD, this::look, actors.executionContext());
+            .scheduleWithFixedDelay(PERIOD, PERIOD, this::say, actors.executionContext());
   }
 
   @Override
@@ -72,25 +70,16 @@ final class LeaderAnnouncer implements LeaderServices.Leading, AutoCloseable {
     say();
   }
 
-  private void look() {
-    say();
-    if (system.leads()) {
-      sayClocks();
-    }
-  }
-
   /** Clears the list; the next leader sends its own. */
   private synchronized void forgetClocks() {
     clocks.clear();
-    wrong.clear();
     links.clocks(List.of());
   }
 
-  private synchronized void sayClocks() {
-    if (wrong.changes(clocks.apart(), new DisplayNames(system.view().current()))) {
-      gate.tell(new SessionServer.Clocks(new Frame.Clocks(wrong.now())));
-      links.clocks(wrong.now());
-    }
+  @Override
+  public synchronized void wrongClocks(List<Frame.Clock> wrong) {
+    gate.tell(new SessionServer.Clocks(new Frame.Clocks(wrong)));
+    links.clocks(wrong);
   }
 
   private synchronized void say() {

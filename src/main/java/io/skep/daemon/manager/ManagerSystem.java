@@ -8,8 +8,11 @@ import io.skep.diagnosis.health.Elections;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;
+import io.skep.leader.DutyStatus;
 import io.skep.leader.Leader;
 import io.skep.leader.LeaderCommands;
+import io.skep.leader.RunningDuties;
+import io.skep.leader.TermActors;
 import io.skep.node.StartupException;
 import io.skep.raft.Leadership;
 import io.skep.raft.LeadershipListener;
@@ -29,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -58,6 +62,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   private final Leadership.Subscription leadership;
   private final Elections elections = new Elections(Instant.now());
   private final AtomicBoolean handsOver = new AtomicBoolean();
+  private volatile @Nullable RunningDuties duties;
 
   /**
    * Starts to read the log, and to lead when this manager is elected.
@@ -73,7 +78,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
       SwarmJournal journal,
       ViewArchive archive,
       Consumer<List<LoggedEvent>> follower,
-      LeaderServicesFactory factory) {
+      Function<LiveView, TermActors.Dependencies> factory) {
     this.swarm = swarm;
     this.journal = journal;
     this.managers = journal.managers();
@@ -83,7 +88,9 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     this.leader =
         actors.systemActorOf(
             Leader.create(
-                term -> LeaderServices.create(factory.dependencies(this), term),
+                term ->
+                    TermActors.create(
+                        factory.apply(view), view, term, commands, running -> duties = running),
                 commands,
                 this::written),
             "leader",
@@ -91,10 +98,10 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     this.leadership = journal.leadership().subscribe(new Announcer());
   }
 
-  /** Creates the dependencies of the leader's actors. */
-  public interface LeaderServicesFactory {
-    /** Creates the dependencies for this manager. */
-    LeaderServices.Dependencies dependencies(ManagerSystem manager);
+  /** How the duties fare; empty unless this manager is the leader. */
+  public List<DutyStatus> duties() {
+    RunningDuties now = duties;
+    return now == null ? List.of() : now.status();
   }
 
   /** Why this manager's view has stopped following the log; empty if it has not. */

@@ -18,9 +18,7 @@ import io.skep.api.gate.Questions;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.audit.history.EventHistory;
-import io.skep.audit.retention.Retention;
 import io.skep.audit.retention.RetentionSettings;
-import io.skep.audit.trail.AuditTrail;
 import io.skep.audit.trail.TrailConfig;
 import io.skep.audit.webhook.Webhooks;
 import io.skep.backup.LiveBackup;
@@ -35,14 +33,19 @@ import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.daemon.peers.NodeSystem;
+import io.skep.daemon.settings.Settings;
 import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.dispatcher.LogBroker;
 import io.skep.dispatcher.NodeClocks;
+import io.skep.dispatcher.NodeMonitoring;
 import io.skep.dispatcher.SessionQuestions;
 import io.skep.dispatcher.SessionServer;
 import io.skep.entity.CommandResult;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.journal.SwarmJournal;
+import io.skep.leader.Agents;
+import io.skep.leader.Duties;
+import io.skep.leader.TermActors;
 import io.skep.membership.admission.CertificateIssuer;
 import io.skep.membership.admission.NodeAuthorizer;
 import io.skep.model.IdSource;
@@ -53,7 +56,6 @@ import io.skep.node.Autolock;
 import io.skep.node.JournalPlace;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmSecretBox;
-import io.skep.protocol.DispatcherMessage;
 import io.skep.raft.GroupConfig;
 import io.skep.state.LoggedEvent;
 import io.skep.state.checkpoint.ReplayCheck;
@@ -63,12 +65,14 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.stream.SystemMaterializer;
@@ -99,16 +103,15 @@ public final class SwarmManager implements AutoCloseable {
   private final ReplayCheck replayCheck;
   private final ManagerSystem system;
   private final RefusalLimit refusals = new RefusalLimit(this::refused);
-  private final Retention retention;
-  private final CompletableFuture<SwarmManager> begun = new CompletableFuture<>();
+  private final CompletableFuture<Agents> announcer = new CompletableFuture<>();
+  private final Agents agents;
   private final ControlRoutes routes;
   private final ControlServer server;
   private final ActiveSwarm active;
   private final EventHistory eventHistory;
   private final EventTree tree;
   private final LiveBackup backups;
-  private final Webhooks webhooks;
-  private final AuditTrail trail;
+  private final Webhooks.Context webhooks;
   private final LeaderRoute route;
   private final NodeAuthorizer nodeAuthorizer;
   private final NodeDisconnector nodeDisconnector;
@@ -126,8 +129,10 @@ public final class SwarmManager implements AutoCloseable {
       NodeSystem node,
       NodeGossip gossip,
       ManagerConnections links,
+      Duties.Outside outside,
       GroupConfig.Start start) {
     this.box = box(context);
+    this.agents = new LateAgents(announcer.thenCombine(context.founded(), (ready, _) -> ready));
     this.nodeAuthorizer = new NodeAuthorizer(context.credentials());
     this.nodeDisconnector = new NodeDisconnector(context.credentials(), gossip, this::hasManager);
     SwarmJournal journal =
@@ -147,21 +152,12 @@ public final class SwarmManager implements AutoCloseable {
             journal,
             checkpoints,
             this::follow,
-            manager ->
-                new LeaderServices.Dependencies(
-                    context.settings(),
-                    manager.view(),
-                    journal.log()::lastIndex,
-                    () -> journal.unavailable().map(Throwable::getMessage),
-                    manager.leaderCommands(),
-                    journal.managers(),
-                    () -> gossip.missing(manager.view().current().nodes().keySet()),
-                    clocks,
-                    new Leading(),
-                    context.founded(),
-                    context.clock(),
-                    ids,
-                    box));
+            view ->
+                leading(
+                    context,
+                    journal,
+                    () -> gossip.missing(view.current().nodes().keySet()),
+                    outside));
     nodeDisconnector.begin(system.view().current().removedNodes());
     system.view().listen(links::look);
     this.gate =
@@ -195,15 +191,8 @@ public final class SwarmManager implements AutoCloseable {
             system.view(),
             journal);
     this.webhooks =
-        new Webhooks(
-            new Webhooks.Context(
-                system.view(), eventHistory, system.commands(), box, context.clock(), ids));
-    this.trail =
-        new AuditTrail(
-            TrailConfig.of(context.settings().all()),
-            journal.log(),
-            system.view(),
-            context.clock());
+        new Webhooks.Context(
+            system.view(), eventHistory, system.commands(), box, context.clock(), ids);
     ReadIndexWait readIndexWait = new ReadIndexWait(system.view(), CATCH_UP);
     this.route =
         new LeaderRoute(
@@ -241,15 +230,32 @@ public final class SwarmManager implements AutoCloseable {
     this.routes = routes(context, node, journal);
     this.server = ControlOpening.open(node.actors(), context, nodeAuthorizer, routes);
     nodeDisconnector.at(server);
-    this.retention =
-        Retention.start(
+    announcer.complete(leaderAnnouncer);
+  }
+
+  private TermActors.Dependencies leading(
+      NodeContext context,
+      SwarmJournal journal,
+      Supplier<Set<NodeId>> unreachable,
+      Duties.Outside outside) {
+    Settings settings = context.settings();
+    Duties.Manager manager =
+        new Duties.Manager(
             journal,
-            system.view(),
-            system.leaderCommands(),
+            NodeMonitoring.gossip(unreachable, settings.membership().failureDetector(), clocks),
+            agents,
+            clocks,
             refusals,
-            RetentionSettings.of(context.settings().all().getConfig("skep")),
-            context.clock());
-    begun.complete(this);
+            RetentionSettings.of(settings.all().getConfig("skep")),
+            TrailConfig.of(settings.all()),
+            settings.discovery());
+    return new TermActors.Dependencies(
+        settings.leader(),
+        journal,
+        context.clock(),
+        ids,
+        box,
+        term -> Duties.all(term, manager, outside));
   }
 
   private ViewCheckpoints checkpoints(NodeContext context, SwarmJournal journal) {
@@ -293,31 +299,6 @@ public final class SwarmManager implements AutoCloseable {
   private void follow(List<LoggedEvent> events) {
     box.follow(events);
     nodeDisconnector.follow(events);
-  }
-
-  /** Forwards notifications to the announcer, which is created later. */
-  private final class Leading implements LeaderServices.Leading {
-    @Override
-    public void lead(ActorRef<DispatcherMessage> dispatcher) {
-      var _ =
-          begun.thenAccept(
-              self -> {
-                self.leaderAnnouncer.lead(dispatcher);
-                self.webhooks.lead();
-                self.trail.lead();
-              });
-    }
-
-    @Override
-    public void follow() {
-      var _ =
-          begun.thenAccept(
-              self -> {
-                self.trail.follow();
-                self.webhooks.follow();
-                self.leaderAnnouncer.follow();
-              });
-    }
   }
 
   private ControlRoutes routes(NodeContext context, NodeSystem node, SwarmJournal journal) {
@@ -381,7 +362,7 @@ public final class SwarmManager implements AutoCloseable {
    * stops.
    */
   public void handOver() {
-    webhooks.store(CATCH_UP);
+    Webhooks.store(webhooks, CATCH_UP);
     system.handOver();
   }
 
@@ -455,7 +436,6 @@ public final class SwarmManager implements AutoCloseable {
     leaderAnnouncer.close();
     autolock.close();
     tree.close();
-    retention.close();
     CompletableFuture<?> stopped = server.stop().toCompletableFuture();
     replayCheck.close();
     system.close();

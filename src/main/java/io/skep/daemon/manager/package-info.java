@@ -1,4 +1,4 @@
-/** The manager and leader parts of the daemon, and the forwarding of requests to the leader. */
+/** Starts and connects the parts of a manager. */
 @NullMarked
 package io.skep.daemon.manager;
 

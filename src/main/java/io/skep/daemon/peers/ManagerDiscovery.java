@@ -1,11 +1,8 @@
 package io.skep.daemon.peers;
 
-import io.skep.api.control.SwarmJoinService;
 import io.skep.api.gate.SwarmJoin;
 import io.skep.api.http.ApiException;
 import io.skep.ca.control.ControlClient;
-import io.skep.ca.control.ManagerAddress;
-import io.skep.daemon.manager.ManagerSystem;
 import io.skep.membership.discovery.Discovery;
 import io.skep.node.AdvertiseAddress;
 import java.io.IOException;
@@ -21,10 +18,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Uses the places of {@code skep.discovery}: to join, to find managers again, and on the leader to
- * keep them up to date.
- */
+/** Uses the places of {@code skep.discovery} to join, and to find managers again. */
 public final class ManagerDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerDiscovery.class);
   private static final Executor LATER =
@@ -86,33 +80,6 @@ public final class ManagerDiscovery {
           } finally {
             LATER.execute(() -> searching.set(false));
           }
-        });
-  }
-
-  /** Announces the managers whenever this one leads, until its view ends. */
-  public void announce(ManagerSystem manager) {
-    if (places.isEmpty() || manager.view().hasEnded()) {
-      return;
-    }
-    LATER.execute(
-        () -> {
-          List<String> all =
-              SwarmJoinService.managers(manager.view()).stream()
-                  .map(ManagerAddress::address)
-                  .toList();
-          for (Discovery place :
-              manager.leads() && !all.isEmpty() ? places : List.<Discovery>of()) {
-            try {
-              if (manager.view().current().separatedAfter() > 0) {
-                place.announceUnlessTaken(all);
-              } else {
-                place.announce(all);
-              }
-            } catch (IOException e) {
-              report(e);
-            }
-          }
-          announce(manager);
         });
   }
 

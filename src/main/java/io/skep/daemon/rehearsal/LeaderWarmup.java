@@ -10,19 +10,19 @@ import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.audit.history.EventHistory;
-import io.skep.daemon.manager.LeaderServices;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.settings.Settings;
 import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.dispatcher.NodeClocks;
+import io.skep.dispatcher.NodeMonitoring;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.raft.RaftJournalExtension;
+import io.skep.leader.Duties;
+import io.skep.leader.TermActors;
 import io.skep.model.IdSource;
-import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.SecretBox;
 import io.skep.node.DataDirectory;
-import io.skep.protocol.DispatcherMessage;
 import io.skep.state.ViewArchive;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,11 +31,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -111,7 +109,7 @@ final class LeaderWarmup implements AutoCloseable {
             journal,
             ViewArchive.NONE,
             events -> {},
-            manager -> dependencies(settings, journal, manager, box, ids))) {
+            view -> dependencies(settings, journal, box, ids))) {
       system.awaitLed(LED);
       Router.Builder routes = Router.builder();
       ActiveSwarm active = active(system, journal, box, ids);
@@ -130,22 +128,18 @@ final class LeaderWarmup implements AutoCloseable {
     } while (!system.view().current().tasks().isEmpty() && System.nanoTime() - deadline < 0);
   }
 
-  private static LeaderServices.Dependencies dependencies(
-      Settings settings, SwarmJournal journal, ManagerSystem manager, SecretBox box, IdSource ids) {
-    return new LeaderServices.Dependencies(
-        settings,
-        manager.view(),
-        journal.log()::lastIndex,
-        () -> journal.unavailable().map(Throwable::getMessage),
-        manager.leaderCommands(),
-        journal.managers(),
-        Set::<NodeId>of,
-        new NodeClocks(),
-        new Nobody(),
-        CompletableFuture.completedFuture(null),
+  /** There are no agents to notify in a warm-up. */
+  private static TermActors.Dependencies dependencies(
+      Settings settings, SwarmJournal journal, SecretBox box, IdSource ids) {
+    NodeMonitoring monitoring =
+        NodeMonitoring.gossip(Set::of, settings.membership().failureDetector(), new NodeClocks());
+    return new TermActors.Dependencies(
+        settings.leader(),
+        journal,
         InstantSource.system(),
         ids,
-        box);
+        box,
+        term -> Duties.orchestration(term, monitoring, dispatcher -> {}));
   }
 
   private static ActiveSwarm active(
@@ -163,15 +157,6 @@ final class LeaderWarmup implements AutoCloseable {
         (meta, kind, id, reason) -> {},
         LeaderClient.ALONE,
         ids);
-  }
-
-  /** There are no agents to notify in a warm-up. */
-  private static final class Nobody implements LeaderServices.Leading {
-    @Override
-    public void lead(ActorRef<DispatcherMessage> dispatcher) {}
-
-    @Override
-    public void follow() {}
   }
 
   private int write(ForwardedApi api, int writes) throws InterruptedException {

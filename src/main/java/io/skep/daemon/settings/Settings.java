@@ -13,6 +13,7 @@ import io.skep.ca.control.ControlSettings;
 import io.skep.ca.control.RenewalSettings;
 import io.skep.journal.cassandra.CassandraConfig;
 import io.skep.journal.raft.RaftJournalConfig;
+import io.skep.leader.TermActors;
 import io.skep.membership.discovery.Discovery;
 import io.skep.model.limit.Limits;
 import io.skep.node.JournalKind;
@@ -217,5 +218,11 @@ public record Settings(
         agent.getDuration("registry-wait"),
         agent.getInt("calls"),
         agent.getInt("long-calls"));
+  }
+
+  /** The settings of the leader. */
+  public TermActors.Settings leader() {
+    return new TermActors.Settings(
+        entityIdle(), entityMaximumWaiting(), commandTimeout(), Limits.of(all));
   }
 }

@@ -1,4 +1,7 @@
-/** Reads a settings file, and finds the slips in it: unknown keys, missing units, bad ranges. */
+/**
+ * The options and settings of the daemon, and the slips in a settings file: unknown keys, missing
+ * units, bad ranges.
+ */
 @NullMarked
 package io.skep.daemon.settings;
 

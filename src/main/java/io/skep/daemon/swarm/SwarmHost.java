@@ -14,6 +14,7 @@ import io.skep.api.http.ForwardedApi;
 import io.skep.ca.UnlockKey;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.settings.DaemonOptions;
+import io.skep.leader.Duties;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.node.AdvertiseAddress;
@@ -58,6 +59,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private volatile @Nullable SwarmState changing;
   private volatile @Nullable ForwardedApi api;
   private volatile @Nullable ApiSockets sockets;
+  private volatile Duties.Outside outside = Duties.Outside.NOTHING;
   private volatile Consumer<SwarmManager> managing = manager -> {};
 
   /** Creates the host without starting anything. Join requests use the given actor system. */
@@ -89,6 +91,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     sockets = served;
   }
 
+  /** Sets what the leader's duties use. Must be called before {@link #restore}. */
+  public void leadWith(Duties.Outside daemon) {
+    outside = daemon;
+  }
+
   /** Sets what is done each time that this node starts as a manager. */
   public void onManaging(Consumer<SwarmManager> started) {
     managing = started;
@@ -100,6 +107,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         data.swarm(),
         clock,
         Objects.requireNonNull(api, "answerBy was not called"),
+        outside,
         sockets,
         role -> later(() -> takeRole()));
   }

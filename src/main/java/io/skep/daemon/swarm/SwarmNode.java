@@ -21,12 +21,12 @@ import io.skep.daemon.manager.JournalOpening;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.peers.ManagerConnections;
-import io.skep.daemon.peers.ManagerDiscovery;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
+import io.skep.leader.Duties;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
@@ -92,6 +92,7 @@ public final class SwarmNode implements AutoCloseable {
       Path folder,
       InstantSource clock,
       ForwardedApi api,
+      Duties.Outside outside,
       @Nullable ApiSockets sockets,
       Consumer<NodeRole> renewed) {}
 
@@ -147,7 +148,9 @@ public final class SwarmNode implements AutoCloseable {
           new ManagerConnections(
               context, node.actors(), gossip, new ContainerLogs(engine, calls), kept::keepManagers);
       this.manager =
-          state.isManager() ? new SwarmManager(context, node, gossip, links, start) : null;
+          state.isManager()
+              ? new SwarmManager(context, node, gossip, links, around.outside(), start)
+              : null;
       if (manager != null) {
         format.changed(manager.system().view().listen(format), List.of());
       }
@@ -256,7 +259,6 @@ public final class SwarmNode implements AutoCloseable {
                   });
     }
     if (manager != null) {
-      new ManagerDiscovery(context.settings().discovery()).announce(manager.system());
       exit.watch(
           manager.removed(), this::state, () -> surroundings.renewed().accept(NodeRole.MANAGER));
     }

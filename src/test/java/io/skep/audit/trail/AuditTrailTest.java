@@ -44,6 +44,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
@@ -70,6 +71,8 @@ final class AuditTrailTest {
       CassandraSettings.own(server, CassandraSettings.keyspace())
           .withFallback(ConfigFactory.load());
   private final CassandraConfig cassandra = CassandraConfig.of(settings).patient();
+  private final List<String> awaited = new CopyOnWriteArrayList<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final AuditTrail trail = trail();
   private CqlSession session;
 
@@ -98,6 +101,7 @@ final class AuditTrailTest {
   void stop() {
     trail.follow();
     session.close();
+    assertThat(failures).isEmpty();
   }
 
   @Test
@@ -109,7 +113,7 @@ final class AuditTrailTest {
         new PayloadCommand.CreatePayload(spec("db-password"), new SealedBytes(password)),
         new Meta(NOON, elsewhere, Cause.command("r-7", "POST /secrets/create")));
     write("follows", NOON, Cause.event(1));
-    trail.lead();
+    lead(trail);
     awaitRows(2);
 
     Row row = one("SELECT * FROM %s.audit_by_object WHERE kind = 'secret' AND id = 's1'");
@@ -134,7 +138,7 @@ final class AuditTrailTest {
   @Test
   void theNextLeaderGoesOnWhereTheTablesEnd() {
     writeMany(150);
-    trail.lead();
+    lead(trail);
     awaitRows(150);
     long written = one("SELECT WRITETIME(summary) AS at FROM %s.audit_by_day").getLong("at");
     Awaitility.await().until(() -> progress() == 150);
@@ -142,7 +146,7 @@ final class AuditTrailTest {
     writeMany(100);
 
     AuditTrail next = trail();
-    next.lead();
+    lead(next);
     awaitRows(250);
     next.follow();
     assertThat(one("SELECT WRITETIME(summary) AS at FROM %s.audit_by_day").getLong("at"))
@@ -153,7 +157,7 @@ final class AuditTrailTest {
   @Test
   void eventsOfAnOutageFollow() {
     writeMany(1);
-    trail.lead();
+    lead(trail);
     awaitRows(1);
     server.kill();
     writeMany(200);
@@ -180,7 +184,7 @@ final class AuditTrailTest {
                 24,
                 4789)),
         meta);
-    trail.lead();
+    lead(trail);
     Awaitility.await().until(() -> progress() == 1);
     trail.follow();
 
@@ -189,7 +193,8 @@ final class AuditTrailTest {
             new TrailConfig(cassandra, Optional.empty(), true),
             new InMemoryLog(commands),
             view,
-            InstantSource.fixed(NOON))
+            InstantSource.fixed(NOON),
+            why -> why.ifPresent(awaited::add))
         .run();
     awaitRows(1);
   }
@@ -198,7 +203,7 @@ final class AuditTrailTest {
   @Test
   void theTablesOfAnotherSwarmAreLeftAlone() {
     writeMany(2);
-    trail.lead();
+    lead(trail);
     Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 2);
     trail.follow();
 
@@ -211,9 +216,11 @@ final class AuditTrailTest {
             new TrailConfig(cassandra, Optional.empty(), true),
             new InMemoryLog(another),
             others,
-            InstantSource.fixed(NOON))
+            InstantSource.fixed(NOON),
+            why -> why.ifPresent(awaited::add))
         .run();
     awaitRows(2);
+    assertThat(awaited).last().asString().contains("has that of another swarm");
   }
 
   @Test
@@ -221,7 +228,7 @@ final class AuditTrailTest {
     write("too-old", NOON.minus(Duration.ofHours(2)), Cause.command("r", "test"));
     write("old", NOON.minus(Duration.ofMinutes(30)), Cause.command("r", "test"));
     AuditTrail limited = trail(Optional.of(Duration.ofHours(1)));
-    limited.lead();
+    lead(limited);
     Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 2);
     limited.follow();
     List<Row> rows = rows("SELECT name, TTL(summary) AS left FROM %s.audit_by_day");
@@ -234,7 +241,7 @@ final class AuditTrailTest {
   void aRowThatWouldExpireAfter2038IsKept() {
     writeMany(2);
     AuditTrail limited = trail(Optional.of(Duration.ofDays(19 * 365)));
-    limited.lead();
+    lead(limited);
     awaitRows(2);
     limited.follow();
     assertThat(one("SELECT TTL(summary) AS left FROM %s.audit_by_day").isNull("left")).isTrue();
@@ -247,12 +254,12 @@ final class AuditTrailTest {
         CassandraConfig.of(
             ConfigFactory.parseString("skep.cassandra.create-schema = off").withFallback(settings));
     AuditTrail before = trail(new TrailConfig(untouched.patient(), Optional.empty(), true));
-    before.lead();
+    lead(before);
     Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 70);
     before.follow();
 
     writeMany(5);
-    trail.lead();
+    lead(trail);
     awaitRows(75);
     awaitFound("day = '" + DAY + "'", 75);
     awaitFound("principal = 'user:alice(1000)' AND month = '2026-12'", 75);
@@ -263,7 +270,7 @@ final class AuditTrailTest {
   void withoutWideTablesNoPartitionOutgrowsItsLimit() {
     writeMany((int) TrailTables.PART + 10);
     AuditTrail bounded = trail(new TrailConfig(cassandra, Optional.empty(), false));
-    bounded.lead();
+    lead(bounded);
     awaitFound("part = 1", 11);
     awaitFound("part = 0", (int) TrailTables.PART - 1);
     bounded.follow();
@@ -279,11 +286,11 @@ final class AuditTrailTest {
         new Meta(NOON, Principal.system("retention"), Cause.command("r", "retention")));
     AuditTrail late =
         new AuditTrail(
-            Optional.of(new TrailConfig(cassandra, Optional.empty(), true)),
+            new TrailConfig(cassandra, Optional.empty(), true),
             new TrimmedLog(new InMemoryLog(commands)),
             view,
             InstantSource.fixed(NOON));
-    late.lead();
+    lead(late);
     Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 3);
     late.follow();
     assertThat(rows("SELECT log_index FROM %s.audit_by_day"))
@@ -332,8 +339,7 @@ final class AuditTrailTest {
   }
 
   private AuditTrail trail(TrailConfig config) {
-    return new AuditTrail(
-        Optional.of(config), new InMemoryLog(commands), view, InstantSource.fixed(NOON));
+    return new AuditTrail(config, new InMemoryLog(commands), view, InstantSource.fixed(NOON));
   }
 
   /** Waits until the table has the events from 1 to this one, and no others. */
@@ -394,5 +400,9 @@ final class AuditTrailTest {
 
   private static PayloadSpec spec(String name) {
     return new PayloadSpec(name, Map.of(), null, null);
+  }
+
+  private void lead(AuditTrail writer) {
+    writer.lead(why -> why.ifPresent(awaited::add), failures::add);
   }
 }

@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,19 +50,24 @@ final class WebhooksTest {
 
   private final LiveView view = new LiveView();
   private final InMemoryCommands commands = new InMemoryCommands(view);
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+  private final Plain opener = new Plain();
   private final Webhooks webhooks =
       new Webhooks(
           new Webhooks.Context(
               view,
               new EventHistory(new InMemoryLog(commands)),
               commands,
-              new Plain(),
+              opener,
               InstantSource.system(),
-              new IdSource(new Random(1))));
+              new IdSource(new Random(1))),
+          failures::add);
   private Receiver receiver;
 
   /** Returns payloads as they are. */
   private static final class Plain implements Decrypter {
+    final AtomicBoolean failsOnce = new AtomicBoolean();
+
     @Override
     public String open(Sealed sealed) {
       return sealed.base64();
@@ -68,6 +75,9 @@ final class WebhooksTest {
 
     @Override
     public Optional<byte[]> payload(String object, SealedBytes sealed) {
+      if (failsOnce.getAndSet(false)) {
+        throw new IllegalStateException("planted");
+      }
       return Optional.of(sealed.bytes());
     }
   }
@@ -82,6 +92,16 @@ final class WebhooksTest {
   void stop() {
     webhooks.follow();
     receiver.close();
+  }
+
+  @Test
+  void aDeliveryThatFailsIsReportedAndStartsAgain() {
+    opener.failsOnce.set(true);
+    subscribe(CI, receiver.url(), 60);
+    long written = write("a");
+
+    await().until(() -> receiver.taken().contains(written));
+    assertThat(failures).singleElement().hasFieldOrPropertyWithValue("message", "planted");
   }
 
   @Test

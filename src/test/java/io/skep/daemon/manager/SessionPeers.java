@@ -18,13 +18,11 @@ import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.ControlServer;
 import io.skep.ca.control.ControlSettings;
 import io.skep.dispatcher.LogBroker;
-import io.skep.dispatcher.NodeMonitoring;
 import io.skep.dispatcher.SessionServer;
 import io.skep.dispatcher.SessionSettings;
+import io.skep.leader.Orchestration;
 import io.skep.model.IdSource;
 import io.skep.model.NodeId;
-import io.skep.model.Sealed;
-import io.skep.orchestrator.Orchestrator;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
@@ -35,7 +33,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
@@ -110,17 +107,7 @@ public final class SessionPeers {
     public void lead(long term) {
       ActorRef<DispatcherMessage> dispatcher =
           system.systemActorOf(
-              Orchestrator.create(
-                  live,
-                  commands,
-                  () -> live.current().index(),
-                  InstantSource.system(),
-                  ids,
-                  term,
-                  Sealed::base64,
-                  NodeMonitoring.silence()),
-              "term" + term,
-              Props.empty());
+              Orchestration.create(live, commands, ids, term), "term" + term, Props.empty());
       gate.tell(new SessionServer.Lead(dispatcher));
     }
 

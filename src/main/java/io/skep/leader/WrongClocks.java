@@ -1,4 +1,4 @@
-package io.skep.diagnosis.health;
+package io.skep.leader;
 
 import io.skep.audit.history.DisplayNames;
 import io.skep.model.NodeId;
@@ -27,11 +27,6 @@ public final class WrongClocks {
   /** The clocks found by the last call of {@link #changes}. */
   public List<Frame.Clock> now() {
     return now;
-  }
-
-  /** Removes all entries. */
-  public void clear() {
-    now = List.of();
   }
 
   /**

@@ -1,0 +1,222 @@
+package io.skep.leader;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.retention.Retention;
+import io.skep.audit.retention.RetentionSettings;
+import io.skep.audit.trail.AuditTrail;
+import io.skep.audit.trail.TrailConfig;
+import io.skep.audit.webhook.Webhooks;
+import io.skep.command.RefusalLimit;
+import io.skep.dispatcher.Dispatcher;
+import io.skep.dispatcher.NodeClocks;
+import io.skep.dispatcher.NodeMonitoring;
+import io.skep.journal.SwarmJournal;
+import io.skep.membership.discovery.Discovery;
+import io.skep.model.TaskId;
+import io.skep.orchestrator.ConstraintEnforcer;
+import io.skep.orchestrator.PlanExecutor;
+import io.skep.orchestrator.Planner;
+import io.skep.orchestrator.RootRotationReconciler;
+import io.skep.orchestrator.SchedulerActor;
+import io.skep.orchestrator.ServicePlanner;
+import io.skep.orchestrator.TaskReaper;
+import io.skep.protocol.DispatcherMessage;
+import io.skep.state.ViewListener;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Every control loop of the swarm. Each keeps nothing that it cannot rebuild from the view, so it
+ * may stop at any point: when it fails, or when the leader changes.
+ */
+public final class Duties {
+  private static final Duration CLOCKS = Duration.ofMillis(500);
+  private static final Duration DISCOVERY = Duration.ofSeconds(5);
+  private static final Duration RETENTION = Duration.ofSeconds(10);
+
+  private Duties() {}
+
+  /**
+   * What duties need from the manager, besides the {@link Term}.
+   *
+   * @param clocks has the clock readings of all nodes
+   * @param refusals counts repeated refusals
+   * @param trail empty if the audit trail is off
+   * @param places where the managers' addresses are kept for other nodes
+   */
+  public record Manager(
+      SwarmJournal journal,
+      NodeMonitoring monitoring,
+      Agents agents,
+      NodeClocks clocks,
+      RefusalLimit refusals,
+      RetentionSettings retention,
+      Optional<TrailConfig> trail,
+      List<Discovery> places) {}
+
+  /**
+   * What duties need from the daemon, which outlives its swarms.
+   *
+   * @param metrics counts each event, on the one manager that has written it
+   * @param traces empty if no traces are sent
+   */
+  public record Outside(ViewListener metrics, Optional<ViewListener> traces) {
+    /** For a manager that nobody observes. */
+    public static final Outside NOTHING = new Outside((view, events) -> {}, Optional.empty());
+  }
+
+  /** Returns all duties. Those that watch events come first, so that they miss none. */
+  public static List<Duty<?>> all(Term term, Manager manager, Outside outside) {
+    List<Duty<?>> all = new ArrayList<>();
+    all.add(Duty.listening("metrics", term.view(), outside.metrics()));
+    outside.traces().ifPresent(traces -> all.add(Duty.listening("traces", term.view(), traces)));
+    all.addAll(orchestration(term, manager.monitoring(), manager.agents()));
+    all.add(managers(term, manager));
+    all.add(clocks(term, manager));
+    all.add(refusals(term, manager));
+    all.add(retention(term, manager));
+    all.add(webhooks(term, manager));
+    manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
+    if (!manager.places().isEmpty()) {
+      all.add(discovery(term, manager));
+    }
+    return all;
+  }
+
+  /** Returns the duties without which no task runs. */
+  public static List<Duty<?>> orchestration(Term term, NodeMonitoring monitoring, Agents agents) {
+    return List.of(
+        plans(
+            "services",
+            term,
+            new ServicePlanner(() -> new TaskId(term.ids().next()), term.limits())),
+        plans("reaper", term, new TaskReaper(term.limits())),
+        plans("constraints", term, new ConstraintEnforcer()),
+        plans("root-rotation", term, new RootRotationReconciler()),
+        Duty.of(
+            "scheduler", _ -> SchedulerActor.create(term.view(), term.commands(), term.clock())),
+        dispatcher(term, monitoring, agents));
+  }
+
+  private static Duty<?> plans(String name, Term term, Planner<?> planner) {
+    return Duty.of(
+        name,
+        _ ->
+            PlanExecutor.create(
+                planner, term.view(), term.commands(), term.committed(), term.clock()));
+  }
+
+  private static Duty<?> dispatcher(Term term, NodeMonitoring monitoring, Agents agents) {
+    return new Duty<DispatcherMessage>(
+        "dispatcher",
+        _ ->
+            Dispatcher.create(
+                term.view(),
+                term.commands(),
+                term.clock(),
+                term.ids(),
+                term.number(),
+                term.decrypter(),
+                monitoring),
+        dispatcher -> new Duty.Connection(() -> agents.lead(dispatcher), agents::follow));
+  }
+
+  private static Duty<?> managers(Term term, Manager manager) {
+    return Duty.of(
+        "managers",
+        _ ->
+            RoleManager.create(
+                manager.journal().managers(),
+                term.view(),
+                term.commands(),
+                term.clock(),
+                term.ids()));
+  }
+
+  private static Duty<?> clocks(Term term, Manager manager) {
+    WrongClocks wrong = new WrongClocks();
+    Runnable compare =
+        () -> {
+          if (wrong.changes(manager.clocks().apart(), new DisplayNames(term.view().current()))) {
+            manager.agents().wrongClocks(wrong.now());
+          }
+        };
+    return Duty.of("clocks", _ -> Rounds.quick(CLOCKS, compare));
+  }
+
+  private static Duty<?> refusals(Term term, Manager manager) {
+    return Duty.of(
+        "refusals",
+        _ ->
+            Rounds.quick(
+                RETENTION, () -> manager.refusals().recordRepeated(term.clock().instant())));
+  }
+
+  private static Duty<?> retention(Term term, Manager manager) {
+    return Duty.of(
+        "retention",
+        report ->
+            Rounds.blocking(
+                Thread.ofPlatform().daemon().name("skep-retention"),
+                RETENTION,
+                ended -> {
+                  Retention retention =
+                      new Retention(
+                          manager.journal(),
+                          term.view(),
+                          term.timed(),
+                          manager.retention(),
+                          term.clock(),
+                          ended);
+                  return () -> report.waits(retention.round());
+                }));
+  }
+
+  /** A delivery that fails starts again by itself, so that it disturbs no other. */
+  private static Duty<?> webhooks(Term term, Manager manager) {
+    Webhooks.Context context =
+        new Webhooks.Context(
+            term.view(),
+            new EventHistory(manager.journal().log()),
+            term.timed(),
+            term.decrypter(),
+            term.clock(),
+            term.ids());
+    return Duty.of(
+        "webhooks",
+        report ->
+            OwnThreads.of(
+                _ -> {
+                  Webhooks webhooks = new Webhooks(context, report::failed);
+                  webhooks.lead();
+                  return webhooks::follow;
+                }));
+  }
+
+  private static Duty<?> trail(Term term, Manager manager, TrailConfig config) {
+    return Duty.of(
+        "trail",
+        report ->
+            OwnThreads.of(
+                failed -> {
+                  AuditTrail trail =
+                      new AuditTrail(config, manager.journal().log(), term.view(), term.clock());
+                  trail.lead(report::waits, failed);
+                  return trail::follow;
+                }));
+  }
+
+  private static Duty<?> discovery(Term term, Manager manager) {
+    Announcements announcements = new Announcements(term.view(), manager.places());
+    return Duty.of(
+        "discovery",
+        report ->
+            Rounds.blocking(
+                Thread.ofVirtual().name("discovery"),
+                DISCOVERY,
+                _ -> () -> report.waits(announcements.announce())));
+  }
+}

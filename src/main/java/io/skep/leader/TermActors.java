@@ -1,0 +1,116 @@
+package io.skep.leader;
+
+import io.skep.command.CommandContext;
+import io.skep.command.EntityCommands;
+import io.skep.command.EntityRouter;
+import io.skep.command.PendingAnswers;
+import io.skep.journal.SwarmJournal;
+import io.skep.model.Decrypter;
+import io.skep.model.IdSource;
+import io.skep.model.NodeId;
+import io.skep.model.limit.Limits;
+import io.skep.state.LiveView;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/** The actors of one term: first the entities, then the {@link Duties} that send them commands. */
+public final class TermActors {
+  private TermActors() {}
+
+  /**
+   * What the actors need.
+   *
+   * @param decrypter decrypts what was encrypted with the swarm's cipher
+   * @param duties lists the duties of a term
+   */
+  public record Dependencies(
+      Settings settings,
+      SwarmJournal journal,
+      InstantSource clock,
+      IdSource ids,
+      Decrypter decrypter,
+      Function<Term, List<Duty<?>>> duties) {}
+
+  /**
+   * The settings of the leader.
+   *
+   * @param entityIdle how long an entity stays in memory without commands
+   * @param maximumWaiting how many commands may wait for one entity or lock
+   */
+  public record Settings(
+      Duration entityIdle, int maximumWaiting, Duration commandTimeout, Limits limits) {}
+
+  /**
+   * Creates the behavior for one term. It stops if the entities do, as no duty works without them.
+   *
+   * @param accepted gets the commands of this term
+   * @param shown gets the duties when they start, and null when they stop
+   */
+  public static Behavior<Void> create(
+      Dependencies dependencies,
+      LiveView view,
+      long number,
+      LeaderCommands accepted,
+      Consumer<@Nullable RunningDuties> shown) {
+    return Behaviors.setup(
+        context -> {
+          EntityCommands commands = entities(context, dependencies, view);
+          Term term =
+              new Term(
+                  number,
+                  view,
+                  commands,
+                  commands.within(dependencies.settings().commandTimeout()),
+                  dependencies.journal().log()::lastIndex,
+                  dependencies.clock(),
+                  dependencies.ids(),
+                  dependencies.decrypter(),
+                  dependencies.settings().limits());
+          RunningDuties duties =
+              RunningDuties.start(context, dependencies.duties().apply(term), term.clock());
+          accepted.follow(term.timed());
+          duties.open();
+          shown.accept(duties);
+          return Behaviors.receive(Void.class)
+              .onSignal(
+                  PostStop.class,
+                  stopped -> {
+                    shown.accept(null);
+                    duties.close();
+                    return Behaviors.same();
+                  })
+              .build();
+        });
+  }
+
+  private static EntityCommands entities(
+      ActorContext<?> context, Dependencies dependencies, LiveView view) {
+    Settings settings = dependencies.settings();
+    SwarmJournal journal = dependencies.journal();
+    PendingAnswers open = new PendingAnswers();
+    ActorRef<EntityRouter.Message> router =
+        context.spawn(
+            EntityRouter.create(settings.entityIdle(), settings.maximumWaiting(), open),
+            "entities");
+    context.watch(router);
+    return EntityCommands.patient(
+        router,
+        open,
+        new CommandContext(
+            view,
+            journal.log()::lastIndex,
+            () -> journal.unavailable().map(Throwable::getMessage),
+            settings.limits()),
+        managers -> journal.managers().isQuorum(member -> managers.test(new NodeId(member))),
+        settings.maximumWaiting());
+  }
+}
