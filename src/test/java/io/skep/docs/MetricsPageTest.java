@@ -77,7 +77,7 @@ final class MetricsPageTest {
   private static String labels(String name) {
     String builder =
         "\\.name\\(\"" + name + "\"\\)\\s+\\.help\\([^\\n]*\\s+\\.labelNames\\((.*)\\)";
-    return Sources.find(builder, Sources.files("src/main/java/io/skep/api/skep")).stream()
+    return Sources.find(builder, Sources.files("src/main/java/io/skep/api/health")).stream()
         .map(names -> names.replace('"', '`'))
         .findFirst()
         .orElse("none");

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** A route as {@code openapi.json} describes it. */
 record Operation(String method, String path, JsonNode json) {
-  static final Path FILE = Path.of("src/main/resources/io/skep/api/skep/openapi.json");
+  static final Path FILE = Path.of("src/main/resources/io/skep/api/openapi.json");
 
   static JsonNode document() throws IOException {
     return new ObjectMapper().readTree(FILE.toFile());

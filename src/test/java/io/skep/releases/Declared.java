@@ -52,7 +52,7 @@ final class Declared {
    */
   static SortedSet<String> operations() {
     JsonNode document =
-        LocalDaemon.json(read(Path.of("src/main/resources/io/skep/api/skep/openapi.json")));
+        LocalDaemon.json(read(Path.of("src/main/resources/io/skep/api/openapi.json")));
     SortedSet<String> lines = new TreeSet<>();
     for (var path : document.path("paths").properties()) {
       for (String method : METHODS.stream().filter(path.getValue()::has).toList()) {
@@ -93,7 +93,7 @@ final class Declared {
   }
 
   static SortedSet<String> metricNames() {
-    return find("\"(skep_[a-z_]+)\"", "src/main/java/io/skep/api/skep", name -> name.group(1));
+    return find("\"(skep_[a-z_]+)\"", "src/main/java/io/skep/api/health", name -> name.group(1));
   }
 
   static SortedSet<String> events() {

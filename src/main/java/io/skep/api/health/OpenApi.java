@@ -10,7 +10,7 @@ final class OpenApi {
   private OpenApi() {}
 
   static ByteString document() {
-    try (InputStream in = OpenApi.class.getResourceAsStream("openapi.json")) {
+    try (InputStream in = OpenApi.class.getResourceAsStream("/io/skep/api/openapi.json")) {
       if (in == null) {
         throw new IllegalStateException("openapi.json is not in the jar");
       }

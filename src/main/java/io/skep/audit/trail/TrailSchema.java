@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** Creates the keyspace of the trail with the script that operators can also run by hand. */
 final class TrailSchema {
   private static final Logger LOG = LoggerFactory.getLogger(TrailSchema.class);
-  private static final String SCRIPT = "/io/skep/trail/trail.cql";
+  private static final String SCRIPT = "/io/skep/audit/trail/trail.cql";
   private static final Pattern WIDE = Pattern.compile("\\.audit_(by_\\w+|progress) \\(");
 
   private TrailSchema() {}

@@ -43,7 +43,7 @@ final class TrailConfigTest {
   @Test
   void theTablesOfTheProgramAreThoseThatOperatorsCreate() {
     assertThat(Path.of("deploy/cassandra/trail.cql"))
-        .hasSameTextualContentAs(Path.of("src/main/resources/io/skep/trail/trail.cql"));
+        .hasSameTextualContentAs(Path.of("src/main/resources/io/skep/audit/trail/trail.cql"));
   }
 
   @Test
