@@ -1,0 +1,91 @@
+package io.skep.model.spec;
+
+import java.time.DayOfWeek;
+import java.time.LocalDate;
+import java.time.temporal.TemporalAdjusters;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads the two fields of a cron expression that select days, with the signs {@code L}, {@code W}
+ * and {@code #} of Quartz and Spring. Throws {@link IllegalArgumentException} for a fault.
+ */
+final class CronDays {
+  private static final int WEEK = 7;
+  private static final Pattern LAST = Pattern.compile("(?i)L(?:-(\\w+))?");
+  private static final Pattern WORKING = Pattern.compile("(?i)(L|\\d+)W");
+  private static final Pattern LAST_WEEKDAY = Pattern.compile("(?i)(\\w+)L");
+  private static final Pattern NTH_WEEKDAY = Pattern.compile("(\\w+)#([1-5])");
+
+  private CronDays() {}
+
+  /** Returns the days that the field for the day of the month selects. */
+  static Predicate<LocalDate> ofMonth(String list) {
+    return any(list, CronDays::dayOfMonth);
+  }
+
+  /** Returns the days that the field for the weekday selects. */
+  static Predicate<LocalDate> ofWeek(String list) {
+    return any(list, CronDays::weekday);
+  }
+
+  private static Predicate<LocalDate> any(
+      String list, Function<String, Predicate<LocalDate>> read) {
+    List<Predicate<LocalDate>> all = Stream.of(list.split(",", -1)).distinct().map(read).toList();
+    return day -> all.stream().anyMatch(each -> each.test(day));
+  }
+
+  private static Predicate<LocalDate> dayOfMonth(String text) {
+    Matcher last = LAST.matcher(text);
+    if (last.matches()) {
+      int before = last.group(1) == null ? 0 : CronField.DAY_OF_MONTH.value(last.group(1));
+      return day -> day.getDayOfMonth() == day.lengthOfMonth() - before;
+    }
+    Matcher working = WORKING.matcher(text);
+    if (working.matches() && working.group(1).equalsIgnoreCase("L")) {
+      return day -> isNearestWorkingDay(day, day.lengthOfMonth());
+    }
+    if (working.matches()) {
+      int near = CronField.DAY_OF_MONTH.value(working.group(1));
+      return day -> near <= day.lengthOfMonth() && isNearestWorkingDay(day, near);
+    }
+    BitSet values = CronField.DAY_OF_MONTH.values(text);
+    return day -> values.get(day.getDayOfMonth());
+  }
+
+  /** The nearest of Monday to Friday is never in another month. */
+  private static boolean isNearestWorkingDay(LocalDate day, int near) {
+    int shift =
+        switch (day.withDayOfMonth(near).getDayOfWeek()) {
+          case SATURDAY -> near == 1 ? 2 : -1;
+          case SUNDAY -> near == day.lengthOfMonth() ? -2 : 1;
+          default -> 0;
+        };
+    return day.getDayOfMonth() == near + shift;
+  }
+
+  private static Predicate<LocalDate> weekday(String text) {
+    Matcher last = LAST_WEEKDAY.matcher(text);
+    if (last.matches()) {
+      DayOfWeek weekday = named(last.group(1));
+      return day -> day.equals(day.with(TemporalAdjusters.lastInMonth(weekday)));
+    }
+    Matcher nth = NTH_WEEKDAY.matcher(text);
+    if (nth.matches()) {
+      DayOfWeek weekday = named(nth.group(1));
+      int number = Integer.parseInt(nth.group(2));
+      return day -> day.equals(day.with(TemporalAdjusters.dayOfWeekInMonth(number, weekday)));
+    }
+    BitSet values = CronField.WEEKDAY.values(text);
+    return day -> values.get(day.getDayOfWeek().getValue() % WEEK);
+  }
+
+  private static DayOfWeek named(String text) {
+    return DayOfWeek.SUNDAY.plus(CronField.WEEKDAY.value(text));
+  }
+}

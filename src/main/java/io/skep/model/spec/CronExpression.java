@@ -1,0 +1,115 @@
+package io.skep.model.spec;
+
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The readings of a wall clock that a cron expression selects, by the rules of crontab(5). It knows
+ * no time zones; see {@link Schedule}.
+ */
+final class CronExpression {
+  private static final int FIELDS = 6;
+  private static final Map<String, String> SHORTCUTS =
+      Map.of(
+          "@yearly", "0 0 1 1 *",
+          "@annually", "0 0 1 1 *",
+          "@monthly", "0 0 1 * *",
+          "@weekly", "0 0 * * 0",
+          "@daily", "0 0 * * *",
+          "@midnight", "0 0 * * *",
+          "@hourly", "0 * * * *");
+
+  private final BitSet seconds;
+  private final BitSet minutes;
+  private final BitSet hours;
+  private final BitSet months;
+  private final Predicate<LocalDate> days;
+  private final boolean fixedTime;
+  private final boolean eitherDay;
+
+  private CronExpression(List<String> fields) {
+    seconds = CronField.SECOND.values(fields.get(0));
+    minutes = CronField.MINUTE.values(fields.get(1));
+    hours = CronField.HOUR.values(fields.get(2));
+    Predicate<LocalDate> ofMonth = CronDays.ofMonth(fields.get(3));
+    months = CronField.MONTH.values(fields.get(4));
+    Predicate<LocalDate> ofWeek = CronDays.ofWeek(fields.get(5));
+    fixedTime = !isWildcard(fields.get(1)) && !isWildcard(fields.get(2));
+    eitherDay = !isWildcard(fields.get(3)) && !isWildcard(fields.get(5));
+    days = eitherDay ? ofMonth.or(ofWeek) : ofMonth.and(ofWeek);
+  }
+
+  /** Reads an expression; throws {@link IllegalArgumentException} with what is wrong in it. */
+  static CronExpression parse(String text) {
+    String whole = SHORTCUTS.getOrDefault(text.toLowerCase(Locale.ROOT), text);
+    if (whole.startsWith("@")) {
+      throw new IllegalArgumentException(
+          "is an unknown shortcut (expected: @hourly, @daily, @weekly, @monthly or @yearly)");
+    }
+    List<String> fields = new ArrayList<>(List.of(whole.split("\\s+")));
+    if (fields.size() == FIELDS - 1) {
+      fields.addFirst("0");
+    }
+    if (fields.size() != FIELDS) {
+      throw new IllegalArgumentException(
+          "is no cron expression (expected: five fields, such as '30 2 * * *', six with the"
+              + " seconds first, or a shortcut such as @daily)");
+    }
+    return new CronExpression(fields);
+  }
+
+  private static boolean isWildcard(String field) {
+    return field.startsWith("*") || field.startsWith("?");
+  }
+
+  /** Whether it names its times of day, so that daylight saving must not skip or repeat them. */
+  boolean hasFixedTime() {
+    return fixedTime;
+  }
+
+  /** Whether it names both days of the month and weekdays, either of which is enough. */
+  boolean takesEitherDay() {
+    return eitherDay;
+  }
+
+  /** Returns the first reading from a whole second on, and before the end. */
+  Optional<LocalDateTime> first(LocalDateTime from, LocalDateTime end) {
+    LocalTime earliest = from.toLocalTime();
+    for (LocalDate day = from.toLocalDate(); day.atStartOfDay().isBefore(end); ) {
+      Optional<LocalTime> time =
+          months.get(day.getMonthValue()) && days.test(day) ? first(earliest) : Optional.empty();
+      if (time.isPresent()) {
+        return time.map(day::atTime).filter(end::isAfter);
+      }
+      day = day.plusDays(1);
+      earliest = LocalTime.MIDNIGHT;
+    }
+    return Optional.empty();
+  }
+
+  private Optional<LocalTime> first(LocalTime from) {
+    for (int hour = hours.nextSetBit(from.getHour());
+        hour >= 0;
+        hour = hours.nextSetBit(hour + 1)) {
+      boolean sameHour = hour == from.getHour();
+      for (int minute = minutes.nextSetBit(sameHour ? from.getMinute() : 0);
+          minute >= 0;
+          minute = minutes.nextSetBit(minute + 1)) {
+        int second =
+            seconds.nextSetBit(sameHour && minute == from.getMinute() ? from.getSecond() : 0);
+        if (second >= 0) {
+          return Optional.of(LocalTime.of(hour, minute, second));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

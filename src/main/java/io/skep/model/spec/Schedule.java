@@ -1,0 +1,155 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * When a job is due, by its label {@code io.skep.cron}.
+ *
+ * <p>Daylight saving is handled as by Debian's cron(8). A fixed time of day that is skipped is due
+ * at the change, and one that is repeated is due only the first time. A schedule whose minute or
+ * hour begins with {@code *} follows the wall clock.
+ */
+public final class Schedule {
+  /** The label with the cron expression. */
+  public static final String LABEL = "io.skep.cron";
+
+  private static final String ZONE = LABEL + ".timezone";
+
+  /** The longest wait for a date on a given weekday is 40 years, for 29 February. */
+  private static final Duration HORIZON = Duration.ofDays(41 * 366);
+
+  private static final Duration CORRECTION = Duration.ofHours(3);
+
+  /** A schedule that is due at all is so within the horizon of any time, such as this one. */
+  private static final Instant ANY_TIME = Instant.parse("2030-01-01T00:00:00Z");
+
+  private final String text;
+  private final CronExpression times;
+  private final ZoneId zone;
+
+  private Schedule(String text, ZoneId zone) {
+    this.text = text;
+    this.times = CronExpression.parse(text);
+    this.zone = zone;
+  }
+
+  /** Whether the spec is that of a job with the label, be it right or wrong. */
+  public static boolean isAsked(ServiceSpec spec) {
+    return spec.runsToCompletion() && spec.label(LABEL).isPresent();
+  }
+
+  /** Reads the labels; empty if there is no schedule, or none that can be read. */
+  public static Optional<Schedule> of(ServiceSpec spec) {
+    try {
+      return isAsked(spec) ? Optional.of(read(spec)) : Optional.empty();
+    } catch (IllegalArgumentException | DateTimeException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private static Schedule read(ServiceSpec spec) {
+    return new Schedule(
+        spec.label(LABEL).orElseThrow().strip(), ZoneId.of(spec.label(ZONE).orElse("UTC")));
+  }
+
+  /** Returns the fault of the labels. A schedule that is never due is one. */
+  public static Optional<SpecFault> fault(ServiceSpec spec) {
+    if (!isAsked(spec)) {
+      return SpecFaults.unreadableIf(
+          spec.label(LABEL).isPresent(),
+          LABEL + " is for jobs (expected: --mode replicated-job or global-job)");
+    }
+    try {
+      return read(spec).after(ANY_TIME).isPresent()
+          ? Optional.empty()
+          : fault(spec, LABEL, "is never due (expected: a date and a time that exist)");
+    } catch (DateTimeException unknown) {
+      return fault(spec, ZONE, "is unknown (expected: a time zone, such as Europe/Berlin)");
+    } catch (IllegalArgumentException wrong) {
+      return fault(spec, LABEL, String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  private static Optional<SpecFault> fault(ServiceSpec spec, String label, String what) {
+    return Optional.of(
+        SpecFault.unreadable(
+            label + ": " + SpecFaults.quoted(spec.label(label).orElse("")) + " " + what));
+  }
+
+  /** Whether two specs have the same labels for their schedules. */
+  public static boolean isSame(ServiceSpec one, ServiceSpec other) {
+    return one.label(LABEL).equals(other.label(LABEL)) && one.label(ZONE).equals(other.label(ZONE));
+  }
+
+  /** Returns what the author of a schedule may not expect. */
+  public static List<String> warnings(ServiceSpec spec) {
+    return of(spec).filter(schedule -> schedule.times.takesEitherDay()).stream()
+        .map(
+            schedule ->
+                "schedule '%s' is due on its days of the month and also on its weekdays, as in cron"
+                    .formatted(schedule.text()))
+        .toList();
+  }
+
+  /**
+   * Whether the clock is so far behind a time that it has shown before that this time must have
+   * been wrong. The limit is that of cron(8).
+   */
+  public static boolean isCorrection(Instant shown, Instant now) {
+    return Duration.between(now, shown).compareTo(CORRECTION) > 0;
+  }
+
+  /** Returns the cron expression, on one line. */
+  public String text() {
+    return text.replaceAll("\\s+", " ");
+  }
+
+  /** Returns the time zone. */
+  public ZoneId zone() {
+    return zone;
+  }
+
+  /** Returns the first due time after this time; empty if there is none. */
+  public Optional<Instant> after(Instant time) {
+    ZoneRules rules = zone.getRules();
+    Instant from = time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+    Instant horizon = from.plus(HORIZON);
+    while (from.isBefore(horizon)) {
+      ZoneOffsetTransition next = rules.nextTransition(from);
+      Instant end = next == null ? horizon : next.getInstant();
+      Optional<Instant> due = between(rules, from, end);
+      if (due.isPresent()) {
+        return due;
+      }
+      from = end;
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the first due time in a period in which the zone has one offset. */
+  private Optional<Instant> between(ZoneRules rules, Instant from, Instant end) {
+    ZoneOffset offset = rules.getOffset(from);
+    LocalDateTime start = LocalDateTime.ofInstant(from, offset);
+    ZoneOffsetTransition last = rules.previousTransition(from.plusSeconds(1));
+    if (last != null && times.hasFixedTime()) {
+      LocalDateTime left = last.getDateTimeBefore();
+      if (last.isGap() && last.getInstant().equals(from) && times.first(left, start).isPresent()) {
+        return Optional.of(from);
+      }
+      start = start.isBefore(left) ? left : start;
+    }
+    return times.first(start, LocalDateTime.ofInstant(end, offset)).map(at -> at.toInstant(offset));
+  }
+}
