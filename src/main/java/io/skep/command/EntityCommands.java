@@ -170,7 +170,12 @@ public final class EntityCommands implements Commands {
                 command,
                 ServiceRules.specAfter(view(), id, command),
                 meta.time(),
-                with -> seen(EntityKind.SERVICE, id.value(), with, meta)));
+                with ->
+                    seen(
+                        EntityKind.SERVICE,
+                        id.value(),
+                        ServiceRules.inFormat(view(), with),
+                        meta)));
   }
 
   @Override

@@ -204,7 +204,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "who goes back to an earlier spec is not asked whether it can stand",
             "command/admission/ServiceRules",
-            "case RollBackService back -> before == null ? null : before.previousSpec();",
+            "case RollBackService back -> previous(before);",
             "case RollBackService back -> null;"),
         of(
             "two managers are demoted where one may be",

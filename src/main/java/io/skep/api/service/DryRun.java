@@ -104,7 +104,8 @@ public final class DryRun {
             why -> {
               throw ErrorResponses.of(why);
             });
-    return switch (new ServiceDecider(id.value()).decide(before, command)) {
+    return switch (new ServiceDecider(id.value())
+        .decide(before, ServiceRules.inFormat(view, command))) {
       case Decision.Accepted<ServiceEvent> accepted -> accepted.events();
       case Decision.Refused<ServiceEvent> refused -> throw ErrorResponses.of(refused.why());
     };
@@ -122,7 +123,7 @@ public final class DryRun {
     service.put("name", after.name());
     ObjectNode revision = json.putObject("revision");
     revision.put("from", before == null ? 0 : before.revision());
-    revision.put("to", before == null ? 1 : before.revision() + 1);
+    revision.put("to", before == null ? 1 : Math.min(after.revision(), before.revision() + 1));
     ServiceSpec old = before == null ? null : before.spec();
     JsonNode from = old == null ? JsonNodeFactory.instance.objectNode() : DockerMapper.tree(old);
     JsonNode to = DockerMapper.tree(after.spec());

@@ -3,7 +3,6 @@ package io.skep.api.service;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.api.automation.Automation;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
@@ -16,11 +15,14 @@ import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.api.resource.Versions;
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.AutomationNotices;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RollBackService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceCommand.UpdateService.Source;
 import io.skep.entity.service.ServiceDecider;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.model.Decision;
@@ -77,7 +79,10 @@ public final class ServiceChanges {
                   commandResult -> {
                     ErrorResponses.requireDone(commandResult);
                     return ApiResponse.json(
-                        201, new Created(id.value(), ServiceWarnings.of(swarm, spec)));
+                        201,
+                        new Created(
+                            id.value(),
+                            ServiceWarnings.of(swarm, spec, AutomationNotices.of(spec))));
                   });
         });
   }
@@ -111,12 +116,11 @@ public final class ServiceChanges {
     requireOptions(request, found.value());
     Service service = found.value();
     ServiceSpec spec = checked(view, sent, found);
-    Versions.require(found.entry(), version);
+    long seen = ServiceVersions.revision(found.entry(), version);
     boolean back = request.query().text("rollback").equals("previous");
-    ServiceCommand command =
-        back
-            ? new RollBackService(service.revision(), manualRollback(request))
-            : new UpdateService(spec, service.revision(), auth(swarm, request, service));
+    UpdateService update =
+        new UpdateService(spec, seen, auth(swarm, request, service), source(sent));
+    ServiceCommand command = back ? new RollBackService(seen, manualRollback(request)) : update;
     if (request.isDryRun()) {
       return DryRun.of(swarm, found.id(), command, request);
     }
@@ -128,7 +132,10 @@ public final class ServiceChanges {
               ErrorResponses.requireDone(commandResult);
               return back
                   ? updated()
-                  : ApiResponse.json(200, new Updated(ServiceWarnings.of(swarm, spec)));
+                  : ApiResponse.json(
+                      200,
+                      new Updated(
+                          ServiceWarnings.of(swarm, spec, AutomationNotices.of(service, update))));
             });
   }
 
@@ -145,12 +152,16 @@ public final class ServiceChanges {
     requireReadable(sent);
     ServiceSpec spec = checked(view, sent, before);
     Service service = before.value();
-    if (new ServiceDecider(before.id().value())
-            .decide(service, new UpdateService(spec, service.revision()))
+    UpdateService update = new UpdateService(spec, service.revision(), null, source(sent));
+    if (new ServiceDecider(before.id().value()).decide(service, update)
         instanceof Decision.Refused<ServiceEvent> refused) {
       throw ErrorResponses.of(refused.why());
     }
-    return spec;
+    return AutomatedSpecs.updated(service, update);
+  }
+
+  private static Source source(ServiceSpec sent) {
+    return ServiceSpecs.wasRead(sent) ? Source.EDITED : Source.DECLARED;
   }
 
   /** The response to a successful update. */
@@ -180,7 +191,11 @@ public final class ServiceChanges {
   private static @Nullable Sealed auth(ActiveSwarm swarm, ApiRequest request, Service service) {
     Sealed sent = sentAuth(swarm, request);
     if (sent != null) {
-      return sent;
+      // Each encryption has another result, which would pass for new credentials.
+      Sealed kept = service.registryAuth();
+      return kept != null && swarm.secrets().open(kept).equals(swarm.secrets().open(sent))
+          ? kept
+          : sent;
     }
     return request.query().text("registryAuthFrom").equals("previous-spec")
         ? service.previousRegistryAuth()
@@ -213,8 +228,8 @@ public final class ServiceChanges {
   }
 
   /**
-   * Returns the spec in the form in which it is stored; throws {@link ApiException} if it is
-   * invalid. Conflicts with other objects are checked when the command is executed.
+   * Returns the spec in the form that commands take; throws {@link ApiException} if it is invalid.
+   * Conflicts with other objects are checked when the command is executed.
    */
   private static ServiceSpec checked(
       SwarmView view, ServiceSpec sent, @Nullable Found<ServiceId, Service> before) {
@@ -226,16 +241,16 @@ public final class ServiceChanges {
     if (before != null && ServiceNetworks.changedAtOldPlace(before.value().spec(), spec)) {
       throw moved();
     }
-    ErrorResponses.require(ServiceSpecs.invalid(spec));
+    ErrorResponses.require(
+        ServiceSpecs.invalid(before == null ? null : before.value().spec(), spec));
     ErrorResponses.require(TemplateChecks.fault(spec));
     ErrorResponses.require(
         Unsupported.refusal(before == null ? null : before.value().spec(), spec));
-    Automation.check(spec);
     SocketLabels socket = SocketLabels.of(spec);
     if (before == null || !socket.equals(SocketLabels.of(before.value().spec()))) {
       ErrorResponses.require(socket.checkRole(view.policy().roleNames()));
     }
-    return spec;
+    return ServiceSpecs.asked(sent, spec);
   }
 
   private static String freeName(SwarmView view) {

@@ -44,9 +44,10 @@ public final class ServiceRollback {
   static RevertService command(
       SwarmView view, ApiRequest request, String asked, Revision revision) {
     Found<ServiceId, Service> found = ObjectLookup.service(view, asked);
-    if (!request.query().text("version").isEmpty()) {
-      Versions.require(found.entry(), Versions.parse(request, "service"));
-    }
+    long seen =
+        request.query().text("version").isEmpty()
+            ? found.value().revision()
+            : ServiceVersions.revision(found.entry(), Versions.parse(request, "service"));
     UpdateStatus status =
         new UpdateStatus(
             UpdateState.ROLLBACK_STARTED,
@@ -54,10 +55,6 @@ public final class ServiceRollback {
             null,
             "manually requested rollback");
     return new RevertService(
-        revision.spec(),
-        revision.number(),
-        found.value().revision(),
-        status,
-        revision.registryAuth());
+        revision.spec(), revision.number(), seen, status, revision.registryAuth());
   }
 }

@@ -5,6 +5,7 @@ import io.skep.entity.payload.SealedPayload;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.SecretId;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
@@ -26,11 +27,12 @@ import org.jspecify.annotations.Nullable;
 final class ServiceWarnings {
   private ServiceWarnings() {}
 
-  /** Returns them; null if there are none, as Swarm does. */
-  static @Nullable List<String> of(ActiveSwarm swarm, ServiceSpec spec) {
+  /** Returns them, followed by the notices; null if there are none, as Swarm does. */
+  static @Nullable List<String> of(ActiveSwarm swarm, ServiceSpec spec, List<String> notices) {
     List<String> warnings = new ArrayList<>(Unsupported.warnings(spec));
     warnings.addAll(SocketLabels.warnings(spec));
     warnings.addAll(OwnLabels.warnings(spec));
+    warnings.addAll(Schedule.warnings(spec));
     SwarmView view = swarm.view().current();
     Optional<ContainerSpec> container =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec);
@@ -54,6 +56,7 @@ final class ServiceWarnings {
               why ->
                   warnings.add("Skep cannot expand the template of secret " + each.secretName()));
     }
+    warnings.addAll(notices);
     return warnings.isEmpty() ? null : warnings;
   }
 

@@ -1,11 +1,15 @@
 package io.skep.command.admission;
 
 import io.skep.entity.network.Network;
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.Addressed;
+import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.FallBackService;
+import io.skep.entity.service.ServiceCommand.Plain;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.service.ServiceCommand.RevertService;
 import io.skep.entity.service.ServiceCommand.RollBackService;
@@ -44,10 +48,15 @@ public final class ServiceRules {
     return of(view, id, before, next(before, command), command instanceof CreateService);
   }
 
+  /** Returns the command in the form whose events the format of the swarm allows. */
+  public static ServiceCommand inFormat(SwarmView view, ServiceCommand command) {
+    return view.format() < Automatic.FORMAT ? new Plain(command) : command;
+  }
+
   /** Returns the rule for a service that rolls back to its previous spec. */
   public static AdmissionRule goingBack(SwarmView view, ServiceId id) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
-    return of(view, id, before, before == null ? null : before.previousSpec(), false);
+    return of(view, id, before, previous(before), false);
   }
 
   private static AdmissionRule of(
@@ -95,15 +104,27 @@ public final class ServiceRules {
   /** The spec that takes effect with this command; null if it changes none. */
   private static @Nullable ServiceSpec next(@Nullable Service before, ServiceCommand command) {
     return switch (command) {
-      case CreateService create -> create.spec();
-      case UpdateService update -> update.spec();
-      case RevertService revert -> revert.spec();
-      case RollBackService back -> before == null ? null : before.previousSpec();
-      case FallBackService back -> before == null ? null : before.previousSpec();
+      case CreateService create -> AutomatedSpecs.bounded(create.spec());
+      case UpdateService update ->
+          before == null ? update.spec() : AutomatedSpecs.updated(before, update);
+      case ChangeAutomatically change -> AutomatedSpecs.bounded(change.spec());
+      case RevertService revert -> restored(before, revert.spec());
+      case RollBackService back -> previous(before);
+      case FallBackService back -> previous(before);
+      case Plain plain -> next(before, plain.command());
       case Addressed addressed -> next(before, addressed.command());
       case SetUpdateStatus set -> null;
       case RemoveService remove -> null;
     };
+  }
+
+  private static @Nullable ServiceSpec previous(@Nullable Service before) {
+    return restored(before, before == null ? null : before.previousSpec());
+  }
+
+  private static @Nullable ServiceSpec restored(
+      @Nullable Service before, @Nullable ServiceSpec earlier) {
+    return before == null || earlier == null ? earlier : AutomatedSpecs.restored(before, earlier);
   }
 
   /** Whether the service has the same endpoint already, so that its ports need no check. */

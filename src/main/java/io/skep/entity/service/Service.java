@@ -14,9 +14,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision counts the changes of its spec, from 1; tasks contain the revision that they were
  *     created for
+ * @param updatedAt when its revision or its update status last changed
  * @param removed whether it was removed
  * @param registryAuth the registry credentials for its image, null if none are needed
  * @param previousRegistryAuth the registry credentials of the previous spec
+ * @param automation what automation remembers about it
  */
 public record Service(
     ServiceSpec spec,
@@ -27,16 +29,18 @@ public record Service(
     Instant updatedAt,
     boolean removed,
     @Nullable Sealed registryAuth,
-    @Nullable Sealed previousRegistryAuth) {
+    @Nullable Sealed previousRegistryAuth,
+    AutomationState automation) {
   /** The name; empty if the spec has none. */
   public String name() {
     String name = spec.name();
     return name == null ? "" : name;
   }
 
-  /** Whether no update or rollback is under way or paused. */
+  /** Whether no update or rollback is under way or paused. Jobs have no rolling updates. */
   public boolean hasSettled() {
     return updateStatus == null
+        || spec.runsToCompletion()
         || UpdateState.COMPLETED.is(updateStatus.state())
         || UpdateState.ROLLBACK_COMPLETED.is(updateStatus.state());
   }
@@ -57,6 +61,12 @@ public record Service(
   /** Whether an update or rollback is paused. */
   public boolean hasPaused() {
     return isIn(UpdateState.PAUSED) || isIn(UpdateState.ROLLBACK_PAUSED);
+  }
+
+  /** Whether a command of a client who has seen this revision overwrites nobody's change. */
+  boolean follows(long seen) {
+    Automatic last = automation.automatic();
+    return seen == revision || (last != null && last.spares(seen));
   }
 
   private boolean isIn(UpdateState state) {

@@ -4,6 +4,7 @@ import io.skep.model.Sealed;
 import io.skep.model.address.ServiceAddresses;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** Commands to a service. Specs must be validated before. */
@@ -22,16 +23,54 @@ public sealed interface ServiceCommand {
   }
 
   /**
-   * Replaces the spec.
+   * Replaces the spec; for an automated service, with that of {@link AutomatedSpecs#updated}.
    *
+   * @param spec may lack the number of replicas if it asks for autoscaling
    * @param expectedRevision the {@link Service#revision} that the client has seen
    * @param registryAuth the registry credentials from now on; null removes the present ones
    */
-  record UpdateService(ServiceSpec spec, long expectedRevision, @Nullable Sealed registryAuth)
+  record UpdateService(
+      ServiceSpec spec, long expectedRevision, @Nullable Sealed registryAuth, Source source)
       implements ServiceCommand {
+    /** Where the client has the spec from. */
+    public enum Source {
+      /** It has written all of it, as {@code docker stack deploy} does. */
+      DECLARED,
+      /** It has read the service's spec and changed it, as {@code docker service scale} does. */
+      EDITED
+    }
+
+    /** Replaces the spec with a declared one. */
+    public UpdateService(ServiceSpec spec, long expectedRevision, @Nullable Sealed registryAuth) {
+      this(spec, expectedRevision, registryAuth, Source.DECLARED);
+    }
+
     /** Replaces the spec with one whose image needs no credentials. */
     public UpdateService(ServiceSpec spec, long expectedRevision) {
       this(spec, expectedRevision, null);
+    }
+  }
+
+  /**
+   * Replaces the spec on behalf of automation. The registry credentials stay.
+   *
+   * @param expectedRevision the {@link Service#revision} that the change was planned for
+   * @param version the index of the event that last changed the service's desired state
+   * @param reason why, in words for the cause of the event
+   * @param due the time at which a run became due; null for other kinds
+   */
+  record ChangeAutomatically(
+      Automatic.Kind kind,
+      ServiceSpec spec,
+      long expectedRevision,
+      long version,
+      String reason,
+      @Nullable Instant due)
+      implements ServiceCommand {
+    /** A change that is not a run. */
+    public ChangeAutomatically(
+        Automatic.Kind kind, ServiceSpec spec, long expectedRevision, long version, String reason) {
+      this(kind, spec, expectedRevision, version, reason, null);
     }
   }
 
@@ -66,4 +105,7 @@ public sealed interface ServiceCommand {
 
   /** Carries out another command, and gives the service these addresses. */
   record Addressed(ServiceCommand command, ServiceAddresses addresses) implements ServiceCommand {}
+
+  /** Carries out another command with plain updates, as formats before 3 know no others. */
+  record Plain(ServiceCommand command) implements ServiceCommand {}
 }

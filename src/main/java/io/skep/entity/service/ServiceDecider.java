@@ -2,8 +2,10 @@ package io.skep.entity.service;
 
 import io.skep.entity.Decider;
 import io.skep.entity.service.ServiceCommand.Addressed;
+import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.FallBackService;
+import io.skep.entity.service.ServiceCommand.Plain;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.service.ServiceCommand.RevertService;
 import io.skep.entity.service.ServiceCommand.RollBackService;
@@ -13,6 +15,7 @@ import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRemoved;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated.Minor;
 import io.skep.entity.service.ServiceEvent.UpdateStatusChanged;
 import io.skep.entity.service.ServiceRejection.AlreadyInForce;
 import io.skep.entity.service.ServiceRejection.ModeChangeUnsupported;
@@ -26,10 +29,14 @@ import io.skep.model.Meta;
 import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.ObjectRejection.OutOfSequence;
 import io.skep.model.address.ServiceAddresses;
+import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +46,10 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   @Override
   public Decision<ServiceEvent> decide(@Nullable Service state, ServiceCommand command) {
     if (command instanceof Addressed(ServiceCommand inner, ServiceAddresses addresses)) {
-      return decide(state, inner) instanceof Decision.Accepted<ServiceEvent>(var events)
-          ? new Decision.Accepted<>(events.stream().map(event -> with(event, addresses)).toList())
-          : decide(state, inner);
+      return changing(decide(state, inner), event -> Stream.of(with(event, addresses)));
+    }
+    if (command instanceof Plain(ServiceCommand inner)) {
+      return changing(decide(state, inner), event -> plain(state, event));
     }
     if (command instanceof CreateService create) {
       return create(state, create);
@@ -53,7 +61,9 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     }
     return switch (command) {
       case Addressed addressed -> decide(state, addressed.command());
+      case Plain plain -> decide(state, plain.command());
       case CreateService create -> create(state, create);
+      case ChangeAutomatically change -> change(state, change);
       case UpdateService update -> update(state, update);
       case RollBackService rollBack -> rollBack(state, rollBack);
       case RevertService revert -> revert(state, revert);
@@ -63,10 +73,26 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     };
   }
 
+  private static Decision<ServiceEvent> changing(
+      Decision<ServiceEvent> decision, Function<ServiceEvent, Stream<ServiceEvent>> change) {
+    return decision instanceof Decision.Accepted<ServiceEvent>(var events)
+        ? new Decision.Accepted<>(events.stream().flatMap(change).toList())
+        : decision;
+  }
+
+  private static Stream<ServiceEvent> plain(@Nullable Service state, ServiceEvent event) {
+    return state != null && event instanceof ServiceUpdated updated
+        ? ServiceUpdates.plain(state, updated).stream().map(ServiceEvent.class::cast)
+        : Stream.of(event);
+  }
+
   private static ServiceEvent with(ServiceEvent event, ServiceAddresses addresses) {
     return switch (event) {
-      case ServiceCreated it -> new ServiceCreated(it.spec(), it.registryAuth(), addresses);
-      case ServiceUpdated it -> new ServiceUpdated(it.spec(), it.registryAuth(), addresses);
+      case ServiceCreated it ->
+          new ServiceCreated(it.spec(), it.registryAuth(), addresses, it.declared());
+      case ServiceUpdated it ->
+          new ServiceUpdated(
+              it.spec(), it.registryAuth(), addresses, it.automatic(), it.declared(), it.minor());
       case ServiceRolledBack it ->
           new ServiceRolledBack(
               it.spec(),
@@ -82,10 +108,13 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   }
 
   private static Decision<ServiceEvent> create(@Nullable Service state, CreateService command) {
+    ServiceSpec spec = AutomatedSpecs.bounded(command.spec());
     if (state == null) {
-      return Decision.accept(new ServiceCreated(command.spec(), command.registryAuth(), null));
+      Replicated declared =
+          Autoscaling.isAsked(spec) ? new Replicated(AutomatedSpecs.named(command.spec())) : null;
+      return Decision.accept(new ServiceCreated(spec, command.registryAuth(), null, declared));
     }
-    return !state.removed() && state.revision() == 1 && state.spec().equals(command.spec())
+    return !state.removed() && state.revision() == 1 && state.spec().equals(spec)
         ? Decision.nothing()
         : Decision.refuse(new NameTaken(state.name()));
   }
@@ -97,8 +126,17 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     if (kindOf(state.spec().mode()) != kindOf(command.spec().mode())) {
       return Decision.refuse(new ModeChangeUnsupported());
     }
+    if (!state.follows(command.expectedRevision())) {
+      return Decision.refuse(new OutOfSequence());
+    }
+    return ServiceUpdates.of(state, command)
+        .map(Decision::<ServiceEvent>accept)
+        .orElseGet(Decision::nothing);
+  }
+
+  private static Decision<ServiceEvent> change(Service state, ChangeAutomatically command) {
     return command.expectedRevision() == state.revision()
-        ? Decision.accept(new ServiceUpdated(command.spec(), command.registryAuth(), null))
+        ? Decision.accept(ServiceUpdates.of(state, command))
         : Decision.refuse(new OutOfSequence());
   }
 
@@ -107,10 +145,10 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     if (previous == null) {
       return Decision.refuse(new NoPreviousSpec(id));
     }
-    return command.expectedRevision() == state.revision()
+    return state.follows(command.expectedRevision())
         ? Decision.accept(
             new ServiceRolledBack(
-                previous,
+                AutomatedSpecs.restored(state, previous),
                 state.spec(),
                 command.status(),
                 state.previousRegistryAuth(),
@@ -122,14 +160,14 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     if (command.revision() < 1 || command.revision() > state.revision()) {
       return Decision.refuse(new NoSuchRevision(id, command.revision(), state.revision()));
     }
-    if (command.expectedRevision() != state.revision()) {
+    if (!state.follows(command.expectedRevision())) {
       return Decision.refuse(new OutOfSequence());
     }
     return command.revision() == state.revision()
         ? Decision.refuse(new AlreadyInForce(id, command.revision()))
         : Decision.accept(
             new ServiceRolledBack(
-                command.spec(),
+                AutomatedSpecs.restored(state, command.spec()),
                 state.spec(),
                 command.status(),
                 command.registryAuth(),
@@ -143,7 +181,11 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         ? Decision.nothing()
         : Decision.accept(
             new ServiceRolledBack(
-                previous, null, command.status(), state.previousRegistryAuth(), null));
+                AutomatedSpecs.restored(state, previous),
+                null,
+                command.status(),
+                state.previousRegistryAuth(),
+                null));
   }
 
   private static Decision<ServiceEvent> setStatus(Service state, SetUpdateStatus command) {
@@ -180,13 +222,15 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         meta.time(),
         false,
         created.registryAuth(),
-        null);
+        null,
+        AutomationState.of(created, meta));
   }
 
   private static Service changed(Service before, ServiceEvent event, Meta meta) {
     return switch (event) {
       case ServiceCreated again -> before;
-      case ServiceUpdated updated -> updated(before, updated, meta);
+      case ServiceUpdated updated ->
+          updated.minor() == Minor.NOTE ? noted(before, updated) : updated(before, updated, meta);
       case ServiceRolledBack back -> rolledBack(before, back, meta);
       case UpdateStatusChanged changed -> same(before, changed.status(), meta, false);
       case ServiceRemoved removed -> same(before, before.updateStatus(), meta, true);
@@ -194,16 +238,33 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   }
 
   private static Service updated(Service before, ServiceUpdated event, Meta meta) {
+    Automatic automatic = event.automatic();
+    boolean changes = event.changesApplication();
     return new Service(
         event.spec(),
-        before.spec(),
-        before.revision() + 1,
+        changes ? before.spec() : before.previousSpec(),
+        automatic == null ? before.revision() + 1 : automatic.revision(),
         null,
         before.createdAt(),
         meta.time(),
         false,
         event.registryAuth(),
-        before.registryAuth());
+        changes ? before.registryAuth() : before.previousRegistryAuth(),
+        before.automation().after(before.spec(), event, meta));
+  }
+
+  private static Service noted(Service before, ServiceUpdated event) {
+    return new Service(
+        before.spec(),
+        before.previousSpec(),
+        before.revision(),
+        before.updateStatus(),
+        before.createdAt(),
+        before.updatedAt(),
+        false,
+        event.registryAuth(),
+        before.previousRegistryAuth(),
+        before.automation().declaring(event.declared()));
   }
 
   private static Service rolledBack(Service before, ServiceRolledBack event, Meta meta) {
@@ -216,7 +277,8 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         meta.time(),
         false,
         event.registryAuth(),
-        event.previousRegistryAuth());
+        event.previousRegistryAuth(),
+        before.automation().after(before.spec(), event, meta));
   }
 
   private static Service same(
@@ -230,6 +292,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         meta.time(),
         removed,
         before.registryAuth(),
-        before.previousRegistryAuth());
+        before.previousRegistryAuth(),
+        before.automation());
   }
 }

@@ -3,6 +3,7 @@ package io.skep.entity.service;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Sealed;
 import io.skep.model.address.ServiceAddresses;
+import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +22,21 @@ public sealed interface ServiceEvent {
    * The service was created, with revision 1.
    *
    * @param registryAuth the registry credentials for its image, null if none are needed
+   * @param declared the replicas that the user has named for an autoscaled service; null for other
+   *     services, and in events of earlier releases
    */
   record ServiceCreated(
       ServiceSpec spec,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Sealed registryAuth,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServiceAddresses addresses)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServiceAddresses addresses,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Replicated declared)
       implements ServiceEvent {
+    /** An event of a service without autoscaling. */
+    public ServiceCreated(
+        ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable ServiceAddresses addresses) {
+      this(spec, registryAuth, addresses, null);
+    }
+
     /** An event without registry credentials and addresses. */
     public ServiceCreated(ServiceSpec spec) {
       this(spec, null, null);
@@ -34,19 +44,49 @@ public sealed interface ServiceEvent {
   }
 
   /**
-   * The spec was replaced. The old one becomes the previous spec, together with its credentials,
-   * and the update status is cleared.
+   * The spec was replaced, and the update status is cleared. If this {@link #changesApplication},
+   * the old spec becomes the previous one, together with its credentials.
    *
    * @param registryAuth the registry credentials for the new image, null if none are needed
+   * @param automatic null for a user's update, and for all updates before format 3
+   * @param declared the replicas that a user has last named for an autoscaled service; null for
+   *     other services, for automatic updates, and in events of earlier releases
+   * @param minor set if a user's update of an automated service is no change of the application;
+   *     null before format 3
    */
   record ServiceUpdated(
       ServiceSpec spec,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Sealed registryAuth,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServiceAddresses addresses)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServiceAddresses addresses,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Automatic automatic,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Replicated declared,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Minor minor)
       implements ServiceEvent {
+    /** The ways in which a user's update can leave the application as it is. */
+    public enum Minor {
+      /** It scales the service, runs the job or resumes a paused update. */
+      OPERATION,
+      /**
+       * It only notes other credentials or declared replicas. The revision, the update status and
+       * the time of the last update stay.
+       */
+      NOTE
+    }
+
+    /** An update of a service without automation. */
+    public ServiceUpdated(
+        ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable ServiceAddresses addresses) {
+      this(spec, registryAuth, addresses, null, null, null);
+    }
+
     /** An event without registry credentials and addresses. */
     public ServiceUpdated(ServiceSpec spec) {
       this(spec, null, null);
+    }
+
+    /** Whether this is the update that the next rollback takes back. */
+    public boolean changesApplication() {
+      return minor == null && (automatic == null || automatic.kind().changesApplication());
     }
   }
 

@@ -7,7 +7,9 @@ import java.util.stream.Collectors;
 
 /** The label that marks slots to move: a revision and the slots, as {@code 7:,1,4,}. */
 public final class RebalanceLabel {
-  private static final String LABEL = "io.skep.rebalance";
+  /** The name of the label. */
+  public static final String LABEL = "io.skep.rebalance";
+
   private static final Pattern REVISION = Pattern.compile("(\\d{1,18}):");
 
   private RebalanceLabel() {}

@@ -54,7 +54,18 @@ final class ServiceDeciderTest {
     assertThat(web.tell(new CreateService(ONE))).isEqualTo(accepted(new ServiceCreated(ONE)));
 
     assertThat(web.state())
-        .isEqualTo(new Service(ONE, null, 1, null, Life.START, Life.START, false, null, null));
+        .isEqualTo(
+            new Service(
+                ONE,
+                null,
+                1,
+                null,
+                Life.START,
+                Life.START,
+                false,
+                null,
+                null,
+                AutomationState.NONE));
   }
 
   @Test
@@ -117,7 +128,16 @@ final class ServiceDeciderTest {
     assertThat(web.state())
         .isEqualTo(
             new Service(
-                TWO, ONE, 2, null, Life.START, Life.START.plusSeconds(2), false, null, null));
+                TWO,
+                ONE,
+                2,
+                null,
+                Life.START,
+                Life.START.plusSeconds(2),
+                false,
+                null,
+                null,
+                AutomationState.NONE));
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.skep.model.spec.validation;
 
 import io.skep.model.address.PublishLabels;
 import io.skep.model.constraint.Constraint;
+import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.ImageTracking;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
@@ -46,7 +48,9 @@ final class ServiceChecks {
         () -> SocketLabels.check(spec),
         () -> endpoint(spec.endpointSpec()),
         () -> PublishLabels.check(spec),
-        () -> job(spec));
+        () -> job(spec),
+        () -> Autoscaling.fault(spec),
+        () -> ImageTracking.fault(spec));
   }
 
   static Optional<SpecFault> name(@Nullable String given) {

@@ -1,5 +1,6 @@
 package io.skep.model.spec.validation;
 
+import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.FailureAction;
 import io.skep.model.spec.Placement;
@@ -12,6 +13,7 @@ import io.skep.model.spec.ResolutionMode;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.RestartCondition;
 import io.skep.model.spec.RestartPolicy;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SpreadOver;
@@ -48,7 +50,38 @@ public final class ServiceSpecs {
 
   /** Returns the first fault of a spec that is {@link #stored}. */
   public static Optional<SpecFault> invalid(ServiceSpec spec) {
-    return ServiceChecks.check(spec);
+    return invalid(null, spec);
+  }
+
+  /**
+   * Returns the first fault of a {@link #stored} spec that replaces another. A schedule that stays
+   * is not checked again, as an earlier release may have accepted it.
+   */
+  public static Optional<SpecFault> invalid(@Nullable ServiceSpec before, ServiceSpec spec) {
+    boolean stays = before != null && Schedule.isSame(before, spec);
+    return ServiceChecks.check(spec).or(() -> stays ? Optional.empty() : Schedule.fault(spec));
+  }
+
+  /**
+   * Returns the spec for a command: the stored one, but without the default for the replicas if the
+   * client has left them to the autoscaler.
+   */
+  public static ServiceSpec asked(ServiceSpec sent, ServiceSpec stored) {
+    ServiceMode mode = sent.mode();
+    Replicated replicated = mode == null ? null : mode.replicated();
+    return Autoscaling.of(stored).isPresent()
+            && (replicated == null || replicated.replicas() == null)
+        ? stored.withMode(new ServiceMode(new Replicated(null), null, null, null))
+        : stored;
+  }
+
+  /**
+   * Whether a client has read this spec from the swarm before it sent it. Only such a spec names
+   * the runtime, which {@link #stored} fills in: a stack file cannot.
+   */
+  public static boolean wasRead(ServiceSpec sent) {
+    TaskSpec task = sent.taskTemplate();
+    return task != null && !SpecFaults.isEmpty(task.runtime());
   }
 
   /**

@@ -1,0 +1,160 @@
+package io.skep.entity.service;
+
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceCommand.UpdateService.Source;
+import io.skep.model.Immutable;
+import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.ImageTracking;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.RebalanceLabel;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the spec that a user asks for with what automation has made of the service: its replicas
+ * and the digest of its image. The spec of a service without automation stays as it is.
+ */
+public final class AutomatedSpecs {
+  private static final Placement ANYWHERE = new Placement(null, null, 0, null);
+
+  private AutomatedSpecs() {}
+
+  /** Whether the spec asks for a schedule, for autoscaling or for image tracking. */
+  public static boolean isAutomated(ServiceSpec spec) {
+    return Schedule.isAsked(spec) || Autoscaling.isAsked(spec) || ImageTracking.isAsked(spec);
+  }
+
+  /** Returns the spec with its replicas within the bounds of its autoscaling. */
+  public static ServiceSpec bounded(ServiceSpec spec) {
+    return withReplicas(spec, spec.replicas().orElse(1L));
+  }
+
+  /** Returns the spec that takes effect when the service returns to an earlier one. */
+  public static ServiceSpec restored(Service service, ServiceSpec earlier) {
+    return Autoscaling.isAsked(service.spec())
+        ? withReplicas(earlier, service.spec().replicas().orElse(1L))
+        : bounded(earlier);
+  }
+
+  /** Returns the spec that takes effect with an update; the present one if it asks for no other. */
+  public static ServiceSpec updated(Service service, UpdateService update) {
+    ServiceSpec now = service.spec();
+    if (!isAutomated(update.spec())) {
+      return update.spec();
+    }
+    Long asked = askedReplicas(service, update);
+    long replicas = asked == null ? now.replicas().orElse(1L) : asked;
+    ServiceSpec next = withReplicas(update.spec(), replicas);
+    boolean deploys = update.source() == Source.DECLARED;
+    boolean unresolved = next.image().equals(now.image().replaceFirst("@.*", ""));
+    ServiceSpec pinned = unresolved && !next.image().isEmpty() ? next.withImage(now.image()) : next;
+    if (deploys && comparable(pinned).equals(comparable(withReplicas(now, replicas)))) {
+      return withReplicas(now, replicas);
+    }
+    return ImageTracking.isAsked(next) ? pinned : next;
+  }
+
+  /**
+   * Returns the replicas that an update asks for; null if it leaves them to the autoscaler. A
+   * number that the client only repeats, from its last deploy or from the spec that it has read, is
+   * not asked for.
+   */
+  public static @Nullable Long askedReplicas(Service service, UpdateService update) {
+    Long named = named(update.spec());
+    Long repeated =
+        switch (update.source()) {
+          case DECLARED -> service.automation().declaredReplicas();
+          case EDITED -> replicasAt(service, update.expectedRevision());
+        };
+    return named == null || named.equals(repeated) ? null : named;
+  }
+
+  /** Returns what to remember of the replicas that an update names; null without autoscaling. */
+  static @Nullable Replicated declared(Service service, UpdateService update) {
+    if (!Autoscaling.isAsked(update.spec())) {
+      return null;
+    }
+    boolean keeps =
+        update.source() == Source.EDITED
+            && Autoscaling.isAsked(service.spec())
+            && askedReplicas(service, update) == null;
+    return new Replicated(keeps ? service.automation().declaredReplicas() : named(update.spec()));
+  }
+
+  /** Whether the specs differ at most in the replicas of an autoscaled service. */
+  static boolean isScaled(ServiceSpec now, ServiceSpec next) {
+    return Autoscaling.isAsked(now) && now.withMode(next.mode()).equals(next);
+  }
+
+  /** Whether the specs differ at most in the counter that {@code --force} raises for a job. */
+  static boolean isForced(ServiceSpec now, ServiceSpec next) {
+    return Schedule.isAsked(now) && unforced(now).equals(unforced(next));
+  }
+
+  /** Returns the replicas that a spec names; null if it names none. */
+  public static @Nullable Long named(ServiceSpec spec) {
+    ServiceMode mode = spec.mode();
+    Replicated replicated = mode == null ? null : mode.replicated();
+    return replicated == null ? null : replicated.replicas();
+  }
+
+  private static @Nullable Long replicasAt(Service service, long revision) {
+    Automatic last = service.automation().automatic();
+    return last != null && revision < service.revision()
+        ? last.from()
+        : service.spec().replicas().orElse(null);
+  }
+
+  private static ServiceSpec withReplicas(ServiceSpec spec, long replicas) {
+    return Autoscaling.of(spec)
+        .map(bounds -> new Replicated(bounds.within(replicas)))
+        .map(within -> spec.withMode(new ServiceMode(within, null, null, null)))
+        .orElse(spec);
+  }
+
+  /**
+   * Leaves out what no stack file says: the mark of a rebalance, and the platforms of the image,
+   * which the Docker CLI adds only when it asks the registry.
+   */
+  private static ServiceSpec comparable(ServiceSpec spec) {
+    Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(spec.labels()));
+    labels.remove(RebalanceLabel.LABEL);
+    TaskSpec task = spec.taskTemplate();
+    Placement was = task == null || task.placement() == null ? ANYWHERE : task.placement();
+    Placement placement =
+        new Placement(was.constraints(), was.preferences(), was.maxReplicas(), null);
+    return new ServiceSpec(
+        spec.name(),
+        labels,
+        task == null ? null : task.withPlacement(placement),
+        spec.mode(),
+        spec.updateConfig(),
+        spec.rollbackConfig(),
+        spec.networks(),
+        spec.endpointSpec());
+  }
+
+  private static ServiceSpec unforced(ServiceSpec spec) {
+    TaskSpec task = spec.taskTemplate();
+    return task == null
+        ? spec
+        : spec.withTaskTemplate(
+            new TaskSpec(
+                task.containerSpec(),
+                task.pluginSpec(),
+                task.networkAttachmentSpec(),
+                task.resources(),
+                task.restartPolicy(),
+                task.placement(),
+                task.networks(),
+                task.logDriver(),
+                0,
+                task.runtime()));
+  }
+}

@@ -1,0 +1,119 @@
+package io.skep.entity.service;
+
+import io.skep.entity.service.ServiceEvent.ServiceCreated;
+import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated;
+import io.skep.model.Meta;
+import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceSpec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What automation has to remember about a service, so that no plan reads its history.
+ *
+ * @param automatic the mark of the present revision; null if it has none
+ * @param servedUntil all runs that were due up to this time have begun; null without a schedule
+ * @param declaredReplicas the replicas that a user has last asked for, be they within the bounds or
+ *     not; null if the user named none, or without autoscaling
+ * @param rolledBackDigests the digests of the last images that were taken back, the oldest first
+ */
+public record AutomationState(
+    @Nullable Automatic automatic,
+    @Nullable Instant servedUntil,
+    @Nullable Long declaredReplicas,
+    List<String> rolledBackDigests) {
+  /** That of a service without automation and rollbacks. */
+  public static final AutomationState NONE = new AutomationState(null, null, null, List.of());
+
+  private static final int MOST_DIGESTS = 16;
+
+  /** Copies the list. */
+  public AutomationState {
+    rolledBackDigests = List.copyOf(rolledBackDigests);
+  }
+
+  static AutomationState of(ServiceCreated event, Meta meta) {
+    ServiceSpec spec = event.spec();
+    Replicated declared = event.declared();
+    return new AutomationState(
+        null,
+        NONE.served(spec, meta),
+        ifScaled(spec, declared == null ? spec.replicas().orElse(null) : declared.replicas()),
+        List.of());
+  }
+
+  AutomationState after(ServiceSpec before, ServiceUpdated event, Meta meta) {
+    Automatic mark = event.automatic();
+    Instant due = mark == null ? null : mark.due();
+    return new AutomationState(
+        mark,
+        due == null ? served(event.spec(), meta) : later(due, meta.time()),
+        ifScaled(event.spec(), declared(before, event, meta)),
+        rolledBackDigests);
+  }
+
+  AutomationState after(ServiceSpec before, ServiceRolledBack event, Meta meta) {
+    String left = digest(before);
+    String restored = digest(event.spec());
+    List<String> digests =
+        Stream.concat(rolledBackDigests.stream().filter(it -> !it.equals(left)), Stream.of(left))
+            .filter(it -> !it.isEmpty() && !it.equals(restored))
+            .toList();
+    return new AutomationState(
+        null,
+        served(event.spec(), meta),
+        ifScaled(
+            event.spec(),
+            Autoscaling.isAsked(before) ? declaredReplicas : event.spec().replicas().orElse(null)),
+        digests.subList(Math.max(0, digests.size() - MOST_DIGESTS), digests.size()));
+  }
+
+  AutomationState declaring(@Nullable Replicated declared) {
+    return declared == null
+        ? this
+        : new AutomationState(automatic, servedUntil, declared.replicas(), rolledBackDigests);
+  }
+
+  /** Each revision of a job is a run, which also serves the runs that were due by then. */
+  private @Nullable Instant served(ServiceSpec spec, Meta meta) {
+    if (!Schedule.isAsked(spec)) {
+      return null;
+    }
+    return servedUntil == null || Schedule.isCorrection(servedUntil, meta.time())
+        ? meta.time()
+        : later(servedUntil, meta.time());
+  }
+
+  /** Events of earlier releases do not say what was asked for: it is what a user has changed. */
+  private @Nullable Long declared(ServiceSpec before, ServiceUpdated event, Meta meta) {
+    Replicated declared = event.declared();
+    if (declared != null) {
+      return declared.replicas();
+    }
+    boolean keeps =
+        event.automatic() != null
+            || meta.principal().kind().equals("system")
+            || (Autoscaling.isAsked(before)
+                && Objects.equals(before.replicas(), event.spec().replicas()));
+    return keeps ? declaredReplicas : event.spec().replicas().orElse(null);
+  }
+
+  private static @Nullable Long ifScaled(ServiceSpec spec, @Nullable Long replicas) {
+    return Autoscaling.isAsked(spec) ? replicas : null;
+  }
+
+  private static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
+  }
+
+  private static String digest(ServiceSpec spec) {
+    int at = spec.image().indexOf('@');
+    return at < 0 ? "" : spec.image().substring(at + 1);
+  }
+}

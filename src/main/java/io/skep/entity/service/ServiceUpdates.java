@@ -1,0 +1,89 @@
+package io.skep.entity.service;
+
+import io.skep.entity.service.Automatic.Kind;
+import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceCommand.UpdateService.Source;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated.Minor;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.ServiceSpec;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the event for an update that is allowed, be it a user's or an automatic one. */
+final class ServiceUpdates {
+  private ServiceUpdates() {}
+
+  /** Returns the event of a user's update; empty if it leaves an automated service as it is. */
+  static Optional<ServiceUpdated> of(Service service, UpdateService update) {
+    ServiceSpec now = service.spec();
+    ServiceSpec next = AutomatedSpecs.updated(service, update);
+    Replicated declared = AutomatedSpecs.declared(service, update);
+    Minor minor = null;
+    if (AutomatedSpecs.isAutomated(now) && next.equals(now)) {
+      // An edit resumes a paused update, as in Swarm. A deploy is often repeated unattended.
+      boolean resumes = update.source() == Source.EDITED && service.hasPaused();
+      if (!resumes && keepsCredentials(service, update) && !declaresAnew(service, declared)) {
+        return Optional.empty();
+      }
+      minor = resumes ? Minor.OPERATION : Minor.NOTE;
+    } else if (AutomatedSpecs.isScaled(now, next) || AutomatedSpecs.isForced(now, next)) {
+      minor = Minor.OPERATION;
+    }
+    return Optional.of(
+        new ServiceUpdated(next, update.registryAuth(), null, null, declared, minor));
+  }
+
+  /** Returns the event of an automatic change. */
+  static ServiceUpdated of(Service service, ChangeAutomatically change) {
+    Kind kind = change.kind();
+    long revision = service.revision() + 1;
+    Automatic last = service.automation().automatic();
+    Automatic series = last != null && last.kind() == kind ? last : null;
+    Automatic mark =
+        new Automatic(
+            kind,
+            revision,
+            series == null ? revision : series.since(),
+            series != null && kind == Kind.RUN ? series.version() : change.version(),
+            change.due(),
+            kind == Kind.SCALING ? service.spec().replicas().orElse(null) : null);
+    return new ServiceUpdated(
+        AutomatedSpecs.bounded(change.spec()), service.registryAuth(), null, mark, null, null);
+  }
+
+  /**
+   * Returns what can be written of an event while managers of earlier releases may read it. They
+   * take every update for a change of the application, so a note is left out if possible.
+   */
+  static Optional<ServiceUpdated> plain(Service service, ServiceUpdated event) {
+    return event.minor() == Minor.NOTE
+            && Objects.equals(event.registryAuth(), service.registryAuth())
+            && isDispensable(service, event.declared())
+        ? Optional.empty()
+        : Optional.of(
+            new ServiceUpdated(
+                event.spec(),
+                event.registryAuth(),
+                event.addresses(),
+                null,
+                event.declared(),
+                null));
+  }
+
+  private static boolean keepsCredentials(Service service, UpdateService update) {
+    return Objects.equals(update.registryAuth(), service.registryAuth());
+  }
+
+  private static boolean declaresAnew(Service service, @Nullable Replicated declared) {
+    return declared != null
+        && !Objects.equals(declared.replicas(), service.automation().declaredReplicas());
+  }
+
+  /** Whether a deploy that repeats these replicas would keep the autoscaler's without the note. */
+  private static boolean isDispensable(Service service, @Nullable Replicated declared) {
+    return declared == null || declared.replicas() == null || !declaresAnew(service, declared);
+  }
+}
