@@ -6,6 +6,7 @@ import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param wakeAt null if only an event can change the plan
  */
 public record Plan(List<PlannedCommand> orders, @Nullable Instant wakeAt) {
+  /**
+   * The longest wait for {@code wakeAt} without planning again. Timers do not follow the wall
+   * clock, so this is how late a change of the clock is noticed.
+   */
+  public static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+
   /** Copies the list. */
   public Plan {
     orders = List.copyOf(orders);

@@ -2,7 +2,6 @@ package io.skep.orchestrator;
 
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
-import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.state.LiveView;
@@ -210,7 +209,9 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     }
     if (plan.orders().isEmpty()) {
       if (plan.wakeAt() != null) {
-        Duration wait = Duration.between(now, plan.wakeAt());
+        Instant latest = now.plus(Plan.LONGEST_WAIT);
+        Duration wait =
+            Duration.between(now, plan.wakeAt().isAfter(latest) ? latest : plan.wakeAt());
         timers.startSingleTimer(
             key, new Due<>(key), wait.isNegative() ? Duration.ZERO : wait.plusMillis(1));
       }
@@ -291,8 +292,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
 
   private CompletionStage<CommandResult> give(PlannedCommand plannedCommand) {
     Meta meta =
-        new Meta(
-            clock.instant(), Principal.system(planner.name()), Cause.event(plannedCommand.cause()));
+        new Meta(clock.instant(), Principal.system(planner.name()), plannedCommand.recordedCause());
     return switch (plannedCommand) {
       case PlannedCommand.ToTask to -> commands.task(to.id(), to.command(), meta);
       case PlannedCommand.ToService to -> commands.service(to.id(), to.command(), meta);

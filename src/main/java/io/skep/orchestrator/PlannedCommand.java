@@ -3,6 +3,7 @@ package io.skep.orchestrator;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.TaskCommand;
+import io.skep.model.Cause;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 
@@ -10,6 +11,11 @@ import io.skep.model.TaskId;
 public sealed interface PlannedCommand {
   /** Returns the index of the event that caused the command. */
   long cause();
+
+  /** Returns the cause to record with its events. */
+  default Cause recordedCause() {
+    return Cause.event(cause());
+  }
 
   /**
    * Whether the command creates an object. Such commands are sent first: if the leader fails in
@@ -28,7 +34,15 @@ public sealed interface PlannedCommand {
   }
 
   /** A command to a service. */
-  record ToService(ServiceId id, ServiceCommand command, long cause) implements PlannedCommand {}
+  record ToService(ServiceId id, ServiceCommand command, long cause) implements PlannedCommand {
+    /** An automatic change begins a chain of causes, as a request does, and gives its reason. */
+    @Override
+    public Cause recordedCause() {
+      return command instanceof ServiceCommand.ChangeAutomatically change
+          ? Cause.command(id.value() + "-" + (change.expectedRevision() + 1), change.reason())
+          : Cause.event(cause);
+    }
+  }
 
   /** A command to the cluster object. */
   record ToCluster(ClusterCommand command, long cause) implements PlannedCommand {}

@@ -32,7 +32,7 @@ record ServiceContext(
   /** The most slots that one plan adds; the next plan goes on from there. */
   static final int STEP = 5_000;
 
-  private static final TaskId TRIAL = new TaskId("trial");
+  static final TaskId TRIAL = new TaskId("trial");
 
   private static final TaskSpec EMPTY =
       new TaskSpec(null, null, null, null, null, null, null, null, 0, null);

@@ -1,0 +1,105 @@
+package io.skep.automation;
+
+import io.skep.entity.service.Automatic;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.limit.Limits;
+import io.skep.model.spec.Schedule;
+import io.skep.orchestrator.JobRuns;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.Planner;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Starts the runs of scheduled jobs. The service records up to which time its runs have begun, so a
+ * new leader neither repeats nor forgets one. Runs that become due during another run or an outage
+ * are merged into one late run.
+ */
+public final class CronPlanner implements Planner<ServiceId> {
+  /** How late a run may be found after the clock was corrected, which leaves no record. */
+  private static final Duration LOOK_BACK = Plan.LONGEST_WAIT.multipliedBy(2);
+
+  private final Limits limits;
+
+  /** Creates the planner with the default limits. */
+  public CronPlanner() {
+    this(Limits.DEFAULT);
+  }
+
+  /** Creates the planner for an orchestrator with these limits. */
+  public CronPlanner(Limits limits) {
+    this.limits = limits;
+  }
+
+  /**
+   * Returns when the next run of a job is due; empty without a schedule. It is in the past while
+   * that run waits for the present one.
+   */
+  public static Optional<Instant> nextRun(Service service, Instant now) {
+    return Optional.ofNullable(service.automation().servedUntil())
+        .map(served -> Schedule.isCorrection(served, now) ? now.minus(LOOK_BACK) : served)
+        .flatMap(served -> Schedule.of(service.spec()).flatMap(schedule -> schedule.after(served)));
+  }
+
+  @Override
+  public String name() {
+    return "cron";
+  }
+
+  @Override
+  public Plan plan(SwarmView view, ServiceId id, Instant now) {
+    Versioned<Service> entry = view.services().get(id);
+    Instant due = entry == null ? null : nextRun(entry.value(), now).orElse(null);
+    if (entry == null || due == null || due.isAfter(now)) {
+      return new Plan(List.of(), due);
+    }
+    if (JobRuns.isUnderWay(view, id, now, limits)) {
+      return new Plan(List.of(), now.plus(Plan.LONGEST_WAIT));
+    }
+    Service job = entry.value();
+    String reason =
+        "schedule '%s' was due at %s".formatted(Schedule.of(job.spec()).orElseThrow().text(), due);
+    ChangeAutomatically run =
+        new ChangeAutomatically(
+            Automatic.Kind.RUN, job.spec(), job.revision(), entry.desiredIndex(), reason, due);
+    return new Plan(List.of(new PlannedCommand.ToService(id, run, entry.desiredIndex())), null);
+  }
+
+  @Override
+  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+    Optional<ServiceId> id =
+        switch (event.recorded().event()) {
+          case ServiceEvent _ -> Optional.of(new ServiceId(event.id()));
+          case TaskEvent _ ->
+              before.task(new TaskId(event.id())).map(task -> task.value().serviceId());
+          default -> Optional.empty();
+        };
+    return id.filter(it -> isScheduled(before, it) || isScheduled(after, it))
+        .map(Set::of)
+        .orElse(Set.of());
+  }
+
+  @Override
+  public Set<ServiceId> all(SwarmView view) {
+    return view.services().keySet().stream()
+        .filter(id -> isScheduled(view, id))
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isScheduled(SwarmView view, ServiceId id) {
+    return view.service(id).filter(entry -> Schedule.isAsked(entry.value().spec())).isPresent();
+  }
+}
