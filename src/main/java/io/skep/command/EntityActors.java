@@ -1,7 +1,9 @@
 package io.skep.command;
 
+import io.skep.entity.Decider;
 import io.skep.entity.EntityMessage;
 import io.skep.entity.EventSourcedEntity;
+import io.skep.entity.KnownState;
 import io.skep.entity.SingleEventDecider;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.access.PolicyDecider;
@@ -17,6 +19,10 @@ import io.skep.entity.service.ServiceDecider;
 import io.skep.entity.subscription.SubscriptionDecider;
 import io.skep.entity.task.TaskDecider;
 import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.SubscriptionId;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
@@ -25,21 +31,33 @@ final class EntityActors {
   private EntityActors() {}
 
   /**
-   * The actor of an entity.
+   * The actor of an entity. Those that get events all their life start from the view. A network
+   * cannot, as the view also applies the removal of nodes to it.
    *
    * @throws IllegalArgumentException for {@link EntityKind#TERM}, which takes no commands
    */
-  static Behavior<? extends EntityMessage<?>> behavior(EntityKind kind, String id) {
+  static Behavior<? extends EntityMessage<?>> behavior(
+      EntityKind kind, String id, ViewStates states) {
     PersistenceId pid = PersistenceId.ofUniqueId(kind.persistenceId(id));
     return switch (kind) {
-      case SWARM -> EventSourcedEntity.create(pid, new ClusterDecider());
-      case NODE -> EventSourcedEntity.create(pid, new NodeDecider(id));
-      case SERVICE -> EventSourcedEntity.create(pid, new ServiceDecider(id));
+      case SWARM ->
+          resumed(
+              pid, new ClusterDecider(), states.of(view -> Optional.ofNullable(view.cluster())));
+      case NODE -> resumed(pid, new NodeDecider(id), states.of(view -> view.node(new NodeId(id))));
+      case SERVICE ->
+          resumed(pid, new ServiceDecider(id), states.of(view -> view.service(new ServiceId(id))));
       case TASK -> EventSourcedEntity.create(pid, new TaskDecider(id));
       case SECRET -> EventSourcedEntity.create(pid, new SecretDecider(id));
       case CONFIG -> EventSourcedEntity.create(pid, new ConfigDecider(id));
       case NETWORK -> EventSourcedEntity.create(pid, new NetworkDecider(id));
-      case SUBSCRIPTION -> EventSourcedEntity.create(pid, new SubscriptionDecider(id));
+      case SUBSCRIPTION ->
+          resumed(
+              pid,
+              new SubscriptionDecider(id),
+              states.of(
+                  view ->
+                      Optional.ofNullable(
+                          view.shared().subscriptions().get(new SubscriptionId(id)))));
       case REQUEST -> EventSourcedEntity.create(pid, new RequestDecider());
       case REFUSAL -> EventSourcedEntity.create(pid, new SingleEventDecider<CommandRefused>());
       case ACCESS -> EventSourcedEntity.create(pid, new PolicyDecider());
@@ -47,5 +65,12 @@ final class EntityActors {
       case HISTORY -> EventSourcedEntity.create(pid, new RetentionDecider());
       case TERM -> throw new IllegalArgumentException("entity kind: " + kind + " has no commands");
     };
+  }
+
+  private static <C, E, S> Behavior<EntityMessage<C>> resumed(
+      PersistenceId id, Decider<C, E, S> decider, Optional<KnownState<S>> state) {
+    return state
+        .map(known -> EventSourcedEntity.create(id, decider, known))
+        .orElseGet(() -> EventSourcedEntity.create(id, decider));
   }
 }

@@ -76,14 +76,17 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private final int maximumWaiting;
   private final SequencedSet<Resident> idle = new LinkedHashSet<>();
   private final PendingAnswers open;
+  private final ViewStates states;
   private final ActorRef<Decided> answers;
   private final Map<String, Resident> residents = new HashMap<>();
   private final Map<Long, Resident> byOrder = new HashMap<>();
   private final Map<ActorRef<?>, Resident> byActor = new HashMap<>();
   private long lastNumber;
 
-  private EntityRouter(ActorContext<Message> context, int maximumWaiting, PendingAnswers open) {
+  private EntityRouter(
+      ActorContext<Message> context, int maximumWaiting, PendingAnswers open, ViewStates states) {
     super(context);
+    this.states = states;
     this.maximumWaiting = maximumWaiting;
     this.open = open;
     this.answers = context.messageAdapter(Decided.class, Answered::new);
@@ -97,15 +100,22 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
    * @param maximumWaiting how many commands may be pending for one entity; more are answered as
    *     unavailable
    * @param open the pending answers, which end with this router
+   * @param states what entities start from
    */
-  public static Behavior<Message> create(Duration idle, int maximumWaiting, PendingAnswers open) {
+  public static Behavior<Message> create(
+      Duration idle, int maximumWaiting, PendingAnswers open, ViewStates states) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   timers.startTimerWithFixedDelay(new Sweep(), idle);
-                  return new EntityRouter(context, maximumWaiting, open);
+                  return new EntityRouter(context, maximumWaiting, open, states);
                 }));
+  }
+
+  /** Creates a router whose entities all replay their events. */
+  public static Behavior<Message> create(Duration idle, int maximumWaiting, PendingAnswers open) {
+    return create(idle, maximumWaiting, open, ViewStates.none());
   }
 
   @Override
@@ -141,7 +151,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   @SuppressWarnings("unchecked") // the kind names both the commands and the behavior
   private Resident start(String key, Route route) {
     Behavior<EntityMessage<Object>> behavior =
-        (Behavior<EntityMessage<Object>>) EntityActors.behavior(route.kind(), route.id());
+        (Behavior<EntityMessage<Object>>) EntityActors.behavior(route.kind(), route.id(), states);
     ActorRef<EntityMessage<Object>> actor = getContext().spawnAnonymous(behavior);
     getContext().watch(actor);
     Resident resident = new Resident(key, actor);

@@ -3,23 +3,33 @@ package io.skep.entity;
 import io.skep.entity.EntityMessage.Decided;
 import io.skep.entity.EntityMessage.Order;
 import io.skep.entity.EntityMessage.Passivate;
+import io.skep.entity.EntityMessage.Resume;
 import io.skep.model.Decision;
 import io.skep.model.Decision.Accepted;
 import io.skep.model.Decision.Refused;
 import io.skep.model.Recorded;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.persistence.typed.javadsl.Recovery;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor of one entity: passes commands to its {@link Decider}, stores the events, and answers.
  *
- * <p>It has no snapshots, as entities have only tens of events and reads go to the view. A failed
- * write stops the actor; the router then answers the pending commands.
+ * <p>It has no snapshots: an entity either replays its events or, if they may be many, starts from
+ * a {@link KnownState}. A failed write stops the actor; the router then answers the pending
+ * commands.
  *
  * @param <C> commands
  * @param <E> events
@@ -29,15 +39,66 @@ public final class EventSourcedEntity<C, E, S>
     extends EventSourcedBehavior<EntityMessage<C>, Recorded<E>, S> {
   private final Decider<C, E, S> decider;
 
-  private EventSourcedEntity(PersistenceId id, Decider<C, E, S> decider) {
+  private final @Nullable Start<C, S> start;
+
+  /** What the entity starts from; null until the journal has told its last sequence number. */
+  private @Nullable CompletableFuture<Optional<S>> known;
+
+  private boolean resumed;
+
+  private record Start<C, S>(KnownState<S> state, ActorContext<EntityMessage<C>> context) {}
+
+  private EventSourcedEntity(
+      PersistenceId id, Decider<C, E, S> decider, @Nullable Start<C, S> start) {
     super(id);
     this.decider = decider;
+    this.start = start;
+    this.resumed = start == null;
   }
 
   /** Returns the behavior of the entity with this persistence id. */
   public static <C, E, S> Behavior<EntityMessage<C>> create(
       PersistenceId id, Decider<C, E, S> decider) {
-    return new EventSourcedEntity<>(id, decider);
+    return new EventSourcedEntity<>(id, decider, null);
+  }
+
+  /** Returns the behavior of an entity that reads none of its events. */
+  public static <C, E, S> Behavior<EntityMessage<C>> create(
+      PersistenceId id, Decider<C, E, S> decider, KnownState<S> state) {
+    return Behaviors.setup(
+        context -> new EventSourcedEntity<>(id, decider, new Start<>(state, context)));
+  }
+
+  @Override
+  public Recovery recovery() {
+    return start == null ? super.recovery() : Recovery.disabled();
+  }
+
+  @Override
+  public SignalHandler<S> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), state -> readKnownState())
+        .build();
+  }
+
+  /**
+   * Must follow the recovery, in which the journal waits for the writes of an earlier actor. The
+   * state then has every event up to the sequence number with which this actor goes on.
+   */
+  private void readKnownState() {
+    if (start != null) {
+      CompletableFuture<Optional<S>> read = start.state().read().toCompletableFuture();
+      known = read;
+      resumed = read.isDone();
+      if (!resumed) {
+        start.context().pipeToSelf(read, (state, failure) -> new Resume<>());
+      }
+    }
+  }
+
+  /** Pekko's state is null until the first event of this actor. Throws if the read has failed. */
+  private @Nullable S orKnown(@Nullable S state) {
+    return state != null || known == null ? state : known.join().orElse(null);
   }
 
   @Override
@@ -59,13 +120,17 @@ public final class EventSourcedEntity<C, E, S>
   public CommandHandler<EntityMessage<C>, Recorded<E>, S> commandHandler() {
     return (state, message) ->
         switch (message) {
-          case Order<C> order -> decide(state, order);
+          case Order<C> order -> resumed ? decide(state, order) : Effect().stash();
+          case Resume<C> resume -> {
+            resumed = true;
+            yield Effect().unstashAll();
+          }
           case Passivate<C> passivate -> Effect().stop();
         };
   }
 
   private Effect<Recorded<E>, S> decide(S state, Order<C> order) {
-    Decision<E> decision = decider.decide(state, order.command());
+    Decision<E> decision = decider.decide(orKnown(state), order.command());
     return switch (decision) {
       case Accepted<E> accepted -> store(order, accepted.events());
       case Refused<E> refused -> {
@@ -88,6 +153,6 @@ public final class EventSourcedEntity<C, E, S>
 
   @Override
   public EventHandler<S, Recorded<E>> eventHandler() {
-    return (state, recorded) -> decider.apply(state, recorded.event(), recorded.meta());
+    return (state, recorded) -> decider.apply(orKnown(state), recorded.event(), recorded.meta());
   }
 }

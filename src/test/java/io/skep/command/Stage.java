@@ -1,5 +1,7 @@
 package io.skep.command;
 
+import static org.awaitility.Awaitility.await;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.skep.model.Cause;
@@ -15,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.testkit.JournalOperation;
@@ -23,6 +28,7 @@ import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
 import org.apache.pekko.persistence.testkit.ProcessingPolicy;
 import org.apache.pekko.persistence.testkit.ProcessingResult;
 import org.apache.pekko.persistence.testkit.ProcessingSuccess;
+import org.apache.pekko.persistence.testkit.ReadEvents;
 import org.apache.pekko.persistence.testkit.StorageFailure;
 import org.apache.pekko.persistence.testkit.WriteEvents;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
@@ -38,9 +44,12 @@ final class Stage implements AutoCloseable {
   private final LiveView view = new LiveView();
   private final List<LoggedEvent> log = new ArrayList<>();
   private final PendingAnswers open = new PendingAnswers();
-  private final ActorRef<EntityRouter.Message> router;
+  private final Semaphore startsFromView = new Semaphore(0);
+  private final Duration idle;
+  private ActorRef<EntityRouter.Message> router;
   private final int maximumWaiting;
   private final AtomicReference<@Nullable Exception> nextFailure = new AtomicReference<>();
+  private final AtomicLong replayed = new AtomicLong();
   private int fed;
   private boolean held;
   private volatile long committed;
@@ -51,13 +60,36 @@ final class Stage implements AutoCloseable {
   Stage(Duration idle, int maximumWaiting) {
     this.maximumWaiting = maximumWaiting;
     PersistenceTestKit.create(kit.system()).withPolicy(new Tap());
-    router = kit.spawn(EntityRouter.create(idle, maximumWaiting, open));
+    this.idle = idle;
+    router = router();
+  }
+
+  private ActorRef<EntityRouter.Message> router() {
+    LongSupplier asked =
+        () -> {
+          startsFromView.release();
+          return committed;
+        };
+    return kit.spawn(EntityRouter.create(idle, maximumWaiting, open, new ViewStates(view, asked)));
+  }
+
+  /** Gives commands that are created from now on a router without entities, as of a new leader. */
+  void startAnotherRouter() {
+    router = router();
+  }
+
+  /** Waits until an entity has asked the view for its state. */
+  void awaitStartFromView() {
+    await().atMost(Duration.ofMinutes(1)).until(startsFromView::tryAcquire);
   }
 
   /** Intercepts all writes to the journal, to record, delay or fail them. */
   private final class Tap implements ProcessingPolicy<JournalOperation> {
     @Override
     public ProcessingResult tryProcess(String persistenceId, JournalOperation operation) {
+      if (operation instanceof ReadEvents reads) {
+        replayed.addAndGet(reads.getBatch().size());
+      }
       if (!(operation instanceof WriteEvents writes)) {
         return ProcessingSuccess.getInstance();
       }
@@ -115,6 +147,11 @@ final class Stage implements AutoCloseable {
 
   synchronized List<LoggedEvent> log() {
     return List.copyOf(log);
+  }
+
+  /** Returns how many events the entities have read from the journal. */
+  long replayed() {
+    return replayed.get();
   }
 
   /** Stops updating the view. */

@@ -92,7 +92,7 @@ final class FormatRulesTest {
     WayBack way =
         WayBack.OPEN
             .after(List.of(logged(7, "network|n", feature.event())))
-            .after(List.of(logged(8, "task|t", new EmptiedEvent("00"))));
+            .after(List.of(logged(8, "task|t", new EmptiedEvent("00", "task-created"))));
     assertThat(way.closedBy().map(WayBack.Obstacle::index)).contains(7L);
     assertThat(way.oldest(1)).isEqualTo(Release.SECOND);
   }
@@ -111,7 +111,9 @@ final class FormatRulesTest {
   @Test
   void removedContentClosesTheWayBack() {
     assertThat(
-            WayBack.OPEN.after(List.of(logged(2, "refusal|r", new EmptiedEvent("00")))).oldest(1))
+            WayBack.OPEN
+                .after(List.of(logged(2, "refusal|r", new EmptiedEvent("00", "command-refused"))))
+                .oldest(1))
         .isEqualTo(Release.SECOND);
     assertThat(FormatRules.keepsFirstFormat(swarm(1))).as("the retention waits").isTrue();
   }
