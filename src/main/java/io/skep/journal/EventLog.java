@@ -47,6 +47,17 @@ public interface EventLog {
     return readEntity(persistenceId).stream();
   }
 
+  /** Like {@link #streamEntity}, for the sequence numbers within two inclusive bounds. */
+  default Stream<StoredEvent> streamEntity(String persistenceId, long from, long to) {
+    return streamEntity(persistenceId)
+        .filter(event -> event.sequenceNr() >= from && event.sequenceNr() <= to);
+  }
+
+  /** The highest sequence number of an entity; 0 if it never had an event. */
+  default long lastNumber(String persistenceId) {
+    return streamEntity(persistenceId).mapToLong(StoredEvent::sequenceNr).max().orElse(0);
+  }
+
   /**
    * Subscribes to the log: first to the stored events after {@code afterIndex}, then to new ones,
    * in index order and without duplicates.

@@ -91,7 +91,7 @@ public final class StoredEvent {
         () -> {
           throw new EventUnreadableException(this + ": the retention has removed its content");
         },
-        self -> new EmptiedEvent(HexFormat.of().formatHex(digest)),
+        self -> new EmptiedEvent(HexFormat.of().formatHex(digest), type()),
         digest.clone());
   }
 
@@ -143,6 +143,12 @@ public final class StoredEvent {
   /** The name and version of the event's format. */
   public String manifest() {
     return manifest;
+  }
+
+  /** The name of the event without its version; empty if the event is not serialized. */
+  public String type() {
+    int version = manifest.indexOf('/');
+    return version < 0 ? manifest : manifest.substring(0, version);
   }
 
   /** The id of the Pekko serializer that wrote {@link #bytes}. */

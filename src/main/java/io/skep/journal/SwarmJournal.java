@@ -3,6 +3,7 @@ package io.skep.journal;
 import io.skep.raft.Leadership;
 import io.skep.raft.Managers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +82,15 @@ public interface SwarmJournal extends AutoCloseable {
    * @return fails if this manager is not the leader, or if the journal is unavailable
    */
   CompletionStage<?> empty(String persistenceId, long toIndex);
+
+  /**
+   * Like {@link #empty}, for single events of an entity that goes on, which must not be its first.
+   * Its other events stay as they are, and a replay skips these. {@link EventLog#streamEntity}
+   * returns them without their payloads, or leaves them out if the log is a copy.
+   *
+   * @param indexes of at most a few thousand events
+   */
+  CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes);
 
   /**
    * The size of the stored events in bytes, without what the retention has removed; empty if the

@@ -7,6 +7,7 @@ import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.ConfigId;
+import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.SecretId;
@@ -18,8 +19,13 @@ import org.pcollections.PMap;
  * Applies events whose content the retention has removed. Their objects no longer exist at the
  * horizon, so the view is exact there if it drops them. That also holds if it started from a view
  * in which they still were.
+ *
+ * <p>An update says nothing about whether its service is gone. It is either followed by the removal
+ * of the service, or it is an old run or scaling, which the next one replaces entirely.
  */
 final class EmptiedFold {
+  private static final String UPDATE = "service-updated";
+
   private EmptiedFold() {}
 
   /**
@@ -56,7 +62,7 @@ final class EmptiedFold {
     SharedObjects shared = view.shared();
     String id = logged.id();
     return switch (logged.kind()) {
-      case SERVICE -> service(before, new ServiceId(id));
+      case SERVICE -> isUpdate(logged) ? before : service(before, new ServiceId(id));
       case TASK -> task(before, new TaskId(id));
       case SECRET ->
           before.withShared(
@@ -74,6 +80,11 @@ final class EmptiedFold {
       case SWARM, NODE, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           view.at(logged.index());
     };
+  }
+
+  private static boolean isUpdate(LoggedEvent logged) {
+    return logged.recorded().event() instanceof EmptiedEvent emptied
+        && emptied.type().equals(UPDATE);
   }
 
   private static SwarmView service(SwarmView view, ServiceId id) {

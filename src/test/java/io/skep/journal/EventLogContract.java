@@ -35,6 +35,9 @@ public abstract class EventLogContract {
     /** Removes the payloads of an entity's events up to an index, and waits for it. */
     void empty(String entity, long toIndex);
 
+    /** Removes the payloads of single events. */
+    void emptyEach(String entity, List<Long> indexes);
+
     @Override
     void close();
   }
@@ -200,10 +203,50 @@ public abstract class EventLogContract {
         assertThat(after.get(i).digest()).isEqualTo(digests.get(i));
       }
       assertThat(after.get(1).payload())
-          .isEqualTo(new EmptiedEvent(HexFormat.of().formatHex(digests.get(1))));
+          .isEqualTo(
+              new EmptiedEvent(HexFormat.of().formatHex(digests.get(1)), before.get(1).type()));
       assertThatThrownBy(after.get(1)::bytes)
           .isInstanceOf(EventUnreadableException.class)
           .hasMessageContaining("retention");
+    }
+  }
+
+  @Test
+  public void singleEventsAreEmptiedWhileTheEntityGoesOn() throws Exception {
+    byte[] digest;
+    try (var journal = openJournal()) {
+      writeAll(journal, "a", 5);
+      var events = journal.log().readEntity("a");
+      digest = events.get(1).digest();
+      journal.emptyEach("a", indexes(events.subList(1, 3)));
+      journal.emptyEach("a", indexes(events.subList(1, 2)));
+      assertThat(journal.log().readEntity("a").stream().map(StoredEvent::isEmptied))
+          .containsExactly(false, true, true, false, false);
+      journal.writeText("a", 6, "a-6");
+    }
+    try (var journal = openJournal()) {
+      var events = journal.log().readEntity("a");
+      assertThat(texts(events.stream().filter(event -> !event.isEmptied()).toList()))
+          .containsExactly("a-1", "a-4", "a-5", "a-6");
+      assertThat(journal.log().get(events.get(1).index()).orElseThrow())
+          .returns(true, StoredEvent::isEmptied)
+          .returns(digest, StoredEvent::digest);
+      journal.empty("a", 100);
+      assertThat(journal.log().readEntity("a")).isEmpty();
+      assertThat(journal.log().get(events.get(1).index()).orElseThrow().digest()).isEqualTo(digest);
+    }
+  }
+
+  @Test
+  public void aPartOfAnEntityIsReadByItsNumbers() throws Exception {
+    try (var journal = openJournal()) {
+      writeAll(journal, "a", 5);
+      var log = journal.log();
+      assertThat(log.lastNumber("a")).isEqualTo(5);
+      assertThat(log.lastNumber("none")).isZero();
+      assertThat(texts(log.streamEntity("a", 2, 3).toList())).containsExactly("a-2", "a-3");
+      assertThat(texts(log.streamEntity("a", 5, 9).toList())).containsExactly("a-5");
+      assertThat(log.streamEntity("a", 6, 9)).isEmpty();
     }
   }
 

@@ -2,6 +2,7 @@ package io.skep.testdata;
 
 import io.skep.entity.retention.DerivedState;
 import io.skep.entity.retention.HistoryRemoved;
+import io.skep.journal.EventNames;
 import io.skep.journal.EventSerializer;
 import io.skep.model.Cause;
 import io.skep.model.EmptiedEvent;
@@ -41,7 +42,8 @@ public final class RemovedHistory {
               event.index(),
               event.persistenceId(),
               then.isGone(event.persistenceId())
-                  ? new Recorded<>(META, new EmptiedEvent("00"))
+                  ? new Recorded<>(
+                      META, new EmptiedEvent("00", EventNames.of(event.recorded().event())))
                   : event.recorded(),
               i == horizon - 1 ? derived : null));
     }

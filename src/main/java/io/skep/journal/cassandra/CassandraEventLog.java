@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,9 @@ import java.util.stream.Stream;
  * JournalUnavailableException} if it does not respond.
  */
 final class CassandraEventLog implements EventLog {
+  /** Cassandra limits the size of a batch, by default to 50 KiB. */
+  private static final int EMPTIED_TOGETHER = 100;
+
   private final Supplier<Optional<Tables>> tables;
   private final LogTail tail;
   private final LogGuard guard;
@@ -96,12 +100,26 @@ final class CassandraEventLog implements EventLog {
 
   @Override
   public Stream<StoredEvent> streamEntity(String persistenceId) {
+    return streamEntity(persistenceId, 1, Long.MAX_VALUE);
+  }
+
+  @Override
+  public Stream<StoredEvent> streamEntity(String persistenceId, long from, long to) {
     if (persistenceId.equals(TermOpened.PERSISTENCE_ID)) {
-      return tail.tenures().beginnings().stream().flatMap(index -> get(index).stream());
+      return tail.tenures().beginnings().stream()
+          .flatMap(index -> get(index).stream())
+          .filter(event -> event.sequenceNr() >= from && event.sequenceNr() <= to);
     }
     return Pages.stream(
-        () -> ask(open -> pageOf(open.entities(), persistenceId, 1)),
-        last -> ask(open -> pageOf(open.entities(), persistenceId, last.sequenceNr() + 1)));
+        () -> ask(open -> pageOf(open.entities(), persistenceId, from, to)),
+        last -> ask(open -> pageOf(open.entities(), persistenceId, last.sequenceNr() + 1, to)));
+  }
+
+  @Override
+  public long lastNumber(String persistenceId) {
+    return persistenceId.equals(TermOpened.PERSISTENCE_ID)
+        ? tail.tenures().newest()
+        : tail.head(persistenceId).last();
   }
 
   @Override
@@ -164,13 +182,13 @@ final class CassandraEventLog implements EventLog {
     return found;
   }
 
-  private List<StoredEvent> pageOf(EntityTable entities, String persistenceId, long from) {
+  private List<StoredEvent> pageOf(EntityTable entities, String persistenceId, long from, long to) {
     var found = new ArrayList<StoredEvent>();
     long[] bytes = {0};
     entities.readWhole(
         persistenceId,
         from,
-        Long.MAX_VALUE,
+        to,
         tail,
         one -> {
           var row = one.inLog(persistenceId);
@@ -192,18 +210,38 @@ final class CassandraEventLog implements EventLog {
           var rows = new ArrayList<LogRow>();
           streamEntity(persistenceId)
               .takeWhile(event -> event.index() <= toIndex)
-              .forEach(
-                  event ->
-                      open.log().between(event.index(), event.index()).stream()
-                          .filter(row -> row.term() == event.term())
-                          .map(row -> row.emptied(event.digest()))
-                          .forEach(rows::add));
-          open.log().write(rows.reversed());
+              .forEach(event -> emptied(open, event).forEach(rows::add));
+          rows.reversed().stream()
+              .gather(Gatherers.windowFixed(EMPTIED_TOGETHER))
+              .forEach(open.log()::write);
           if (!rows.isEmpty()) {
             open.entities().delete(persistenceId, rows.getLast().sequenceNr());
           }
           return rows.size();
         });
+  }
+
+  /**
+   * Removes the payloads of single events. Their rows stay in the entities' table, where a reader
+   * expects every number. The log is written last, as it shows what is left to do after a failure.
+   */
+  void emptyEach(List<Long> indexes) {
+    var events = indexes.stream().flatMap(index -> get(index).stream()).toList();
+    ask(
+        open -> {
+          var rows = events.stream().flatMap(event -> emptied(open, event)).toList();
+          for (var part : rows.stream().gather(Gatherers.windowFixed(EMPTIED_TOGETHER)).toList()) {
+            open.entityRows().write(part);
+            open.log().write(part);
+          }
+          return rows.size();
+        });
+  }
+
+  private static Stream<LogRow> emptied(Tables open, StoredEvent event) {
+    return open.log().between(event.index(), event.index()).stream()
+        .filter(row -> row.term() == event.term())
+        .map(row -> row.emptied(event.digest()));
   }
 
   private StoredEvent event(LogRow row) {

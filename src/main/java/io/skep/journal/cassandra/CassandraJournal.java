@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -167,11 +168,20 @@ public final class CassandraJournal implements SwarmJournal {
 
   @Override
   public CompletionStage<?> empty(String persistenceId, long toIndex) {
+    return asLeader(() -> log.empty(persistenceId, toIndex));
+  }
+
+  @Override
+  public CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes) {
+    return asLeader(() -> log.emptyEach(indexes));
+  }
+
+  private CompletionStage<?> asLeader(Runnable write) {
     if (!leadership.isReady()) {
       return CompletableFuture.failedStage(new WriteFencedException(leadership.term()));
     }
     try {
-      log.empty(persistenceId, toIndex);
+      write.run();
       return CompletableFuture.completedStage(null);
     } catch (JournalUnavailableException e) {
       return CompletableFuture.failedStage(e);

@@ -126,6 +126,9 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
         to,
         journal.tail(),
         stored -> {
+          if (stored.inLog(persistenceId).isEmptied()) {
+            return true;
+          }
           replay.accept(repr(persistenceId, stored));
           return --left[0] > 0;
         });

@@ -22,7 +22,7 @@ final class EntityHeads {
   /**
    * The events that a recovery must find.
    *
-   * @param first the first sequence number of those that the retention has left whole
+   * @param first the sequence number from which on the retention has left all events whole
    * @param last the entity's highest sequence number, 0 if it has no events
    */
   record Head(long first, long last) {}

@@ -143,9 +143,7 @@ final class EntityTable {
               forward.bind(persistenceId, partition, from, to),
               LargeRows.Series.ofEntity(persistenceId),
               last + 1);
-      boolean empty = true;
       while (rows.hasNext()) {
-        empty = false;
         var stored = stored(rows.next());
         if (stored.sequenceNr() > last
             && counts.test(stored.event().term(), stored.event().index())) {
@@ -155,7 +153,7 @@ final class EntityTable {
           }
         }
       }
-      if (last >= to || (empty && partition > partition(last + 1))) {
+      if (last >= to || partition > partition(to)) {
         return;
       }
     }

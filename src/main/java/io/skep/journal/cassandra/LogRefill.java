@@ -180,7 +180,7 @@ final class LogRefill {
     void write() {
       tables
           .entityRows()
-          .write(rows.stream().filter(row -> !row.isOwn() && !row.isEmptied()).toList());
+          .write(rows.stream().filter(row -> !row.isOwn() && !(toLog && row.isEmptied())).toList());
       if (toLog) {
         tables.log().write(rows.stream().sorted(Comparator.comparingLong(LogRow::index)).toList());
       }

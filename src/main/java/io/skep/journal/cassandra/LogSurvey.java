@@ -38,21 +38,19 @@ record LogSurvey(
     var present = new BitSet();
     var notInEntities = new BitSet();
     var claims = new LinkedHashSet<Loss>();
+    var reported = tables.reports().all().stream().map(LossReports.Report::loss).toList();
     var unrecorded = LogPlace.START;
     for (var rows = tables.log().rows(1, highest); rows.hasNext(); ) {
       var row = rows.next();
       unrecorded = row.term() > terms.newest() ? row.place() : unrecorded;
       if (mark(present, row, terms)
           && !inEntities.get(bit(row.index()))
-          && belongsToEntity(row, tables)) {
+          && belongsToEntity(row, tables, reported)) {
         notInEntities.set(bit(row.index()));
       }
     }
     Stream.of(seen, unrecorded).forEach(place -> claims.add(Loss.upTo(place.index(), place)));
-    tables.reports().all().stream()
-        .map(LossReports.Report::loss)
-        .filter(Loss::isOfLog)
-        .forEach(claims::add);
+    reported.stream().filter(Loss::isOfLog).forEach(claims::add);
     long end = Math.max(present.length() - 1L, terms.newestBeginning() - 1);
     long highestTerm = terms.newest();
     var replaced = new LinkedHashSet<Loss>();
@@ -78,10 +76,13 @@ record LogSurvey(
     return valid;
   }
 
-  /** Whether the entities' table must have this event. */
-  private static boolean belongsToEntity(LogRow row, Tables tables) {
+  /**
+   * Whether the entities' table must have this event. An emptied one is needed only by a manager
+   * that saw it whole, and that has reported its loss.
+   */
+  private static boolean belongsToEntity(LogRow row, Tables tables, List<Loss> reported) {
     return !row.isOwn()
-        && !row.isEmptied()
+        && (!row.isEmptied() || reported.stream().anyMatch(loss -> loss.includes(row)))
         && tables.entities().deletedTo(row.persistenceId()) < row.sequenceNr();
   }
 

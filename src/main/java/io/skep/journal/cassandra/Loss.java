@@ -27,6 +27,11 @@ record Loss(String entity, long from, long to, long term) {
     return entity.isEmpty();
   }
 
+  /** Whether the entity's own row of this event is among the missing ones. */
+  boolean includes(LogRow row) {
+    return entity.equals(row.persistenceId()) && row.sequenceNr() >= from && row.sequenceNr() <= to;
+  }
+
   /** Names what is missing, for people. */
   String words() {
     var events = from == to ? "event " + from : "events " + from + " to " + to;

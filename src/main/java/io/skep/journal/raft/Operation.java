@@ -40,7 +40,7 @@ sealed interface Operation {
    * Replaces the payloads of an entity's events by their digests, and deletes the events for the
    * entity itself, together with its snapshots.
    *
-   * @param toSequenceNr the last event to delete for the entity
+   * @param toSequenceNr the last event to delete for the entity; 0 for none
    */
   record EmptyEvents(String persistenceId, long toSequenceNr, List<Digest> events)
       implements Operation {}

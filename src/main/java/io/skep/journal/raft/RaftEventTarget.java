@@ -58,7 +58,8 @@ public final class RaftEventTarget implements EventTarget {
                 .heads()
                 .computeIfAbsent(event.persistenceId(), store::head)
                 .withHighest(event.sequenceNr());
-        if (event.isEmptied()) {
+        // Single emptied events of an entity that goes on do not hide the ones before them.
+        if (event.isEmptied() && event.sequenceNr() == entityHead.deletedTo() + 1) {
           change.hideEvents(event.persistenceId(), event.sequenceNr(), event.sequenceNr());
           entityHead = entityHead.withDeletedTo(event.sequenceNr());
         }

@@ -5,6 +5,7 @@ import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.PayloadCodec;
+import io.skep.journal.StoredEvent;
 import io.skep.journal.SwarmJournal;
 import io.skep.raft.Leadership;
 import io.skep.raft.Managers;
@@ -13,11 +14,13 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +30,9 @@ import java.util.stream.Stream;
  * <p>Thread-safe. Writes complete on the thread that applies the log, so callbacks must be fast.
  */
 public final class RaftJournal implements SwarmJournal {
+  /** Each takes some 36 bytes of an entry, whose size is limited. */
+  private static final int EMPTIED_TOGETHER = 5_000;
+
   private final EventStore store;
   private final Applier applier;
   private final StoreEventLog log;
@@ -135,20 +141,40 @@ public final class RaftJournal implements SwarmJournal {
 
   @Override
   public CompletionStage<?> empty(String persistenceId, long toIndex) {
-    var digests = new ArrayList<Operation.Digest>();
-    long last = 0;
-    for (var rows = eventsOf(persistenceId, 1, Long.MAX_VALUE).iterator(); rows.hasNext(); ) {
-      var event = reader.event(rows.next());
-      if (event.index() <= toIndex) {
-        digests.add(new Operation.Digest(event.index(), event.digest()));
-        last = event.sequenceNr();
-      }
+    var operations = new ArrayList<Operation>();
+    eventsOf(persistenceId, 1, Long.MAX_VALUE)
+        .map(reader::event)
+        .takeWhile(event -> event.index() <= toIndex)
+        .map(event -> Map.entry(event.sequenceNr(), digest(event)))
+        .gather(Gatherers.windowFixed(EMPTIED_TOGETHER))
+        .forEach(
+            part ->
+                operations.add(
+                    new Operation.EmptyEvents(
+                        persistenceId,
+                        part.getLast().getKey(),
+                        part.stream().map(Map.Entry::getValue).toList())));
+    CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+    for (var operation : operations) {
+      written =
+          written.thenCompose(done -> write(operation)).thenAccept(RaftWriteJournal::accepted);
     }
-    if (digests.isEmpty()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return write(new Operation.EmptyEvents(persistenceId, last, digests))
+    return written;
+  }
+
+  @Override
+  public CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes) {
+    var digests =
+        indexes.stream()
+            .flatMap(index -> log.get(index).stream())
+            .map(RaftJournal::digest)
+            .toList();
+    return write(new Operation.EmptyEvents(persistenceId, 0, digests))
         .thenAccept(RaftWriteJournal::accepted);
+  }
+
+  private static Operation.Digest digest(StoredEvent event) {
+    return new Operation.Digest(event.index(), event.digest());
   }
 
   @Override

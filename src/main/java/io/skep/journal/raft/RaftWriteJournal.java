@@ -171,7 +171,10 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
   private void replay(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> replay) {
     long last = max > to - from ? to : from + max - 1;
-    journal.eventsOf(persistenceId, from, last).forEach(event -> replay.accept(repr(event.row())));
+    journal
+        .eventsOf(persistenceId, from, last)
+        .filter(event -> !journal.reader().event(event).isEmptied())
+        .forEach(event -> replay.accept(repr(event.row())));
   }
 
   private PersistentRepr repr(EventRow row) {

@@ -60,9 +60,22 @@ final class StoreEventLog implements EventLog {
 
   @Override
   public Stream<StoredEvent> streamEntity(String persistenceId) {
+    return streamEntity(persistenceId, 1, Long.MAX_VALUE);
+  }
+
+  @Override
+  public long lastNumber(String persistenceId) {
+    return applier.head(persistenceId).highest();
+  }
+
+  @Override
+  public Stream<StoredEvent> streamEntity(String persistenceId, long from, long to) {
     var entityHead = applier.head(persistenceId);
     return store
-        .eventsOf(persistenceId, entityHead.deletedTo() + 1, entityHead.highest())
+        .eventsOf(
+            persistenceId,
+            Math.max(from, entityHead.deletedTo() + 1),
+            Math.min(to, entityHead.highest()))
         .map(reader::event);
   }
 

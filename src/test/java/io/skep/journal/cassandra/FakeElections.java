@@ -76,6 +76,11 @@ final class FakeElections implements SwarmJournal {
   }
 
   @Override
+  public CompletionStage<?> emptyEach(String persistenceId, List<Long> indexes) {
+    throw new UnsupportedOperationException("these elections have no events");
+  }
+
+  @Override
   public void close() {
     signals.close();
   }

@@ -137,6 +137,22 @@ final class LostRowsTest {
 
   @Test
   @Tag("exhaustive")
+  void theRowOfASingleEmptiedEventIsPutBackWithoutItsPayload() throws IOException {
+    try (var leader = manager("m1").elected(1);
+        var repair = repair("elsewhere")) {
+      leader.write("a", 1, "one", "two", "three");
+      leader.emptyEach("a", List.of(3L));
+      keyspace.loseOfEntity("a", 2);
+      assertThatThrownBy(() -> leader.payloadsOf("a")).hasMessageContaining("events 2 to 3 of a");
+      leader.awaitLoss();
+      assertThat(repair.refill(null)).isEqualTo(2);
+      leader.awaitWell();
+      assertThat(leader.payloadsOf("a")).hasSize(3).contains("one", "three").doesNotContain("two");
+    }
+  }
+
+  @Test
+  @Tag("exhaustive")
   void aHoleBehindTheCacheIsFoundWithoutARead() {
     try (var leader = manager("m1").elected(1)) {
       leader.write("a", 1, "one", "two", "three");

@@ -119,6 +119,11 @@ final class TestManager implements EventLogContract.Journal {
     journal.empty(entity, toIndex).toCompletableFuture().join();
   }
 
+  @Override
+  public void emptyEach(String entity, List<Long> indexes) {
+    journal.emptyEach(entity, indexes).toCompletableFuture().join();
+  }
+
   List<Object> payloadsOf(String entity) {
     return log().readEntity(entity).stream().map(StoredEvent::payload).toList();
   }

@@ -72,6 +72,11 @@ public final class TestJournal implements EventLogContract.Journal {
     journal.empty(entity, toIndex).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
   }
 
+  @Override
+  public void emptyEach(String entity, List<Long> indexes) {
+    journal.emptyEach(entity, indexes).toCompletableFuture().join();
+  }
+
   List<Object> payloadsOf(String entity) {
     return log().readEntity(entity).stream().map(StoredEvent::payload).toList();
   }
