@@ -1,5 +1,7 @@
 package io.skep.access;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -13,8 +15,11 @@ import java.util.stream.Stream;
  * A set of actions, written as {@code VERBS:KINDS[:LABELS]}, such as {@code
  * read,update:service:team=a}. A star stands for all verbs or kinds. An object must have all the
  * labels.
+ *
+ * @param text as its author wrote it, which is also its stored and shown form
  */
-public record Rule(Set<Verb> verbs, Set<Kind> kinds, Map<String, String> labels) {
+public record Rule(
+    @JsonValue String text, Set<Verb> verbs, Set<Kind> kinds, Map<String, String> labels) {
   /** Parses a rule; throws {@link IllegalArgumentException} with what was expected. */
   public static Rule parse(String text) {
     String[] parts = text.split(":", 3);
@@ -33,7 +38,17 @@ public record Rule(Set<Verb> verbs, Set<Kind> kinds, Map<String, String> labels)
       }
     }
     return new Rule(
-        some("verb", parts[0], Verb.values()), some("kind", parts[1], Kind.values()), labels);
+        text, some("verb", parts[0], Verb.values()), some("kind", parts[1], Kind.values()), labels);
+  }
+
+  /** Reads a stored rule. A replay must not fail, so one that does not parse covers nothing. */
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  public static Rule stored(String text) {
+    try {
+      return parse(text);
+    } catch (IllegalArgumentException unreadable) {
+      return new Rule(text, Set.of(), Set.of(), Map.of());
+    }
   }
 
   private static <T> Set<T> some(String what, String names, T[] all) {

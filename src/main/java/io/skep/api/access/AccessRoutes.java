@@ -228,7 +228,7 @@ public final class AccessRoutes {
   }
 
   private static ObjectNode json(Policy policy) {
-    Map<String, List<String>> roles = new TreeMap<>(Policy.BUILT_IN);
+    Map<String, List<Rule>> roles = new TreeMap<>(Policy.BUILT_IN);
     roles.putAll(policy.roles());
     AccessEnabled ca = policy.ca();
     ObjectNode json =

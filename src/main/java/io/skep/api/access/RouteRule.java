@@ -101,7 +101,9 @@ record RouteRule(String method, RoutePattern path, Scope scope, List<Verb> verbs
   private static RouteRule parse(String line) {
     String[] cells = line.split(" +");
     Rule needs =
-        cells.length > 3 ? Rule.parse(cells[3]) : new Rule(Set.of(), Set.of(Kind.ACCESS), Map.of());
+        cells.length > 3
+            ? Rule.parse(cells[3])
+            : new Rule("", Set.of(), Set.of(Kind.ACCESS), Map.of());
     return new RouteRule(
         cells[0],
         RoutePattern.of(cells[1]),

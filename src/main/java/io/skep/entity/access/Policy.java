@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Policy(
     @Nullable AccessEnabled ca,
-    Map<String, List<String>> roles,
+    Map<String, List<Rule>> roles,
     Map<String, List<String>> grants,
     Map<String, CredentialIssued> credentials,
-    List<String> protection,
+    List<Rule> protection,
     Map<String, Approval> approvals) {
   /** The id of the only entity. */
   public static final String ID = "policy";
@@ -45,21 +45,25 @@ public record Policy(
       "read,logs:service,node,network,secret,config,swarm,history,container,image,volume";
 
   /** The rules of the roles that every swarm has. */
-  public static final Map<String, List<String>> BUILT_IN =
+  public static final Map<String, List<Rule>> BUILT_IN =
       Map.of(
           "viewer",
-          List.of(VIEW),
+          rules(VIEW),
           "operator",
-          List.of(
+          rules(
               VIEW,
               "create,update,delete,use:service,network,secret,config",
               "use:volume",
               "update:node"),
           "admin",
-          List.of("*:*"));
+          Rights.ALL.rules());
 
   private static final Rule LABELLED = Rule.parse("update,delete,exec:*:io.skep.approval=required");
   private static final Set<Verb> HARMLESS = Set.of(Verb.READ, Verb.LOGS, Verb.APPROVE);
+
+  private static List<Rule> rules(String... texts) {
+    return Stream.of(texts).map(Rule::parse).toList();
+  }
 
   /** Returns the rights of somebody who is all of these subjects. */
   public Rights rights(List<String> subjects) {
@@ -72,10 +76,7 @@ public record Policy(
 
   /** Returns the rights of a role; none if there is no such role. */
   public Rights rightsOfRole(String role) {
-    return new Rights(
-        BUILT_IN.getOrDefault(role, roles.getOrDefault(role, List.of())).stream()
-            .map(Rule::parse)
-            .toList());
+    return new Rights(BUILT_IN.getOrDefault(role, roles.getOrDefault(role, List.of())));
   }
 
   /** Returns the credentials that are client certificates. */
@@ -105,8 +106,7 @@ public record Policy(
             || labels
                 .get()
                 .anyMatch(each -> each.entrySet().containsAll(LABELLED.labels().entrySet()))
-        : LABELLED.covers(action)
-            || protection.stream().map(Rule::parse).anyMatch(rule -> rule.touches(action));
+        : LABELLED.covers(action) || protection.stream().anyMatch(rule -> rule.touches(action));
   }
 
   /** Whether these labels of a service make its updates need a second person. */

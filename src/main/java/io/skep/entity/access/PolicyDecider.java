@@ -126,7 +126,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
   public Policy apply(@Nullable Policy state, AccessEvent event, Meta meta) {
     Policy old = state == null ? Policy.NONE : state;
     AccessEnabled ca = old.ca();
-    List<String> protection = old.protection();
+    List<Rule> protection = old.protection();
     var roles = new TreeMap<>(old.roles());
     var grants = new TreeMap<>(old.grants());
     var credentials = new TreeMap<>(old.credentials());
@@ -138,11 +138,11 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
         old.certificates().forEach(each -> credentials.remove(each.fingerprint()));
         approvals.clear();
       }
-      case RoleDefined e -> roles.put(e.role(), e.rules());
+      case RoleDefined e -> roles.put(e.role(), e.rules().stream().map(Rule::stored).toList());
       case RolesGranted e -> grants.put(e.subject(), e.roles());
       case CredentialIssued e -> credentials.put(e.fingerprint(), e);
       case CredentialRevoked e -> credentials.values().removeIf(each -> each.id().equals(e.id()));
-      case ProtectionChanged e -> protection = e.rules();
+      case ProtectionChanged e -> protection = e.rules().stream().map(Rule::stored).toList();
       case ApprovalRequested e ->
           approvals.put(e.id(), new Approval(e, null, e.time().plus(Approval.PENDING)));
       case RequestApproved e ->

@@ -2,6 +2,12 @@ package io.skep.entity.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Rule;
+import io.skep.access.Verb;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.AccessEvent.ClientCaReplaced;
@@ -12,8 +18,10 @@ import io.skep.model.Decision;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.model.Sealed;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class PolicyDeciderTest {
@@ -38,5 +46,21 @@ final class PolicyDeciderTest {
     assertThat(policy.credentials()).containsOnlyKeys("t");
     assertThat(policy.approvals()).isEmpty();
     assertThat(policy.grants()).containsOnlyKeys("alice");
+  }
+
+  @Test
+  void rulesAreKeptParsedAndStoredAsTheyWereWritten() throws IOException {
+    Meta meta = new Meta(Instant.EPOCH, Principal.system("test"), Cause.event(1));
+    List<String> written = List.of("update,read:service:team=a", "*:node", "unreadable");
+    Policy policy =
+        new PolicyDecider().apply(null, new AccessEvent.RoleDefined("team", written), meta);
+    Rights rights = policy.rightsOfRole("team");
+    assertThat(rights.allow(new Action(Verb.UPDATE, Kind.SERVICE, Map.of("team", "a")))).isTrue();
+    assertThat(rights.allow(new Action(Verb.UPDATE, Kind.SERVICE))).isFalse();
+
+    ObjectMapper json = new ObjectMapper();
+    String stored = json.writeValueAsString(rights.rules());
+    assertThat(stored).isEqualTo(json.writeValueAsString(written));
+    assertThat(json.readValue(stored, Rule[].class)).containsExactlyElementsOf(rights.rules());
   }
 }
