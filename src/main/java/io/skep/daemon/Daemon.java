@@ -12,6 +12,7 @@ import io.skep.api.automation.LoadMeter;
 import io.skep.api.backup.BackupRoute;
 import io.skep.api.event.LoggedSwarmEvents;
 import io.skep.api.exec.NodeEngines;
+import io.skep.api.health.DoctorRoute;
 import io.skep.api.health.Health;
 import io.skep.api.health.HealthRoutes;
 import io.skep.api.health.Metrics;
@@ -34,6 +35,9 @@ import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.socket.MountedSockets;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
+import io.skep.diagnosis.doctor.CassandraChecks;
+import io.skep.diagnosis.doctor.Doctor;
+import io.skep.diagnosis.health.ComponentHealth;
 import io.skep.leader.Duties;
 import io.skep.model.Release;
 import io.skep.node.DataDirectory;
@@ -251,7 +255,11 @@ public final class Daemon implements AutoCloseable {
     SystemRoutes.add(
         routes,
         engineProxy,
-        new SwarmInfoSection(host, () -> CassandraChecks.warnings(host, health.troubles())),
+        new SwarmInfoSection(
+            host,
+            () ->
+                CassandraChecks.warnings(
+                    manager(host).map(own -> own.system().journal()), health.troubles())),
         new LoggedSwarmEvents(host),
         Release.CURRENT.version(),
         Clock.systemUTC());
@@ -266,12 +274,22 @@ public final class Daemon implements AutoCloseable {
         ids::translating,
         creation -> sockets.passingOn(attachable.attaching(creation)));
     SwarmApi.addTo(routes, engineProxy, host, keyMemory);
-    new HealthRoutes(health, metrics, new Warnings(options.settings(), host)::all).addTo(routes);
+    new HealthRoutes(
+            health,
+            metrics,
+            new Warnings(options.settings(), host)::all,
+            () -> manager(host).map(own -> own.system().duties()).orElse(List.of()))
+        .addTo(routes);
     Executor readers = Executors.newVirtualThreadPerTaskExecutor();
     NativeRoutes.add(routes, host, keyMemory, readers);
     new AuditRoutes(host, () -> manager(host).map(Daemon::audit), readers).addTo(routes);
     new ProofRoutes(host, () -> manager(host).map(SwarmManager::tree), readers).addTo(routes);
-    new Doctor(options, host, health, engineProxy, readers).addTo(routes);
+    Doctor doctor =
+        new Doctor(
+            options.settings().warnings(), options.dataDir(), options.engine().toString(), readers);
+    new DoctorRoute(
+            doctor, health, host, host::membership, engineProxy, options.settings()::changed)
+        .addTo(routes);
     clients.addTo(routes, readers);
     new BackupRoute(host, () -> manager(host).map(SwarmManager::backups), readers).addTo(routes);
     new StatsRoutes(host, () -> manager(host).map(Daemon::audit)).addTo(routes);

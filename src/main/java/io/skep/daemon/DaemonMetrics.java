@@ -7,6 +7,7 @@ import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmNode;
+import io.skep.diagnosis.health.ComponentHealth;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;

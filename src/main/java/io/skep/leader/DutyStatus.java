@@ -1,5 +1,6 @@
 package io.skep.leader;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,12 @@ public record DutyStatus(
   static final String RUNNING = "running";
   static final String WAITING = "waiting";
   static final String FAILING = "failing";
+
+  /** Whether it cannot go on until something outside the swarm does. */
+  @JsonIgnore
+  public boolean isWaiting() {
+    return state.equals(WAITING);
+  }
 
   /** Describes the duties that a restart does not mend; empty if there are none. */
   public static Optional<String> trouble(List<DutyStatus> all) {

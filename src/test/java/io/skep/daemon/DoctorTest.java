@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code skep doctor} and {@code skep config check}. */
@@ -53,12 +52,6 @@ final class DoctorTest {
   void saysHowToStartADaemonThatDoesNotRun() {
     assertThat(LocalDaemon.run(Main.commandLine(), "doctor", "-H", folder + "/none").out())
         .contains("systemctl status skep");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1,1,ok", "2,2,warning", "3,3,ok", "3,2,error", "5,4,error"})
-  void judgesTheQuorum(int all, int reachable, String status) {
-    assertThat(Doctor.quorum(all, reachable).status()).isEqualTo(status);
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.diagnosis.health.ComponentHealth;
 import io.skep.entity.node.NodeState;
 import io.skep.model.NodeId;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
  */
 public final class Health {
   /** The status of a healthy component. */
-  public static final String OK = "ok";
+  public static final String OK = ComponentHealth.OK;
 
   /** Longer than requests wait for a leader, so that their error message arrives in time. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.leader.DutyStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,19 +16,26 @@ import java.util.function.Supplier;
 public final class HealthRoutes {
   private final Health health;
   private final Metrics metrics;
+  private final Supplier<List<DutyStatus>> duties;
   private final Supplier<List<String>> warnings;
 
   /** Serves the health and the metrics of a daemon that has no warnings. */
   public HealthRoutes(Health health, Metrics metrics) {
-    this(health, metrics, List::of);
+    this(health, metrics, List::of, List::of);
   }
 
   /**
    * Serves the health and the metrics of this daemon.
    *
    * @param warnings what an operator should know, although the node works; they leave the status ok
+   * @param duties of the leader; none on other nodes
    */
-  public HealthRoutes(Health health, Metrics metrics, Supplier<List<String>> warnings) {
+  public HealthRoutes(
+      Health health,
+      Metrics metrics,
+      Supplier<List<String>> warnings,
+      Supplier<List<DutyStatus>> duties) {
+    this.duties = duties;
     this.warnings = warnings;
     this.health = health;
     this.metrics = metrics;
@@ -60,6 +68,7 @@ public final class HealthRoutes {
               ObjectNode each = json.putObject("parts");
               parts.forEach(each::put);
               warnings.get().forEach(warning -> json.withArrayProperty("warnings").add(warning));
+              duties.get().forEach(duty -> json.withArrayProperty("duties").addPOJO(duty));
               return ApiResponse.json(wrong.isEmpty() ? 200 : 503, json);
             });
   }

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
     name = "health",
     description = {
       "Check the components that this node needs, and show how to fix unhealthy ones.",
+      "On the leader, it also lists the duties of the leader.",
       "The exit code is 1 if a component is unhealthy."
     })
 public final class HealthCommand implements Callable<Integer> {
@@ -37,10 +38,21 @@ public final class HealthCommand implements Callable<Integer> {
             .path("parts")
             .properties()
             .forEach(part -> out.printf("%-12s %s%n", part.getKey(), part.getValue().asText()));
+        health.path("duties").forEach(duty -> out.printf("%-12s %s%n", "duty", line(duty)));
         health.path("warnings").forEach(each -> out.printf("%-12s %s%n", "warning", each.asText()));
       }
       out.flush();
       return health.path("status").asText().equals(OK) ? 0 : 1;
     }
+  }
+
+  private static String line(JsonNode duty) {
+    long failures = duty.path("failures").asLong();
+    return "%-14s %s%s%s"
+        .formatted(
+            duty.path("name").asText(),
+            duty.path("state").asText(),
+            failures == 0 ? "" : ", restarts: " + failures,
+            duty.has("detail") ? " (" + duty.path("detail").asText() + ")" : "");
   }
 }

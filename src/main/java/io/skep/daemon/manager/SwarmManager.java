@@ -34,6 +34,7 @@ import io.skep.daemon.peers.NodeContext;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.Settings;
+import io.skep.diagnosis.health.ExaminedManager;
 import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.dispatcher.LogBroker;
 import io.skep.dispatcher.NodeClocks;
@@ -350,6 +351,19 @@ public final class SwarmManager implements AutoCloseable {
                     commandResult);
               }
             });
+  }
+
+  /** The state of this manager, for the health checks. */
+  public ExaminedManager examined() {
+    return new ExaminedManager(
+        system.view().current(),
+        system.journal(),
+        system.stuck(),
+        tree.trouble(),
+        replay().difference(),
+        system.elections(),
+        active.limits(),
+        system.duties());
   }
 
   /** The results of the comparison of this manager's view with its log. */

@@ -26,6 +26,8 @@ import io.skep.daemon.peers.NodeGossip;
 import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
+import io.skep.diagnosis.health.ExaminedManager;
+import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.leader.Duties;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -59,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * This node as a member of a swarm: its state, its keys, its agent and, on managers, the manager
  * part.
  */
-public final class SwarmNode implements AutoCloseable {
+public final class SwarmNode implements ExaminedNode, AutoCloseable {
 
   /** The time limit for becoming the leader of a new swarm and storing its first objects. */
   static final Duration FOUNDING = Duration.ofSeconds(60);
@@ -269,6 +271,7 @@ public final class SwarmNode implements AutoCloseable {
     return manager().filter(self -> state().member()).flatMap(self -> self.system().unread());
   }
 
+  @Override
   public SwarmState state() {
     return kept.now();
   }
@@ -332,6 +335,16 @@ public final class SwarmNode implements AutoCloseable {
     return closed;
   }
 
+  @Override
+  public Credentials credentials() {
+    return context.credentials();
+  }
+
+  @Override
+  public Optional<ExaminedManager> asManager() {
+    return manager().map(SwarmManager::examined);
+  }
+
   public NodeContext context() {
     return context;
   }
@@ -346,17 +359,17 @@ public final class SwarmNode implements AutoCloseable {
     return attachments;
   }
 
-  /** What this host lacks to connect its containers to others; empty if nothing. */
+  @Override
   public Optional<String> networkTrouble() {
     return networks.trouble();
   }
 
-  /** What on this host is in the way of the swarm's networks; may take some seconds. */
+  @Override
   public AgentAnswer examineHost() throws InterruptedException {
     return networks.answer(new AgentQuestion.ReadHost("", List.of()));
   }
 
-  /** The nodes that the gossip of this one reaches. */
+  @Override
   public Set<NodeId> gossipPeers() {
     return gossip.reachable();
   }
@@ -382,7 +395,7 @@ public final class SwarmNode implements AutoCloseable {
     return manager().filter(self -> self.system().knowsItsSwarm()).map(SwarmManager::active);
   }
 
-  /** The nodes with wrong clocks, as reported by the leader. */
+  @Override
   public List<Frame.Clock> clocks() {
     return links.clocks();
   }

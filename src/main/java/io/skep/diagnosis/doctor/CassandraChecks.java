@@ -1,8 +1,6 @@
-package io.skep.daemon;
+package io.skep.diagnosis.doctor;
 
-import io.skep.daemon.Doctor.Check;
-import io.skep.daemon.swarm.SwarmHost;
-import io.skep.daemon.swarm.SwarmNode;
+import io.skep.journal.SwarmJournal;
 import io.skep.journal.cassandra.CassandraJournal;
 import io.skep.journal.cassandra.ClusterRisk;
 import io.skep.journal.cassandra.ClusterWatch;
@@ -11,21 +9,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Shows the risks of the journal's Cassandra in {@code docker info} and {@code skep doctor}. */
-final class CassandraChecks {
+public final class CassandraChecks {
   private static final String NAME = "cassandra";
 
   private CassandraChecks() {}
 
   /** Adds the risks that were last seen to a node's other warnings; does not block. */
-  static List<String> warnings(SwarmHost host, List<String> others) {
+  public static List<String> warnings(Optional<SwarmJournal> journal, List<String> others) {
     Stream<String> risks =
-        watch(host).stream().flatMap(watch -> watch.known().stream()).map(ClusterRisk::words);
+        journal.flatMap(CassandraChecks::watch).stream()
+            .flatMap(watch -> watch.known().stream())
+            .map(ClusterRisk::words);
     return Stream.concat(others.stream(), risks).toList();
   }
 
-  /** Asks the cluster; there are no checks on a worker or with the built-in journal. */
-  static List<Check> of(SwarmHost host) {
-    return watch(host).map(watch -> of(watch.look())).orElse(List.of());
+  /** Asks the cluster; there are no checks with the built-in journal. */
+  static List<Check> of(SwarmJournal journal) {
+    return watch(journal).map(watch -> of(watch.look())).orElse(List.of());
   }
 
   private static List<Check> of(Optional<List<ClusterRisk>> risks) {
@@ -37,11 +37,9 @@ final class CassandraChecks {
         : risks.get().stream().map(risk -> Check.warning(NAME, risk.words())).toList();
   }
 
-  private static Optional<ClusterWatch> watch(SwarmHost host) {
-    return host.membership()
-        .flatMap(SwarmNode::manager)
-        .map(manager -> manager.system().journal())
+  private static Optional<ClusterWatch> watch(SwarmJournal journal) {
+    return Optional.of(journal)
         .filter(CassandraJournal.class::isInstance)
-        .map(journal -> ((CassandraJournal) journal).cluster());
+        .map(own -> ((CassandraJournal) own).cluster());
   }
 }

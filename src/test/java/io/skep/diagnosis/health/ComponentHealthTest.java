@@ -1,4 +1,4 @@
-package io.skep.daemon;
+package io.skep.diagnosis.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

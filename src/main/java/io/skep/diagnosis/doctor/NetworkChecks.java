@@ -1,8 +1,6 @@
-package io.skep.daemon;
+package io.skep.diagnosis.doctor;
 
-import io.skep.api.http.ApiException;
-import io.skep.daemon.Doctor.Check;
-import io.skep.daemon.swarm.SwarmNode;
+import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.diagnosis.network.HostFindings;
 import io.skep.diagnosis.network.NetworkFault;
 import io.skep.diagnosis.network.NetworkReport;
@@ -28,17 +26,11 @@ final class NetworkChecks {
   }
 
   /** A worker's own host. On managers, the check of the network asks all nodes. */
-  static List<Check> ofWorker(SwarmNode node) {
-    if (node.manager().isPresent() || node.networkTrouble().isPresent()) {
+  static List<Check> ofWorker(ExaminedNode node) throws InterruptedException {
+    if (node.asManager().isPresent() || node.networkTrouble().isPresent()) {
       return List.of();
     }
-    NetworkReport report;
-    try {
-      report = HostFindings.of("this node", node.state().nodeId(), node.examineHost());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ApiException(503, "this daemon is stopping");
-    }
+    NetworkReport report = HostFindings.of("this node", node.state().nodeId(), node.examineHost());
     List<Check> checks = new ArrayList<>();
     report.faults().forEach(each -> checks.add(Check.error("network", words(each))));
     report.unchecked().forEach(each -> checks.add(Check.warning("network", words(each))));

@@ -1,14 +1,11 @@
-package io.skep.daemon;
+package io.skep.diagnosis.health;
 
-import io.skep.api.health.Health;
 import io.skep.audit.history.DisplayNames;
 import io.skep.ca.Credentials;
 import io.skep.ca.Pem;
 import io.skep.ca.control.RenewalPlan;
-import io.skep.daemon.manager.SwarmManager;
-import io.skep.daemon.swarm.SwarmNode;
-import io.skep.diagnosis.health.Troubles;
 import io.skep.entity.node.Node;
+import io.skep.leader.DutyStatus;
 import io.skep.leader.WrongClocks;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.state.SwarmView;
@@ -21,8 +18,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The health of components that only the daemon can check. Each is ok or has an error message. */
+/** The health of components that run inside the daemon. Each is ok or has an error message. */
 public final class ComponentHealth {
+  /** The status of a healthy component. */
+  public static final String OK = "ok";
+
   /**
    * How early to warn about the root's expiry. An operator must rotate the root, and all nodes must
    * be online to learn about the new one.
@@ -35,26 +35,27 @@ public final class ComponentHealth {
   private ComponentHealth() {}
 
   /** The health of each component by name; empty if this node is not in a swarm. */
-  public static Map<String, String> of(Optional<SwarmNode> in, Instant now) {
+  public static Map<String, String> of(Optional<? extends ExaminedNode> in, Instant now) {
     Map<String, String> parts = new TreeMap<>();
     in.ifPresent(
         swarmNode -> {
-          parts.put("certificate", certificate(swarmNode.context().credentials(), now));
+          parts.put("certificate", certificate(swarmNode.credentials(), now));
           parts.put("clock", clock(swarmNode));
           swarmNode
-              .manager()
+              .asManager()
               .ifPresent(
                   manager -> {
                     parts.put("journal", journal(manager));
                     parts.put("proof", proof(manager));
-                    parts.put("managers", managers(manager.system().view().current(), now));
-                    parts.put("replay", manager.replay().difference().orElse(Health.OK));
+                    parts.put("managers", managers(manager.view(), now));
+                    parts.put("replay", manager.replayed().orElse(OK));
                     manager
-                        .system()
                         .elections()
                         .trouble(now)
                         .ifPresent(words -> parts.put("elections", words));
-                    Troubles.ofLimits(manager.active().limits(), manager.system().view().current())
+                    DutyStatus.trouble(manager.duties())
+                        .ifPresent(words -> parts.put("duties", words));
+                    Troubles.ofLimits(manager.limits(), manager.view())
                         .ifPresent(words -> parts.put("limits", words));
                   });
         });
@@ -62,40 +63,33 @@ public final class ComponentHealth {
   }
 
   /** Managers report the clocks of all nodes, workers only their own. */
-  private static String clock(SwarmNode swarmNode) {
+  private static String clock(ExaminedNode swarmNode) {
     String wrong =
         swarmNode.clocks().stream()
             .filter(
                 each ->
-                    swarmNode.manager().isPresent()
+                    swarmNode.asManager().isPresent()
                         || each.node().equals(swarmNode.state().nodeId()))
             .map(WrongClocks::words)
             .collect(Collectors.joining(" "));
-    return wrong.isEmpty() ? Health.OK : wrong;
+    return wrong.isEmpty() ? OK : wrong;
   }
 
-  private static String journal(SwarmManager manager) {
+  private static String journal(ExaminedManager manager) {
     return manager
-        .system()
         .journal()
         .unavailable()
         .map(why -> "This manager cannot write the swarm's events: " + why.getMessage())
-        .or(
-            () ->
-                manager
-                    .system()
-                    .stuck()
-                    .map(why -> "This manager has stopped reading its log: " + why))
-        .or(() -> Troubles.ofWrites(manager.system().journal().longestWait()))
-        .orElse(Health.OK);
+        .or(() -> manager.stuck().map(why -> "This manager has stopped reading its log: " + why))
+        .or(() -> Troubles.ofWrites(manager.journal().longestWait()))
+        .orElse(OK);
   }
 
-  private static String proof(SwarmManager manager) {
+  private static String proof(ExaminedManager manager) {
     return manager
-        .tree()
-        .trouble()
+        .unsigned()
         .map(why -> "This manager does not sign its log any more: " + why + "; see docs/proof.md")
-        .orElse(Health.OK);
+        .orElse(OK);
   }
 
   /** Finds nodes that were demoted a while ago, but are still members of the Raft group. */
@@ -107,7 +101,7 @@ public final class ComponentHealth {
             .map(each -> names.node(each.getKey()))
             .collect(Collectors.joining(", "));
     return left.isEmpty()
-        ? Health.OK
+        ? OK
         : "Demoted, but still voting among the managers: node "
             + left
             + ". The others remove it once a majority of the managers runs: see \"docker node"
@@ -158,6 +152,6 @@ public final class ComponentHealth {
           + rootEnds
           + ": run \"docker swarm ca --rotate\" on a manager before that.";
     }
-    return Health.OK;
+    return OK;
   }
 }

@@ -1,0 +1,68 @@
+package io.skep.api.health;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApiVersion;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.diagnosis.doctor.Check;
+import io.skep.diagnosis.doctor.Doctor;
+import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.model.Release;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * {@code GET /skep/v1/doctor}.
+ *
+ * @param settings those that differ from the defaults
+ */
+public record DoctorRoute(
+    Doctor doctor,
+    Health health,
+    SwarmLifecycle lifecycle,
+    Supplier<Optional<? extends ExaminedNode>> node,
+    EngineProxy engine,
+    Supplier<Map<String, String>> settings) {
+
+  private record Report(
+      String version, boolean manager, Map<String, String> settings, List<Check> checks) {}
+
+  /** Adds the route to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.get(
+        "/skep/v1/doctor",
+        request -> health.parts().thenApplyAsync(this::report, doctor.threads()));
+  }
+
+  private ApiResponse report(Map<String, String> parts) {
+    try {
+      String membership = lifecycle.state().toString().toLowerCase(Locale.ROOT);
+      List<Check> checks = doctor.examine(parts, membership, this::describe, node.get());
+      return ApiResponse.json(
+          200,
+          new Report(
+              Release.CURRENT.version(), lifecycle.manager().isPresent(), settings.get(), checks));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(503, "this daemon is stopping");
+    }
+  }
+
+  private Doctor.EngineState describe() throws IOException {
+    JsonNode info =
+        Json.tree(engine.get(ApiVersion.MAXIMUM, "/info").toCompletableFuture().join().body());
+    return new Doctor.EngineState(
+        info.path("ServerVersion").asText(),
+        !info.at("/Swarm/LocalNodeState").asText("inactive").equals("inactive"),
+        Path.of(info.path("DockerRootDir").asText()));
+  }
+}

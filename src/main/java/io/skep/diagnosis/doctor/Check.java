@@ -1,0 +1,21 @@
+package io.skep.diagnosis.doctor;
+
+/**
+ * The result of a check.
+ *
+ * @param status ok, warning or error
+ * @param detail what was found and what to do
+ */
+public record Check(String check, String status, String detail) {
+  static Check ok(String name, String detail) {
+    return new Check(name, "ok", detail);
+  }
+
+  static Check warning(String name, String detail) {
+    return new Check(name, "warning", detail);
+  }
+
+  static Check error(String name, String detail) {
+    return new Check(name, "error", detail);
+  }
+}

@@ -1,0 +1,123 @@
+package io.skep.diagnosis.doctor;
+
+import io.skep.diagnosis.health.ComponentHealth;
+import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.leader.DutyStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/**
+ * Adds to the parts of the health check what does not stop this node yet, but needs an operator.
+ *
+ * @param warnings about the settings
+ * @param engineAddress as {@code docker -H} takes it
+ * @param threads must allow blocking
+ */
+public record Doctor(List<String> warnings, Path dataDir, String engineAddress, Executor threads) {
+
+  /** Asks the engine about itself; blocks. */
+  public interface EngineSource {
+    EngineState describe() throws IOException;
+  }
+
+  /**
+   * What the engine says of itself.
+   *
+   * @param inSwarm whether it is a node of a Docker swarm
+   * @param root its data directory
+   */
+  public record EngineState(String version, boolean inSwarm, Path root) {}
+
+  /**
+   * Runs all checks; blocks.
+   *
+   * @param parts the status of each part of the health check
+   * @param membership the state that {@code docker info} shows
+   */
+  public List<Check> examine(
+      Map<String, String> parts,
+      String membership,
+      EngineSource engine,
+      Optional<? extends ExaminedNode> node)
+      throws InterruptedException {
+    List<Check> checks = new ArrayList<>();
+    parts.forEach(
+        (name, words) ->
+            checks.add(
+                words.equals(ComponentHealth.OK)
+                    ? well(name, membership, engine, node)
+                    : Check.error(name, words)));
+    warnings.forEach(words -> checks.add(Check.warning("settings", words)));
+    checks.add(HostChecks.kernel(node));
+    checks.add(HostChecks.disk("disk", dataDir));
+    if (node.isPresent()) {
+      checks.addAll(inSwarm(node.get()));
+    }
+    return checks;
+  }
+
+  private List<Check> inSwarm(ExaminedNode node) throws InterruptedException {
+    List<Check> checks = new ArrayList<>();
+    checks.add(HostChecks.ports(node, threads));
+    checks.addAll(NetworkChecks.ofWorker(node));
+    node.asManager()
+        .ifPresent(
+            manager -> {
+              if (manager.view().cluster() != null) {
+                checks.addAll(SwarmChecks.of(manager.view(), node.gossipPeers()));
+                checks.addAll(NetworkChecks.ofSubnets(manager.view()));
+              }
+              checks.addAll(CassandraChecks.of(manager.journal()));
+              manager.duties().stream()
+                  .filter(DutyStatus::isWaiting)
+                  .forEach(
+                      duty ->
+                          checks.add(Check.warning("duties", duty.name() + ": " + duty.detail())));
+            });
+    return checks;
+  }
+
+  private Check well(
+      String part, String membership, EngineSource engine, Optional<? extends ExaminedNode> node) {
+    return switch (part) {
+      case "engine" -> engine(engine);
+      case "swarm" -> Check.ok(part, membership);
+      case "certificate" ->
+          Check.ok(part, node.map(own -> "until " + own.credentials().notAfter()).orElse(""));
+      default -> Check.ok(part, "");
+    };
+  }
+
+  private Check engine(EngineSource source) {
+    try {
+      EngineState engine = source.describe();
+      if (engine.inSwarm()) {
+        return Check.warning(
+            "engine",
+            "The engine is itself in a Docker swarm, which uses the same ports. See \"skep import-swarm\","
+                + " then run \"docker -H "
+                + engineAddress
+                + " swarm leave\".");
+      }
+      Check space =
+          Files.exists(engine.root())
+              ? HostChecks.disk("engine", engine.root())
+              : Check.ok("engine", "");
+      return new Check(
+          "engine", space.status(), "Docker " + engine.version() + ". " + space.detail());
+    } catch (IOException | CompletionException e) {
+      return Check.error(
+          "engine",
+          "The engine does not describe itself ("
+              + e.getMessage()
+              + "): run \"systemctl restart docker\".");
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.skep.diagnosis.doctor;
+
+import io.skep.agent.network.Requirements;
+import io.skep.diagnosis.health.ExaminedNode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The checks of this node's host: its kernel, its disks, and the ports that it must reach. */
+final class HostChecks {
+  private static final long LEAST_FREE_BYTES = 1L << 30;
+  private static final int CONNECT_MILLIS = 2_000;
+
+  private HostChecks() {}
+
+  static Check kernel(Optional<? extends ExaminedNode> node) throws InterruptedException {
+    return (node.isPresent() ? node.get().networkTrouble() : Requirements.missing())
+        .map(
+            why ->
+                Check.error(
+                    "kernel",
+                    "No overlay networks: "
+                        + why
+                        + ". The daemon needs root, and \"apt install iproute2 iptables nftables\"."))
+        .orElse(Check.ok("kernel", "Linux " + System.getProperty("os.version")));
+  }
+
+  static Check disk(String name, Path folder) {
+    long free = folder.toFile().getUsableSpace();
+    String words = "%d MiB are free in %s".formatted(free >> 20, folder);
+    return free >= LEAST_FREE_BYTES
+        ? Check.ok(name, words)
+        : Check.warning(
+            name,
+            "Only "
+                + words
+                + ": make room, see \"docker system df\" and the setting skep.retention.");
+  }
+
+  /** Connects to the ports of the managers that this node needs. */
+  static Check ports(ExaminedNode node, Executor threads) {
+    Set<String> addresses = new TreeSet<>(node.state().managers());
+    node.asManager()
+        .ifPresent(
+            manager -> {
+              addresses.clear(); // the stored ones may be of former managers
+              manager.view().nodes().values().stream()
+                  .map(each -> each.value().managerStatus())
+                  .filter(Objects::nonNull)
+                  .forEach(each -> addresses.add(each.address()));
+              manager.journal().managers().members().forEach(each -> addresses.add(each.address()));
+            });
+    List<String> closed =
+        addresses.stream()
+            .map(each -> CompletableFuture.supplyAsync(() -> refusal(each), threads))
+            .toList()
+            .stream()
+            .flatMap(each -> each.join().stream())
+            .toList();
+    return closed.isEmpty()
+        ? Check.ok("ports", String.join(", ", addresses))
+        : Check.error(
+            "ports",
+            "This node does not reach "
+                + String.join(", ", closed)
+                + ": run \"systemctl start skep\" there, or open these TCP ports in the firewall.");
+  }
+
+  private static Optional<String> refusal(String address) {
+    URI uri = URI.create("tcp://" + address);
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_MILLIS);
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(address + " (" + e.getMessage() + ")");
+    }
+  }
+}

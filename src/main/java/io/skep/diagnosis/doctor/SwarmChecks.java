@@ -1,0 +1,86 @@
+package io.skep.diagnosis.doctor;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.node.ManagerStatus;
+import io.skep.entity.node.NodeState;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.Reachability;
+import io.skep.state.SwarmView;
+import io.skep.state.UpgradeStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The checks of the whole swarm, from a manager's view. */
+final class SwarmChecks {
+  private SwarmChecks() {}
+
+  /** Checks the managers, the versions, and the gossip with the nodes that this one reaches. */
+  static List<Check> of(SwarmView view, Set<NodeId> reached) {
+    return List.of(quorum(view), gossip(view, reached), versions(UpgradeStatus.of(view)));
+  }
+
+  private static Check quorum(SwarmView view) {
+    List<ManagerStatus> all =
+        view.nodes().values().stream()
+            .map(node -> node.value().managerStatus())
+            .filter(Objects::nonNull)
+            .toList();
+    return quorum(
+        all.size(),
+        all.stream().filter(each -> Reachability.REACHABLE.is(each.reachability())).count());
+  }
+
+  static Check quorum(long all, long reachable) {
+    String words =
+        "%d of %d managers are reachable, %d more may fail"
+            .formatted(reachable, all, Math.max(0, reachable - all / 2 - 1));
+    if (reachable < all) {
+      return Check.error(
+          "quorum",
+          words
+              + ": see \"docker node ls\", then start the others or run \"docker node demote NODE\".");
+    }
+    return all % 2 == 1
+        ? Check.ok("quorum", words)
+        : Check.warning("quorum", words + ", as with one fewer: run \"docker node promote NODE\".");
+  }
+
+  private static Check gossip(SwarmView view, Set<NodeId> reached) {
+    DisplayNames names = new DisplayNames(view);
+    List<String> apart =
+        view.nodes().entrySet().stream()
+            .filter(each -> NodeState.READY.is(each.getValue().value().status().state()))
+            .map(Map.Entry::getKey)
+            .filter(id -> !reached.contains(id))
+            .map(names::node)
+            .toList();
+    return apart.isEmpty() || view.nodes().size() == 1
+        ? Check.ok("gossip", "")
+        : Check.warning(
+            "gossip",
+            "No gossip with "
+                + String.join(", ", apart)
+                + ", so their failures are noticed late: open 7946/tcp between all nodes.");
+  }
+
+  static Check versions(UpgradeStatus upgrade) {
+    String versions =
+        upgrade.nodes().stream()
+            .map(UpgradeStatus.NodeRelease::version)
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining(", "));
+    if (versions.contains(",") || !upgrade.behind().isEmpty()) {
+      return Check.warning(
+          "versions", "Nodes run Skep " + versions + ": \"skep upgrade\" shows which to upgrade.");
+    }
+    return upgrade.format() < upgrade.newest()
+        ? Check.warning(
+            "versions",
+            "All nodes are upgraded: run \"skep upgrade finish\" once you will not go back.")
+        : Check.ok("versions", "Skep " + versions);
+  }
+}

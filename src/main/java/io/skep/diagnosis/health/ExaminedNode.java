@@ -1,0 +1,32 @@
+package io.skep.diagnosis.health;
+
+import io.skep.ca.Credentials;
+import io.skep.model.NodeId;
+import io.skep.node.SwarmState;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.Frame;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A node of a swarm, as the checks of {@code skep health} and {@code skep doctor} see it. */
+public interface ExaminedNode {
+  SwarmState state();
+
+  Credentials credentials();
+
+  /** The nodes with wrong clocks, as reported by the leader. */
+  List<Frame.Clock> clocks();
+
+  /** The nodes that the gossip of this one reaches. */
+  Set<NodeId> gossipPeers();
+
+  /** What this host lacks to connect its containers to others; empty if nothing. */
+  Optional<String> networkTrouble();
+
+  /** What on this host is in the way of the swarm's networks; may take some seconds. */
+  AgentAnswer examineHost() throws InterruptedException;
+
+  /** The present state of its manager; empty on a worker. */
+  Optional<ExaminedManager> asManager();
+}
