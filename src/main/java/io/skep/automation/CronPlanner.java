@@ -1,10 +1,12 @@
 package io.skep.automation;
 
+import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limits;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Starts the runs of scheduled jobs. The service records up to which time its runs have begun, so a
@@ -80,16 +83,22 @@ public final class CronPlanner implements Planner<ServiceId> {
 
   @Override
   public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
-    Optional<ServiceId> id =
+    Stream<ServiceId> services =
         switch (event.recorded().event()) {
-          case ServiceEvent _ -> Optional.of(new ServiceId(event.id()));
-          case TaskEvent _ ->
-              before.task(new TaskId(event.id())).map(task -> task.value().serviceId());
-          default -> Optional.empty();
+          case ServiceEvent _ -> Stream.of(new ServiceId(event.id()));
+          case TaskEvent _ -> serviceOf(before, new TaskId(event.id()));
+          case NodeEvent _ ->
+              before.tasksOn(new NodeId(event.id())).stream()
+                  .flatMap(task -> serviceOf(before, task));
+          default -> Stream.empty();
         };
-    return id.filter(it -> isScheduled(before, it) || isScheduled(after, it))
-        .map(Set::of)
-        .orElse(Set.of());
+    return services
+        .filter(id -> isScheduled(before, id) || isScheduled(after, id))
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<ServiceId> serviceOf(SwarmView view, TaskId id) {
+    return view.task(id).map(task -> task.value().serviceId()).stream();
   }
 
   @Override

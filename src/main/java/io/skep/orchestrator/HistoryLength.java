@@ -24,7 +24,16 @@ final class HistoryLength {
 
   /** Returns what the swarm or the restart policy asks for, as far as the limits allow it. */
   static long of(Limits limits, SwarmView view, Service service) {
-    long length = asked(view.cluster(), service);
+    return allowed(limits, view, service, asked(view.cluster(), service));
+  }
+
+  /** Returns how many runs a scheduled job keeps, whatever its restart policy is. */
+  static long ofRuns(Limits limits, SwarmView view, Service service) {
+    return allowed(limits, view, service, asked(view.cluster()));
+  }
+
+  private static long allowed(Limits limits, SwarmView view, Service service, long wanted) {
+    long length = wanted;
     if (length > USUAL) {
       // Each task may be of another revision, and then holds a spec of its own.
       long specs = limits.most(Limit.SWARM_MEMORY) / Size.of(service.spec()).memory();
@@ -54,9 +63,16 @@ final class HistoryLength {
     TaskSpec template = service.spec().taskTemplate();
     RestartPolicy policy = template == null ? null : template.restartPolicy();
     Long attempts = policy == null ? null : policy.maxAttempts();
+    return attempts != null && attempts > 0 ? unlimitedIfNegative(attempts + 1) : asked(cluster);
+  }
+
+  private static long asked(@Nullable Versioned<Cluster> cluster) {
     OrchestrationConfig config = cluster == null ? null : cluster.value().spec().orchestration();
     Long limit = config == null ? null : config.taskHistoryRetentionLimit();
-    long asked = attempts != null && attempts > 0 ? attempts + 1 : limit == null ? USUAL : limit;
+    return limit == null ? USUAL : unlimitedIfNegative(limit);
+  }
+
+  private static long unlimitedIfNegative(long asked) {
     return asked < 0 ? Long.MAX_VALUE : asked;
   }
 }

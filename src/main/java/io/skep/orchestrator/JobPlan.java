@@ -4,6 +4,7 @@ import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.limit.Limit;
 import io.skep.model.spec.ReplicatedJob;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.TaskState;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans a job, whose tasks run to completion. Each update starts a new iteration, and removes the
  * tasks of older ones. If a task has failed and may not restart, its slot stays empty.
+ *
+ * <p>The older iterations of a scheduled job are its earlier runs. Their tasks are only stopped and
+ * left to the reaper, and a new run waits for them.
  */
 final class JobPlan {
   private static final Set<TaskState> ENDED_BY_ITSELF =
@@ -24,14 +28,17 @@ final class JobPlan {
 
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
+  private boolean waits;
 
   JobPlan(ServiceContext service) {
     this.service = service;
     this.restartSupervisor = new RestartSupervisor(service);
   }
 
-  void draft(ReplicatedJob job) {
+  /** Plans; returns whether this iteration may begin. */
+  boolean draft(ReplicatedJob job) {
     draft(job, SlotTasks.byNumber(service.view(), service.id()), 0);
+    return !waits;
   }
 
   /** Plans without the first slots, which are done. */
@@ -52,7 +59,7 @@ final class JobPlan {
     long missing =
         service.addable(
             Math.min(concurrent - running, Math.min(total, most) - done - taken.size()));
-    for (long number = done; missing > 0; number++) {
+    for (long number = done; missing > 0 && !waits; number++) {
       if (taken.add(number)) {
         service.createFirst(number, null, service.desiredIndex());
         missing--;
@@ -79,6 +86,9 @@ final class JobPlan {
       } else {
         restartSupervisor.tend(slot, false);
       }
+    }
+    if (waits) {
+      return;
     }
     Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(service.view().nodes());
     nodes.forEach(
@@ -116,7 +126,7 @@ final class JobPlan {
         && restartSupervisor.mayRestart(slot, newest);
   }
 
-  /** Returns the slots with only the tasks of this iteration; plans the removal of the others. */
+  /** Returns the slots with only the tasks of this iteration; retires the others. */
   private List<SlotTasks> ofThisIteration(List<SlotTasks> slots) {
     List<SlotTasks> present = new ArrayList<>();
     long iteration = service.service().revision();
@@ -126,7 +136,7 @@ final class JobPlan {
         if (task.task().revision() == iteration && task.task().desired() != TaskState.REMOVE) {
           tasks.add(task);
         } else {
-          service.draft().desire(task, TaskState.REMOVE, service.desiredIndex());
+          retire(task);
         }
       }
       if (!tasks.isEmpty()) {
@@ -134,5 +144,15 @@ final class JobPlan {
       }
     }
     return present;
+  }
+
+  private void retire(SlotTask task) {
+    boolean scheduled = Schedule.isAsked(service.service().spec());
+    service
+        .draft()
+        .desire(task, scheduled ? TaskState.SHUTDOWN : TaskState.REMOVE, service.desiredIndex());
+    if (scheduled || task.task().serviceLabels().containsKey(Schedule.LABEL)) {
+      waits |= !service.hasStopped(task);
+    }
   }
 }

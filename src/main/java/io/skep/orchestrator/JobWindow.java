@@ -19,7 +19,7 @@ final class JobWindow implements Window {
   private final NavigableMap<Long, Set<TaskId>> open = new TreeMap<>();
   private long done;
 
-  /** Creates the window after a plan that has removed the tasks of other iterations. */
+  /** Creates the window after a plan that has retired the tasks of other iterations. */
   JobWindow(ServiceContext service, ReplicatedJob job) {
     this.job = job;
     this.iteration = service.service().revision();

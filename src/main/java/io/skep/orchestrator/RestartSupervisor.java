@@ -162,13 +162,9 @@ final class RestartSupervisor {
         .filter(
             other ->
                 task.isMadeByUpdate() ? !startFirst : other.id().equals(task.task().replaces()))
-        .filter(other -> other.isWanted() || !hasStopped(other))
+        .filter(other -> other.isWanted() || !service.hasStopped(other))
         .findFirst()
         .orElse(null);
-  }
-
-  private boolean hasStopped(SlotTask task) {
-    return task.hasEnded() || task.willNeverRun() || service.isLost(task.task().nodeId());
   }
 
   /**

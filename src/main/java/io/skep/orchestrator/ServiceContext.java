@@ -99,6 +99,11 @@ record ServiceContext(
     return there == null || there.isDown();
   }
 
+  /** Whether there is no need, or no way, to wait for the end of the task. */
+  boolean hasStopped(SlotTask task) {
+    return task.hasEnded() || task.willNeverRun() || isLost(task.task().nodeId());
+  }
+
   /** Whether tasks must not stay on the node. */
   boolean isInvalid(@Nullable NodeId node) {
     Node there = node(node);

@@ -80,8 +80,8 @@ public final class ServicePlanner implements Planner<ServiceId> {
     }
     ReplicatedJob job = mode.replicatedJob();
     if (job != null) {
-      new JobPlan(service).draft(job);
-      return () -> new JobWindow(service, job);
+      boolean begun = new JobPlan(service).draft(job);
+      return () -> begun ? new JobWindow(service, job) : null;
     }
     new JobPlan(service).draftGlobal();
     return () -> null;

@@ -7,7 +7,9 @@ import io.skep.entity.task.TaskCommand.RemoveTask;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
@@ -15,15 +17,21 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Removes tasks that are no longer needed: those with desired state REMOVE once they have ended,
  * and the oldest ended ones of a slot beyond the history limit. It keeps the newest task of each
  * slot and, during an update, all tasks that the update has created, as its progress is derived
- * from them.
+ * from them. A scheduled job keeps as many runs as the history limit says, each with its own
+ * history.
  */
 public final class TaskReaper implements Planner<ServiceId> {
   private final Limits limits;
@@ -50,6 +58,9 @@ public final class TaskReaper implements Planner<ServiceId> {
     List<SlotTasks> slots =
         HistoryLength.isGlobal(service) ? SlotTasks.byNode(view, id) : SlotTasks.byNumber(view, id);
     long limit = service == null ? 0 : HistoryLength.of(limits, view, service);
+    if (service != null && Schedule.isAsked(service.spec())) {
+      slots = ofKeptRuns(view, id, slots, draft);
+    }
     for (SlotTasks slot : slots) {
       forgetRemoved(slot, draft);
       if (service != null) {
@@ -57,6 +68,49 @@ public final class TaskReaper implements Planner<ServiceId> {
       }
     }
     return draft.done();
+  }
+
+  /** Returns the slots of each of the last runs apart, and forgets what is older. */
+  private List<SlotTasks> ofKeptRuns(
+      SwarmView view, ServiceId id, List<SlotTasks> slots, Plan.Draft draft) {
+    Versioned<Service> job = view.service(id).orElseThrow();
+    long present = job.value().revision();
+    long oldest =
+        LongStream.concat(
+                LongStream.of(present),
+                slots.stream()
+                    .flatMap(slot -> slot.tasks().stream())
+                    .mapToLong(task -> task.task().revision()))
+            .distinct()
+            .boxed()
+            .sorted(Comparator.reverseOrder())
+            .limit(HistoryLength.ofRuns(limits, view, job.value()))
+            .reduce(present, Math::min);
+    boolean crowded = view.tasks().size() > limits.most(Limit.ENDED_TASKS);
+    List<SlotTasks> kept = new ArrayList<>();
+    for (SlotTasks slot : slots) {
+      Map<Long, List<SlotTask>> runs = new TreeMap<>();
+      slot.tasks()
+          .forEach(
+              task ->
+                  runs.computeIfAbsent(task.task().revision(), run -> new ArrayList<>()).add(task));
+      runs.forEach(
+          (run, tasks) -> {
+            int stay = run < oldest ? 0 : run < present && crowded ? 1 : tasks.size();
+            tasks.subList(0, tasks.size() - stay).stream()
+                .filter(TaskReaper::isOver)
+                .forEach(task -> draft.tell(task.id(), new RemoveTask(), job.desiredIndex()));
+            if (stay > 0) {
+              kept.add(
+                  new SlotTasks(slot.slot(), tasks.subList(tasks.size() - stay, tasks.size())));
+            }
+          });
+    }
+    return kept;
+  }
+
+  private static boolean isOver(SlotTask task) {
+    return (task.hasEnded() && !task.isWanted()) || task.willNeverRun();
   }
 
   private static void forgetRemoved(SlotTasks slot, Plan.Draft draft) {
@@ -77,8 +131,7 @@ public final class TaskReaper implements Planner<ServiceId> {
       if (surplus <= 0 || task.equals(kept.getLast())) {
         return;
       }
-      boolean over = task.hasEnded() && !task.isWanted();
-      if ((over || task.willNeverRun()) && !isProgress(task, service)) {
+      if (isOver(task) && !isProgress(task, service)) {
         draft.tell(task.id(), new RemoveTask(), kept.getLast().entry().createdIndex());
         surplus--;
       }

@@ -12,11 +12,14 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.DisplayNames;
+import io.skep.automation.CronPlanner;
+import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.Schedule;
 import io.skep.scheduler.PlacementReplay;
 import io.skep.scheduler.Scheduler;
 import io.skep.scheduler.Verdict;
@@ -86,6 +89,8 @@ public final class ExplainRoutes {
       json.put("error", task.status().err());
     }
     json.set("networks", new NetworkReasons(view).ofTask(task));
+    view.service(task.serviceId())
+        .ifPresent(entry -> schedule(json, entry.value(), request.receivedAt()));
     Optional<LoggedEvent> assigned = assigned(swarm, found.id());
     if (assigned.isEmpty()) {
       json.put("source", "present");
@@ -98,6 +103,19 @@ public final class ExplainRoutes {
     json.set("decision", decision(event));
     json.set("nodes", nodes(verdicts(swarm, event, request), task.nodeId()));
     return json;
+  }
+
+  private static void schedule(ObjectNode json, Service service, Instant now) {
+    Schedule.of(service.spec())
+        .ifPresent(
+            schedule -> {
+              Optional<Instant> next = CronPlanner.nextRun(service, now);
+              json.putObject("schedule")
+                  .put("cron", schedule.text())
+                  .put("timezone", schedule.zone().getId())
+                  .put("nextRun", next.map(Instant::toString).orElse(null))
+                  .put("overdue", next.filter(now::isAfter).isPresent());
+            });
   }
 
   private static List<Verdict> verdicts(

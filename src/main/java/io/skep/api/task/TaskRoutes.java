@@ -16,6 +16,7 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.JobRuns;
 import io.skep.orchestrator.SpecDrift;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -111,6 +112,7 @@ public final class TaskRoutes {
   private static boolean isUpToDate(SwarmView view, Task task) {
     return view.service(task.serviceId())
         .map(Versioned::value)
+        .filter(service -> !JobRuns.isSuperseded(service, task))
         .filter(service -> !SpecDrift.isOn(view, service, task))
         .isPresent();
   }

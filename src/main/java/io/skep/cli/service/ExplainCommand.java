@@ -60,6 +60,9 @@ public final class ExplainCommand implements Callable<Integer> {
         answer.path("name").asText(),
         answer.path("state").asText().toUpperCase(Locale.ROOT),
         answer.has("error") ? "  " + answer.path("error").asText() : "");
+    if (answer.has("schedule")) {
+      out.println(nextRun(answer.path("schedule")));
+    }
     out.println(
         answer.path("source").asText().equals("journal")
             ? "The nodes when it was placed, " + Moment.whole(answer.at("/decision/time").asText())
@@ -73,6 +76,17 @@ public final class ExplainCommand implements Callable<Integer> {
               ? network.path("reason").asText()
               : network.path("address").asText("no address"));
     }
+  }
+
+  private static String nextRun(JsonNode schedule) {
+    return "Next run: %s, by the schedule '%s' in %s%s"
+        .formatted(
+            schedule.hasNonNull("nextRun")
+                ? Moment.whole(schedule.path("nextRun").asText())
+                : "never",
+            schedule.path("cron").asText(),
+            schedule.path("timezone").asText(),
+            schedule.path("overdue").asBoolean() ? "; it waits for the present run" : "");
   }
 
   private static void printNodes(PrintWriter out, JsonNode answer) {
