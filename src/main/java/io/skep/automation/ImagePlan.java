@@ -1,7 +1,7 @@
 package io.skep.automation;
 
+import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
-import io.skep.entity.service.ServiceCommand;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
@@ -35,14 +35,14 @@ public final class ImagePlan {
       SwarmView view, ServiceId id, Service service, String digest) {
     return tag(service.spec())
         .filter(tag -> !service.spec().image().endsWith("@" + digest))
+        .filter(tag -> !service.automation().rolledBackDigests().contains(digest))
         .map(
             tag ->
-                new Step.Change<>(
+                Step.Change.to(
+                    view,
                     id,
-                    new ServiceCommand.UpdateService(
-                        service.spec().withImage(tag + "@" + digest),
-                        service.revision(),
-                        service.registryAuth()),
+                    Automatic.Kind.IMAGE,
+                    service.spec().withImage(tag + "@" + digest),
                     tag + " has a new digest in its registry"));
   }
 }

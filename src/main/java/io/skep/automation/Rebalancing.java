@@ -1,5 +1,6 @@
 package io.skep.automation;
 
+import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceEvent;
@@ -128,8 +129,8 @@ public record Rebalancing(
             ? Optional.of(
                 new Rebalancing(
                     spec,
-                    new ServiceCommand.UpdateService(
-                        spec, service.revision(), service.registryAuth()),
+                    Step.Change.to(view, id, Automatic.Kind.REBALANCE, spec, "rebalancing")
+                        .command(),
                     moves,
                     end))
             : Optional.empty();

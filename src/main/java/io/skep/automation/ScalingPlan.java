@@ -2,8 +2,8 @@ package io.skep.automation;
 
 import io.skep.command.admission.LimitRules;
 import io.skep.command.admission.Usage;
+import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
-import io.skep.entity.service.ServiceCommand;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -13,12 +13,14 @@ import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.Autoscaling.Metric;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -127,41 +129,40 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
   /** Goes as far as the limits of the swarm allow. */
   private static ScalingPlan towards(
       SwarmView view, Limits limits, ServiceId id, long wanted, String reason) {
-    Service service = view.service(id).orElseThrow().value();
-    long present = service.spec().replicas().orElse(0L);
-    long allowed = Math.min(wanted, present);
+    ServiceSpec spec = view.service(id).orElseThrow().value().spec();
+    long present = spec.replicas().orElse(0L);
+    LongFunction<Step.Change<LoadQuestion>> change =
+        replicas ->
+            Step.Change.to(
+                view,
+                id,
+                Automatic.Kind.SCALING,
+                spec.withMode(new ServiceMode(new Replicated(replicas), null, null, null)),
+                reason);
+    if (wanted <= present) {
+      return wanted == present ? NOTHING : new ScalingPlan(change.apply(wanted), null);
+    }
+    Usage usage = new Usage(limits, view);
+    long allowed = present;
     Exceeded held = null;
-    if (wanted > present) {
-      Usage usage = new Usage(limits, view);
-      for (long most = wanted; allowed < most; ) {
-        long tried = held == null ? most : (allowed + most + 1) / 2;
-        Optional<Exceeded> refusal =
-            LimitRules.claim(
-                    limits, view, EntityKind.SERVICE, id.value(), command(view, service, tried))
-                .flatMap(
-                    claim ->
-                        claim
-                            .refusal()
-                            .or(
-                                () ->
-                                    usage.reserve(EntityKind.SERVICE, id.value(), claim.demand())));
-        if (refusal.isPresent()) {
-          held = refusal.get();
-          most = tried - 1;
-        } else {
-          allowed = tried;
-        }
+    for (long most = wanted; allowed < most; ) {
+      long tried = held == null ? most : (allowed + most + 1) / 2;
+      Optional<Exceeded> refusal = refusal(view, limits, usage, change.apply(tried));
+      if (refusal.isPresent()) {
+        held = refusal.get();
+        most = tried - 1;
+      } else {
+        allowed = tried;
       }
     }
-    return new ScalingPlan(
-        allowed == present ? null : new Step.Change<>(id, command(view, service, allowed), reason),
-        held);
+    return new ScalingPlan(allowed == present ? null : change.apply(allowed), held);
   }
 
-  private static ServiceCommand command(SwarmView view, Service service, long replicas) {
-    return new ServiceCommand.UpdateService(
-        service.spec().withMode(new ServiceMode(new Replicated(replicas), null, null, null)),
-        service.revision(),
-        service.registryAuth());
+  private static Optional<Exceeded> refusal(
+      SwarmView view, Limits limits, Usage usage, Step.Change<?> change) {
+    String id = change.id().value();
+    LimitRules.Claim claim =
+        LimitRules.claim(limits, view, EntityKind.SERVICE, id, change.command()).orElseThrow();
+    return claim.refusal().or(() -> usage.reserve(EntityKind.SERVICE, id, claim.demand()));
   }
 }

@@ -8,8 +8,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,20 +68,16 @@ public final class Registries implements DigestSource {
   /** An insecure registry may speak either protocol. */
   private DigestAnswer atFirstThatWorks(
       EngineSettings known, ImageTag image, Credentials credentials) throws InterruptedException {
-    List<URI> bases = known.addresses(image.registry());
-    DigestAnswer answer =
-        new DigestAnswer.NeedsEngine(image.registry() + " is no host name that Skep can use");
-    for (URI base : bases) {
-      DigestAnswer next = head(known, base, image, credentials);
-      if (!(next instanceof DigestAnswer.NeedsEngine(String reason))) {
-        return next;
+    StringJoiner reasons =
+        new StringJoiner("; ").setEmptyValue(image.registry() + " is no valid host for a URL");
+    for (URI base : known.addresses(image.registry())) {
+      DigestAnswer answer = head(known, base, image, credentials);
+      if (!(answer instanceof DigestAnswer.NeedsEngine(String reason))) {
+        return answer;
       }
-      answer =
-          answer instanceof DigestAnswer.NeedsEngine(String first) && !base.equals(bases.getFirst())
-              ? new DigestAnswer.NeedsEngine(first + "; " + reason)
-              : next;
+      reasons.add(reason);
     }
-    return answer;
+    return new DigestAnswer.NeedsEngine(reasons.toString());
   }
 
   private DigestAnswer head(EngineSettings known, URI base, ImageTag image, Credentials credentials)
