@@ -79,7 +79,8 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
                   homes.inAllSlots(before, logged, slot -> slot).orElse(homes).bounded(after));
           case ServiceEvent.ServiceRolledBack back ->
               homes.inAllSlots(after, logged, slot -> slot.rolledBack(logged.index()));
-          case ServiceEvent.ServiceUpdated updated ->
+          case ServiceEvent.ServiceUpdated updated
+              when updated.minor() != ServiceEvent.ServiceUpdated.Minor.NOTE ->
               homes.inAllSlots(after, logged, SlotData::settled);
           case ServiceEvent.UpdateStatusChanged changed
               when changed.status().completedAt() != null ->

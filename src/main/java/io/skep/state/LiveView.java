@@ -78,7 +78,18 @@ public final class LiveView {
    * @param history returns some of the events after an index, in order; none if there are no more
    */
   public SwarmView at(long index, LongFunction<List<LoggedEvent>> history) {
-    SwarmView view = past.before(index);
+    return at(index, SwarmView.empty(), history);
+  }
+
+  /**
+   * The same, starting from a view that the caller has unless a later one is kept. Views from
+   * before the horizon are never kept, so each would be restored from the first event on.
+   *
+   * @param known a view up to the index
+   */
+  public SwarmView at(long index, SwarmView known, LongFunction<List<LoggedEvent>> history) {
+    SwarmView kept = past.before(index);
+    SwarmView view = kept.index() >= known.index() ? kept : known;
     while (view.index() < index) {
       List<LoggedEvent> next =
           history.apply(view.index()).stream().filter(event -> event.index() <= index).toList();

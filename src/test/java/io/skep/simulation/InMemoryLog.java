@@ -1,5 +1,6 @@
 package io.skep.simulation;
 
+import io.skep.audit.history.EntityEvents;
 import io.skep.journal.EventListener;
 import io.skep.journal.EventLog;
 import io.skep.journal.StoredEvent;
@@ -26,13 +27,15 @@ public record InMemoryLog(InMemoryCommands commands) implements EventLog {
 
   @Override
   public List<StoredEvent> readEntity(String persistenceId) {
-    return commands.log().stream()
-        .filter(event -> event.persistenceId().equals(persistenceId))
-        .map(InMemoryLog::stored)
-        .toList();
+    EntityEvents events =
+        EntityEvents.of(
+            commands.log().stream()
+                .filter(event -> event.persistenceId().equals(persistenceId))
+                .toList());
+    return events.between(1, events.last()).toList();
   }
 
-  /** The numbers within an entity are left out, as the readers do not use them. */
+  /** The numbers within an entity are left out, as readers of the whole log do not use them. */
   private static StoredEvent stored(LoggedEvent event) {
     return StoredEvent.of(
         event.index(),

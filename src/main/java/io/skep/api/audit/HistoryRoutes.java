@@ -11,13 +11,17 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.EventJson;
 import io.skep.audit.history.EventSummary;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.ObjectName;
 import io.skep.state.SwarmView;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,23 +77,38 @@ public final class HistoryRoutes {
   private ApiResponse history(LiveView live, SwarmHistory history, EntityKind kind, String asked) {
     SwarmView view = live.current();
     String entity = kind.persistenceId(id(view, kind, asked));
-    long count = history.of(entity).count();
-    if (count == 0) {
+    EntityEvents events = history.eventsOf(entity);
+    long last = events.last();
+    Summaries summaries = new Summaries(live, history);
+    Iterator<ObjectNode> newest =
+        events
+            .between(Math.max(1, last - MOST + 1), last)
+            .map(event -> summaries.json(LoggedEvents.of(event)))
+            .iterator();
+    if (!newest.hasNext()) {
       throw LostHistory.notFound(view, kind + " " + asked + " not found");
     }
-    return new HistoryLists(reader)
-        .array(
-            history
-                .of(entity)
-                .limit(count)
-                .skip(Math.max(0, count - MOST))
-                .map(event -> json(live, history, event))
-                .iterator());
+    return new HistoryLists(reader).array(newest);
   }
 
-  private static ObjectNode json(LiveView live, SwarmHistory history, LoggedEvent event) {
-    SwarmView before = live.at(event.index() - 1, after -> history.after(after, SwarmHistory.PAGE));
-    return EventJson.of(event, EventSummary.of(before, event));
+  /** Describes events in their order, each with the view before it. */
+  private static final class Summaries {
+    private final LiveView live;
+    private final SwarmHistory history;
+    private SwarmView known = SwarmView.empty();
+
+    Summaries(LiveView live, SwarmHistory history) {
+      this.live = live;
+      this.history = history;
+    }
+
+    ObjectNode json(LoggedEvent event) {
+      if (event.recorded().event() instanceof EmptiedEvent) {
+        return EventJson.of(event, EventSummary.of(live.current(), event));
+      }
+      known = live.at(event.index() - 1, known, after -> history.after(after, SwarmHistory.PAGE));
+      return EventJson.of(event, EventSummary.of(known, event));
+    }
   }
 
   /**

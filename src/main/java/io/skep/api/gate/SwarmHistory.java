@@ -1,6 +1,7 @@
 package io.skep.api.gate;
 
 import io.skep.api.http.ApiRequest;
+import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.EventHistory;
 import io.skep.journal.Pages;
 import io.skep.state.LoggedEvent;
@@ -32,6 +33,11 @@ public interface SwarmHistory {
     return all().filter(event -> event.persistenceId().equals(persistenceId));
   }
 
+  /** Returns the events of one entity, for readers that need only some of them. */
+  default EntityEvents eventsOf(String persistenceId) {
+    return EntityEvents.of(of(persistenceId).toList());
+  }
+
   /** Returns all events in order, read lazily. */
   default Stream<LoggedEvent> all() {
     return from(0);
@@ -56,6 +62,11 @@ public interface SwarmHistory {
       public Stream<LoggedEvent> of(String persistenceId) {
         return all.of(persistenceId).peek(event -> request.requireClient());
       }
+
+      @Override
+      public EntityEvents eventsOf(String persistenceId) {
+        return all.eventsOf(persistenceId).checkedBy(request::requireClient);
+      }
     };
   }
 
@@ -70,6 +81,11 @@ public interface SwarmHistory {
       @Override
       public Stream<LoggedEvent> of(String persistenceId) {
         return eventHistory.of(persistenceId);
+      }
+
+      @Override
+      public EntityEvents eventsOf(String persistenceId) {
+        return eventHistory.eventsOf(persistenceId);
       }
     };
   }

@@ -1,7 +1,5 @@
 package io.skep.api.revision;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.audit.HistoryLists;
 import io.skep.api.gate.ActiveSwarm;
@@ -14,31 +12,32 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.idempotency.Idempotency;
-import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.ServiceRollback;
 import io.skep.audit.history.Revision;
-import io.skep.audit.history.Revisions;
-import io.skep.audit.history.SpecDiff;
+import io.skep.audit.history.RevisionPage;
+import io.skep.audit.history.ServiceRevisions;
 import io.skep.entity.service.ServiceRejection.NoSuchRevision;
 import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.state.SwarmView;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /skep/v1/services/{id}/revisions} and {@code POST /skep/v1/services/{id}/rollback}:
- * lists all specs that a service has had, and returns it to any of them.
+ * lists the specs that a service has had, all or a page of them, and returns it to any of them.
  */
 public final class RevisionRoutes {
+  private static final int GONE = 410;
+
   private final Gate gate;
   private final Idempotency keyed;
   private final Executor reader;
@@ -65,29 +64,35 @@ public final class RevisionRoutes {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = source.get();
     String asked = request.variable("id");
+    Optional<PageQuery> paged = PageQuery.of(request.query());
     return CompletableFuture.supplyAsync(
-        () -> list(swarm.history().readFor(request), view, asked), reader);
+        () -> list(swarm.history().readFor(request), view, asked, paged), reader);
   }
 
-  private ApiResponse list(SwarmHistory history, SwarmView view, String asked) {
-    String id = id(view, asked);
-    Supplier<Stream<Revision>> revisions =
-        () ->
-            Revisions.of(
-                history
-                    .of(EntityKind.SERVICE.persistenceId(id))
-                    .takeWhile(event -> event.index() <= view.index()));
-    Revision first =
-        revisions
-            .get()
-            .findFirst()
-            .orElseThrow(() -> LostHistory.notFound(view, "service " + asked + " not found"));
-    AtomicReference<@Nullable Revision> before = new AtomicReference<>();
+  private ApiResponse list(
+      SwarmHistory history, SwarmView view, String asked, Optional<PageQuery> paged) {
+    ServiceId id = new ServiceId(id(view, asked));
+    ServiceRevisions revisions = revisions(history, view, id);
+    RevisionPage page =
+        paged
+            .map(query -> revisions.page(query.before(), query.limit(), query.fold()))
+            .orElseGet(() -> new RevisionPage(revisions.all(), OptionalLong.empty()));
+    String name =
+        view.service(id)
+            .map(service -> service.value().spec())
+            .or(() -> revisions.get(revisions.newest()).map(Revision::spec))
+            .map(ServiceSpec::name)
+            .orElse("");
+    ObjectNode json = Json.object().put("id", id.value()).put("name", name);
+    page.next().ifPresent(next -> json.put("next", next));
     return new HistoryLists(reader)
-        .within(
-            Json.object().put("id", id).put("name", String.valueOf(first.spec().name())),
-            "revisions",
-            revisions.get().map(revision -> json(revision, before.getAndSet(revision))).iterator());
+        .within(json, "revisions", page.lines().map(RevisionJson::of).iterator());
+  }
+
+  private static ServiceRevisions revisions(SwarmHistory history, SwarmView view, ServiceId id) {
+    return ServiceRevisions.of(
+            history.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id)
+        .orElseThrow(() -> LostHistory.notFound(view, "service " + id.value() + " not found"));
   }
 
   /** Finds the service's id. A removed service is found by its full id only. */
@@ -100,29 +105,6 @@ public final class RevisionRoutes {
       }
       throw e;
     }
-  }
-
-  private static ObjectNode json(Revision revision, @Nullable Revision before) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("revision", revision.number());
-    json.put("index", revision.index());
-    json.put("time", revision.meta().time().toString());
-    json.put("principal", revision.meta().principal().toString());
-    json.put("cause", revision.meta().cause().toString());
-    json.put("origin", revision.origin().name().toLowerCase(Locale.ROOT));
-    if (revision.sameAs() != null) {
-      json.put("sameAs", revision.sameAs());
-    }
-    if (revision.outcome() != null) {
-      json.set("updateStatus", DockerMapper.tree(revision.outcome()));
-    }
-    JsonNode spec = DockerMapper.tree(revision.spec());
-    json.set("spec", spec);
-    json.put("changed", revision.changed(before));
-    json.set(
-        "changes",
-        SpecDiff.of(before == null ? Json.object() : DockerMapper.tree(before.spec()), spec));
-    return json;
   }
 
   private CompletionStage<ApiResponse> rollBack(ApiRequest request) {
@@ -141,13 +123,21 @@ public final class RevisionRoutes {
 
   /** Reads a revision of a service from disk; throws {@link ApiException} if there is none. */
   public static Revision revision(ActiveSwarm swarm, String asked, long number) {
-    var service = ObjectLookup.service(swarm.view().current(), asked);
-    String id = service.id().value();
-    return Revisions.of(swarm.history().of(EntityKind.SERVICE.persistenceId(id)))
-        .filter(revision -> revision.number() == number)
-        .findFirst()
+    SwarmView view = swarm.view().current();
+    var service = ObjectLookup.service(view, asked);
+    long newest = service.value().revision();
+    if (number < 1 || number > newest) {
+      throw ErrorResponses.of(new NoSuchRevision(service.id().value(), number, newest));
+    }
+    return revisions(swarm.history(), view, service.id())
+        .get(number)
         .orElseThrow(
-            () -> ErrorResponses.of(new NoSuchRevision(id, number, service.value().revision())));
+            () ->
+                new ApiException(
+                    GONE,
+                    ("revision %d of service %s was a run or a scaling, which the retention has removed"
+                            + " (expected: one that 'skep revisions' lists)")
+                        .formatted(number, service.value().name())));
   }
 
   /** Parses the number of a revision; throws {@link ApiException} 400. */

@@ -8,6 +8,7 @@ import io.skep.access.Verb;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.http.Json;
 import io.skep.api.resource.ObjectLookup;
+import io.skep.automation.CronPlanner;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
@@ -151,6 +152,8 @@ record Overview(SwarmView view, Map<String, Row> rows, long since, List<String> 
             .put("revision", service.revision())
             .put("job", spec.runsToCompletion());
     spec.replicas().ifPresent(replicas -> row.put("replicas", replicas));
+    CronPlanner.nextRun(service, service.updatedAt())
+        .ifPresent(due -> row.put("nextRun", due.toEpochMilli()));
     return update == null
         ? row
         : row.put("update", update.state()).put("message", update.message());

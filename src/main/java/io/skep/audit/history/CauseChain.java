@@ -42,12 +42,10 @@ public final class CauseChain {
   private static final int LONGEST = 1000;
 
   private final EventHistory eventHistory;
-  private final CauseOfEvent causes;
 
   /** Creates it for this history. */
   public CauseChain(EventHistory eventHistory) {
     this.eventHistory = eventHistory;
-    this.causes = new CauseOfEvent(eventHistory);
   }
 
   /**
@@ -61,14 +59,15 @@ public final class CauseChain {
    * @return empty if there is no such object, or if the prefix is ambiguous
    */
   public List<LoggedEvent> chain(SwarmView view, String kind, String name) {
+    CauseOfEvent causes = new CauseOfEvent(eventHistory, view);
     Optional<NodeId> node = kind.equals("node") ? node(view, name) : Optional.empty();
     if (node.isPresent()) {
       Node known = view.node(node.get()).orElseThrow().value();
-      return merged(causes.ofNode(node.get(), known).stream().map(this::back));
+      return merged(causes.ofNode(node.get(), known).stream().map(event -> back(causes, event)));
     }
     return last(view, kind, name)
-        .map(this::back)
-        .map(this::withRevision)
+        .map(event -> back(causes, event))
+        .map(chain -> withRevision(causes, chain))
         .map(chain -> withMoves(view, chain, kind.equals("service")))
         .orElse(List.of());
   }
@@ -110,14 +109,14 @@ public final class CauseChain {
   /**
    * Adds the chain of the revision for which the task exists, if no event of the service is there.
    */
-  private List<LoggedEvent> withRevision(List<LoggedEvent> chain) {
+  private static List<LoggedEvent> withRevision(CauseOfEvent causes, List<LoggedEvent> chain) {
     if (chain.stream().anyMatch(event -> event.kind() == EntityKind.SERVICE)) {
       return chain;
     }
     return causes
         .first(chain.getFirst())
         .flatMap(causes::revisionOf)
-        .map(revision -> merged(Stream.of(chain, back(revision))))
+        .map(revision -> merged(Stream.of(chain, back(causes, revision))))
         .orElse(chain);
   }
 
@@ -136,7 +135,7 @@ public final class CauseChain {
     return view.serviceNamed(name).or(() -> unique(view.services().keySet(), name));
   }
 
-  private List<LoggedEvent> back(LoggedEvent from) {
+  private static List<LoggedEvent> back(CauseOfEvent causes, LoggedEvent from) {
     List<LoggedEvent> chain = new ArrayList<>();
     Optional<LoggedEvent> next = Optional.of(from);
     TaskCreated newer = null;
@@ -188,12 +187,12 @@ public final class CauseChain {
       case "task", "node" -> lastOf(view, kind, name);
       case "service" -> missing(view, name).or(() -> lastOf(view, kind, name));
       case "container" -> container(view, name).flatMap(task -> lastOf(view, "task", task));
-      case "swarm" -> newest(eventHistory.of(EntityKind.SWARM.persistenceId("swarm")));
+      case "swarm" -> eventHistory.last(EntityKind.SWARM.persistenceId("swarm"));
       case "any" ->
           Stream.of("task", "service", "node", "container", "refusal")
               .flatMap(each -> last(view, each, name).stream())
               .findFirst();
-      default -> newest(eventHistory.of(kind + "|" + name));
+      default -> eventHistory.last(kind + "|" + name);
     };
   }
 
@@ -220,11 +219,7 @@ public final class CauseChain {
   private Optional<LoggedEvent> lastOf(SwarmView view, String kind, String name) {
     return living(view, kind, name)
         .flatMap(eventHistory::get)
-        .or(() -> newest(eventHistory.of(kind + "|" + name)));
-  }
-
-  private static Optional<LoggedEvent> newest(Stream<LoggedEvent> events) {
-    return events.reduce((earlier, later) -> later);
+        .or(() -> eventHistory.last(kind + "|" + name));
   }
 
   private static Optional<Long> living(SwarmView view, String kind, String name) {

@@ -8,9 +8,6 @@ import io.skep.entity.node.NodeEvent.NodeJoined;
 import io.skep.entity.node.NodeEvent.NodeStatusChanged;
 import io.skep.entity.node.NodeEvent.NodeUpdated;
 import io.skep.entity.node.NodeState;
-import io.skep.entity.service.ServiceEvent.ServiceCreated;
-import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
-import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskDesired;
@@ -18,9 +15,11 @@ import io.skep.entity.task.TaskEvent.TaskStatusChanged;
 import io.skep.journal.TermOpened;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +42,10 @@ final class CauseOfEvent {
   private static final Duration SOON = Duration.ofMinutes(1);
 
   private final EventHistory eventHistory;
+  private final SwarmView view;
 
-  CauseOfEvent(EventHistory eventHistory) {
+  CauseOfEvent(EventHistory eventHistory, SwarmView view) {
+    this.view = view;
     this.eventHistory = eventHistory;
   }
 
@@ -215,22 +216,15 @@ final class CauseOfEvent {
 
   /**
    * Returns the change of the service for which a task was created; empty for events of other
-   * kinds.
+   * kinds, and if the retention has removed it.
    */
   Optional<LoggedEvent> revisionOf(LoggedEvent event) {
     if (!(event.recorded().event() instanceof TaskCreated task)) {
       return Optional.empty();
     }
-    return eventHistory
-        .of(EntityKind.SERVICE.persistenceId(task.serviceId().value()))
-        .filter(each -> isRevision(each.recorded().event()))
-        .skip(Math.max(0, task.revision() - 1))
-        .findFirst();
-  }
-
-  private static boolean isRevision(Object event) {
-    return event instanceof ServiceCreated
-        || event instanceof ServiceUpdated
-        || event instanceof ServiceRolledBack;
+    ServiceId id = task.serviceId();
+    return ServiceRevisions.of(
+            eventHistory.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id)
+        .flatMap(revisions -> revisions.eventOf(task.revision()));
   }
 }

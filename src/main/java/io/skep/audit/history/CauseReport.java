@@ -3,12 +3,15 @@ package io.skep.audit.history;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeState;
 import io.skep.entity.node.NodeStatus;
+import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
@@ -216,17 +219,23 @@ public record CauseReport(
     if (task.nodeId() == null) {
       return List.of("skep explain " + brief);
     }
-    TaskSpec present = view.service(task.serviceId()).orElseThrow().value().spec().taskTemplate();
+    Service service = view.service(task.serviceId()).orElseThrow().value();
+    TaskSpec present = service.spec().taskTemplate();
     List<String> next =
         LostPayloads.advice(
                 EventSummary.reason(task.status()), task.spec(), task.serviceName(), present)
-            .orElseGet(() -> afterFailure(brief, task));
+            .orElseGet(() -> afterFailure(brief, task, service));
     return next.isEmpty() ? List.of("docker service inspect --pretty " + task.serviceName()) : next;
   }
 
-  private static List<String> afterFailure(String brief, Task task) {
+  private static List<String> afterFailure(String brief, Task task, Service service) {
     List<String> next = new ArrayList<>();
-    if (task.revision() > 1 && task.state().isTerminal()) {
+    if (Schedule.isAsked(service.spec()) || Autoscaling.isAsked(service.spec())) {
+      // The revision before the task's is mostly a run or a scaling of the same application.
+      if (service.previousSpec() != null && task.state().isTerminal()) {
+        next.add("skep rollback " + task.serviceName());
+      }
+    } else if (task.revision() > 1 && task.state().isTerminal()) {
       next.add("skep rollback " + task.serviceName() + " --revision " + (task.revision() - 1));
     }
     if (task.state() == TaskState.FAILED) {

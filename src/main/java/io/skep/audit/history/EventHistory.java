@@ -76,6 +76,28 @@ public final class EventHistory {
     return live.at(index - 1, after -> after(after, PAGE));
   }
 
+  /** Returns the events of one entity, for readers that need only some of them. */
+  public EntityEvents eventsOf(String persistenceId) {
+    return new EntityEvents() {
+      @Override
+      public long last() {
+        return log.lastNumber(persistenceId);
+      }
+
+      @Override
+      public Stream<StoredEvent> between(long from, long to) {
+        return log.streamEntity(persistenceId, from, to);
+      }
+    }.checkedBy(check);
+  }
+
+  /** Returns the last event of an entity; empty if it has none. */
+  Optional<LoggedEvent> last(String persistenceId) {
+    EntityEvents events = eventsOf(persistenceId);
+    long last = events.last();
+    return events.between(last, last).findFirst().map(LoggedEvents::of);
+  }
+
   /**
    * Returns all events of one entity, the oldest first; empty if it never existed. They are read as
    * the stream is consumed, since together they may not fit into the heap.

@@ -9,6 +9,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.subscription.SubscriptionEvent;
@@ -238,6 +239,12 @@ public record EventSummary(String by, String subject, String deed, String detail
               .because(back.status().message());
       case ServiceEvent.ServiceCreated it ->
           new EventSummary(by, subject, "created", changed + revision);
+      case ServiceEvent.ServiceUpdated it
+          when it.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE ->
+          new EventSummary(by, subject, "updated", "only credentials or declared replicas");
+      case ServiceEvent.ServiceUpdated it
+          when it.automatic() != null && it.automatic().kind() == Automatic.Kind.RUN ->
+          new EventSummary(by, subject, "updated", "scheduled run" + revision);
       case ServiceEvent.ServiceUpdated it ->
           new EventSummary(by, subject, "updated", changed + revision);
       case ServiceEvent.ServiceRemoved it -> new EventSummary(by, subject, "removed", "");

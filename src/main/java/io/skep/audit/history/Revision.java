@@ -1,5 +1,6 @@
 package io.skep.audit.history;
 
+import io.skep.entity.service.Automatic;
 import io.skep.model.Meta;
 import io.skep.model.Sealed;
 import io.skep.model.spec.ServiceSpec;
@@ -9,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A revision of a service: one of the specs that it has had.
  *
- * @param number from 1, without gaps
+ * @param number from 1; the retention leaves gaps among old runs and scalings
  * @param index the event that created the revision
  * @param meta the metadata of that event
  * @param origin what created the revision
  * @param sameAs the earlier revision that a rollback restored, null if this is no rollback
+ * @param automatic what automation has done; null for a user's change
+ * @param changesApplication false for runs, scalings and the like, which a rollback passes over
  * @param spec the spec as it is stored
  * @param registryAuth the registry credentials for its image
  * @param outcome the status of its rollout; null if no rollout was needed
@@ -24,6 +27,8 @@ public record Revision(
     Meta meta,
     Origin origin,
     @Nullable Long sameAs,
+    Automatic.@Nullable Kind automatic,
+    boolean changesApplication,
     ServiceSpec spec,
     @Nullable Sealed registryAuth,
     @Nullable UpdateStatus outcome) {
@@ -44,7 +49,17 @@ public record Revision(
         : SpecDiff.words(EventJson.tree(before.spec()), EventJson.tree(spec));
   }
 
-  Revision with(@Nullable UpdateStatus newOutcome) {
-    return new Revision(number, index, meta, origin, sameAs, spec, registryAuth, newOutcome);
+  Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth) {
+    return new Revision(
+        number,
+        index,
+        meta,
+        origin,
+        sameAs,
+        automatic,
+        changesApplication,
+        spec,
+        newAuth,
+        newOutcome);
   }
 }

@@ -174,6 +174,8 @@ public final class ServiceStatistics {
     }
     switch (event) {
       case ServiceEvent.ServiceCreated created -> {}
+      case ServiceEvent.ServiceUpdated noted
+          when noted.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE -> {}
       case ServiceEvent.ServiceUpdated updated -> {
         service.specify(updated.spec());
         service.updated(null, time);

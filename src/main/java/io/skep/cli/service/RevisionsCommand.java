@@ -3,22 +3,29 @@ package io.skep.cli.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep revisions}: lists all specs that a service has had. */
+/** {@code skep revisions}: lists the specs that a service has had. */
 @Command(
     name = "revisions",
     description = "List the revisions of a service: who changed what and when, and the outcome.")
 public final class RevisionsCommand implements Callable<Integer> {
+  private static final int USUAL = 50;
+
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
   @Parameters(
@@ -26,34 +33,84 @@ public final class RevisionsCommand implements Callable<Integer> {
       description = "the service's name or ID; a removed service needs its full ID")
   String service = "";
 
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "list the newest N lines, up to 1000 (default: 50; with --json, all)")
+  @Nullable Integer limit;
+
+  @Option(names = "--before", paramLabel = "N", description = "list what came before revision N")
+  @Nullable Long before;
+
+  @Option(names = "--all", description = "list all lines")
+  boolean all;
+
+  @Option(
+      names = "--fold",
+      negatable = true,
+      description =
+          "show consecutive scheduled runs or scalings as one line (default: yes; with --json, no)")
+  @Nullable Boolean fold;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() {
+    if (all && (limit != null || before != null || (apiClientOptions.json && folds()))) {
+      throw new ParameterException(
+          spec.commandLine(), "--all does not go with --limit, --before or --json --fold");
+    }
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      String path = "/skep/v1/services/" + Paths.part(service) + "/revisions";
+      RevisionPages pages = new RevisionPages(apiClient, service);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        apiClient.print(path, out);
+        apiClient.print(pages.path(before, limit, folds()), out);
       } else {
-        Table table = new Table("REVISION", "TIME", "BY", "HOW", "ROLLOUT", "WHAT CHANGED");
-        apiClient.forEach(path, revision -> add(table, revision));
-        table.print(out);
+        printTable(pages, out);
       }
       out.flush();
       return 0;
     }
   }
 
-  private static void add(Table table, JsonNode revision) {
-    table.add(
-        revision.path("revision").asText(),
-        Moment.whole(revision.path("time").asText()),
-        who(revision.path("principal").asText()),
-        how(revision),
-        rollout(revision),
-        revision.path("changed").asText());
+  /** Programs get each revision unless they ask for less. */
+  private boolean folds() {
+    return fold == null ? !apiClientOptions.json : fold;
+  }
+
+  private void printTable(RevisionPages pages, PrintWriter out) {
+    int size = all ? RevisionPages.LARGEST : Objects.requireNonNullElse(limit, USUAL);
+    List<String[]> rows = new ArrayList<>();
+    Long next = before;
+    do {
+      List<String[]> page = new ArrayList<>();
+      next = pages.read(next, size, folds(), revision -> page.add(row(revision)));
+      rows.addAll(0, page);
+    } while (all && next != null);
+    Table table = new Table("REVISION", "TIME", "BY", "HOW", "ROLLOUT", "WHAT CHANGED");
+    rows.forEach(table::add);
+    table.print(out);
+    out.flush();
+    if (next != null) {
+      PrintWriter err = spec.commandLine().getErr();
+      err.println("There are earlier revisions; list them with --before " + next + " or --all.");
+      err.flush();
+    }
+  }
+
+  private static String[] row(JsonNode revision) {
+    JsonNode first = revision.at("/folded/firstRevision");
+    JsonNode begun = revision.at("/folded/firstTime");
+    return new String[] {
+      (first.isNumber() ? first.asText() + "-" : "") + revision.path("revision").asText(),
+      Moment.whole(revision.path("time").asText()),
+      who(revision.path("principal").asText()),
+      how(revision),
+      rollout(revision),
+      revision.path("changed").asText()
+          + (begun.isTextual() ? ", since " + Moment.whole(begun.asText()) : "")
+    };
   }
 
   /** How the rollout of the revision went. */
@@ -69,8 +126,14 @@ public final class RevisionsCommand implements Callable<Integer> {
   }
 
   private static String how(JsonNode revision) {
-    return revision.has("sameAs")
-        ? "back to " + revision.path("sameAs").asText()
-        : revision.path("origin").asText().replace('_', ' ');
+    if (revision.has("sameAs")) {
+      return "back to " + revision.path("sameAs").asText();
+    }
+    return switch (revision.path("automatic").asText()) {
+      case "run" -> "run";
+      case "scaling" -> "scaled";
+      case "rebalance" -> "rebalanced";
+      default -> revision.path("origin").asText().replace('_', ' ');
+    };
   }
 }

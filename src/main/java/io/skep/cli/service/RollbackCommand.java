@@ -22,6 +22,8 @@ import picocli.CommandLine.Spec;
     name = "rollback",
     description = "Roll a service back to any earlier revision; 'skep revisions' lists them.")
 public final class RollbackCommand implements Callable<Integer> {
+  private static final int LINES = 5;
+
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
   @Parameters(paramLabel = "SERVICE", description = "the service's name or ID")
@@ -30,7 +32,9 @@ public final class RollbackCommand implements Callable<Integer> {
   @Option(
       names = "--revision",
       paramLabel = "N",
-      description = "the revision to go back to (default: the one before the current)")
+      description =
+          "the revision to go back to (default: the one before the last change,"
+              + " not counting runs and scalings)")
   @Nullable Long revision;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -40,7 +44,8 @@ public final class RollbackCommand implements Callable<Integer> {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       String path = "/skep/v1/services/" + Paths.part(service);
-      long target = revision == null ? newest(apiClient, path) - 1 : revision;
+      long target =
+          revision == null ? lastChange(new RevisionPages(apiClient, service)) - 1 : revision;
       try (Response done =
           apiClient.send(Request.Method.POST, path + "/rollback?revision=" + target, "")) {
         PrintWriter out = spec.commandLine().getOut();
@@ -54,12 +59,25 @@ public final class RollbackCommand implements Callable<Integer> {
     }
   }
 
-  private static long newest(ApiClient apiClient, String path) {
-    AtomicLong newest = new AtomicLong();
-    apiClient.forEach(path + "/revisions", revision -> newest.incrementAndGet());
-    if (newest.get() < 2) {
-      throw new CommandFailed("the service has no earlier revision");
+  /** Returns the last revision that has changed the application. */
+  private static long lastChange(RevisionPages pages) {
+    AtomicLong last = new AtomicLong();
+    Long next = null;
+    do {
+      next =
+          pages.read(
+              next,
+              LINES,
+              true,
+              line -> {
+                if (line.path("changesApplication").asBoolean(true)) {
+                  last.set(line.path("revision").asLong());
+                }
+              });
+    } while (last.get() == 0 && next != null);
+    if (last.get() < 2) {
+      throw new CommandFailed("the service has no earlier revision of its application");
     }
-    return newest.get();
+    return last.get();
   }
 }

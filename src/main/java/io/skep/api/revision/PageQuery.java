@@ -1,0 +1,49 @@
+package io.skep.api.revision;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.Query;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The page of revisions that a request asks for.
+ *
+ * @param before the page ends before this revision
+ * @param limit the most lines
+ * @param fold whether consecutive runs, or scalings, are one line
+ */
+record PageQuery(long before, int limit, boolean fold) {
+  private static final int USUAL = 50;
+  private static final int MOST = 1_000;
+
+  /**
+   * Reads the parameters; throws {@link ApiException} 400.
+   *
+   * @return empty if there is none, which asks for all revisions
+   */
+  static Optional<PageQuery> of(Query query) {
+    if (Stream.of("before", "limit", "fold").allMatch(name -> query.value(name).isEmpty())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new PageQuery(
+            number(query, "before", Long.MAX_VALUE).orElse(Long.MAX_VALUE),
+            number(query, "limit", MOST).map(Long::intValue).orElse(USUAL),
+            query.flag("fold")));
+  }
+
+  private static Optional<Long> number(Query query, String name, long most) {
+    return query
+        .value(name)
+        .map(
+            text -> {
+              long number = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+              if (number < 1 || number > most) {
+                String range = most == Long.MAX_VALUE ? "from 1" : "from 1 to " + most;
+                throw new ApiException(
+                    400, name + ": '" + text + "' (expected: a number " + range + ")");
+              }
+              return number;
+            });
+  }
+}

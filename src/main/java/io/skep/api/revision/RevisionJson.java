@@ -1,0 +1,74 @@
+package io.skep.api.revision;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.Json;
+import io.skep.api.json.DockerMapper;
+import io.skep.audit.history.Revision;
+import io.skep.audit.history.RevisionPage.Line;
+import io.skep.audit.history.RevisionPage.Series;
+import io.skep.audit.history.SpecDiff;
+import io.skep.entity.service.Automatic;
+import java.time.Instant;
+import java.util.Locale;
+
+/** Renders a line in the list of a service's revisions. */
+final class RevisionJson {
+  private RevisionJson() {}
+
+  static ObjectNode of(Line line) {
+    Revision revision = line.revision();
+    Revision before = line.before();
+    ObjectNode json = Json.object();
+    json.put("revision", revision.number());
+    json.put("index", revision.index());
+    json.put("time", revision.meta().time().toString());
+    json.put("principal", revision.meta().principal().toString());
+    json.put("cause", revision.meta().cause().toString());
+    json.put("origin", revision.origin().name().toLowerCase(Locale.ROOT));
+    if (revision.sameAs() != null) {
+      json.put("sameAs", revision.sameAs());
+    }
+    Automatic.Kind automatic = revision.automatic();
+    if (automatic != null) {
+      json.put("automatic", automatic.name().toLowerCase(Locale.ROOT));
+    }
+    json.put("changesApplication", revision.changesApplication());
+    Series series = line.series();
+    if (series != null) {
+      json.set("folded", folded(series, revision));
+    }
+    if (revision.outcome() != null) {
+      json.set("updateStatus", DockerMapper.tree(revision.outcome()));
+    }
+    JsonNode spec = DockerMapper.tree(revision.spec());
+    json.set("spec", spec);
+    json.put("changed", changed(line));
+    json.set(
+        "changes",
+        SpecDiff.of(before == null ? Json.object() : DockerMapper.tree(before.spec()), spec));
+    return json;
+  }
+
+  private static ObjectNode folded(Series series, Revision last) {
+    ObjectNode json = Json.object().put("count", last.number() - series.first() + 1);
+    json.put("firstRevision", series.first());
+    Instant begun = series.begun();
+    return begun == null ? json : json.put("firstTime", begun.toString());
+  }
+
+  private static String changed(Line line) {
+    Revision last = line.revision();
+    Revision before = line.before();
+    Series series = line.series();
+    if (series == null || before == null) {
+      return last.changed(before);
+    }
+    long count = last.number() - series.first() + 1;
+    return last.automatic() == Automatic.Kind.RUN
+        ? count + " runs"
+        : "%s scalings, replicas %s -> %s"
+            .formatted(
+                count, before.spec().replicas().orElse(0L), last.spec().replicas().orElse(0L));
+  }
+}

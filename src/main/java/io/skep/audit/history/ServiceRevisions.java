@@ -1,0 +1,223 @@
+package io.skep.audit.history;
+
+import io.skep.audit.history.RevisionCursor.Place;
+import io.skep.audit.history.RevisionCursor.Step;
+import io.skep.audit.history.RevisionPage.Line;
+import io.skep.audit.history.RevisionPage.Series;
+import io.skep.journal.StoredEvent;
+import io.skep.model.ServiceId;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The revisions of one service up to a view, of which only those are read that are asked for. A
+ * series of marked runs or scalings costs a few reads, however long it is. May read from disk.
+ */
+public final class ServiceRevisions {
+  /** Runs and scalings without a mark are read one by one; a page ends after this many. */
+  static final int MOST_UNMARKED = 2_000;
+
+  /** Up to this revision, counting from the first event is quick. */
+  private static final long EARLY = 100;
+
+  private final EntityEvents events;
+  private final long until;
+  private final Place newest;
+
+  private ServiceRevisions(EntityEvents events, long until, Place newest) {
+    this.events = events;
+    this.until = until;
+    this.newest = newest;
+  }
+
+  /** Returns those of a service, which may be removed; empty if it has no events up to the view. */
+  public static Optional<ServiceRevisions> of(EntityEvents events, SwarmView view, ServiceId id) {
+    Iterator<Step> steps =
+        events
+            .backFrom(
+                events.last(),
+                1,
+                event -> event.index() <= view.index() ? Step.of(event) : Optional.<Step>empty())
+            .iterator();
+    if (!steps.hasNext()) {
+      return Optional.empty();
+    }
+    Step last = steps.next();
+    long revision =
+        view.service(id).map(known -> known.value().revision()).orElseGet(() -> count(last, steps));
+    return Optional.of(new ServiceRevisions(events, view.index(), last.place(revision)));
+  }
+
+  /** Counts back to a revision whose event has its number, or to the first. */
+  private static long count(Step last, Iterator<Step> earlier) {
+    long later = 0;
+    Step step = last;
+    while (step.mark().automatic() == null && earlier.hasNext()) {
+      step = earlier.next();
+      later++;
+    }
+    return step.mark().number(1) + later;
+  }
+
+  /** Returns the number of the last revision. */
+  public long newest() {
+    return newest.revision();
+  }
+
+  /** Returns a revision; empty if it does not exist, or if the retention has removed it. */
+  public Optional<Revision> get(long revision) {
+    return find(revision).map(this::read);
+  }
+
+  /** Returns the event that created a revision; empty like {@link #get}. */
+  Optional<LoggedEvent> eventOf(long revision) {
+    return find(revision).flatMap(place -> from(place.sequenceNr()).findFirst());
+  }
+
+  private Optional<Place> find(long revision) {
+    if (revision < 1 || revision > newest.revision()) {
+      return Optional.empty();
+    }
+    if (newest.sequenceNr() == newest.revision()) { // Each event is a revision.
+      return events
+          .between(revision, revision)
+          .findFirst()
+          .flatMap(Step::of)
+          .map(step -> step.place(revision));
+    }
+    Optional<Place> early = revision <= EARLY ? early(revision) : Optional.empty();
+    return early.or(() -> new RevisionCursor(events, newest).find(revision));
+  }
+
+  /** Counts forwards, but not through what the retention has removed. */
+  private Optional<Place> early(long revision) {
+    long counted = 0;
+    Iterator<StoredEvent> first = events.from(1).iterator();
+    for (long expected = 1; first.hasNext(); expected++) {
+      StoredEvent event = first.next();
+      if (event.isEmptied() || event.sequenceNr() != expected) {
+        break;
+      }
+      Optional<Step> step = Step.of(event);
+      if (step.isPresent() && ++counted == revision) {
+        return Optional.of(step.get().place(revision));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns all revisions that are kept, the oldest first and read lazily. */
+  public Stream<Line> all() {
+    AtomicReference<@Nullable Revision> before = new AtomicReference<>();
+    return Revisions.of(logged(events.between(1, events.last())))
+        .map(revision -> new Line(revision, before.getAndSet(revision), null));
+  }
+
+  /** The revisions from {@code first} to {@code last}, which follow {@code before}. */
+  private record Span(@Nullable Place before, long first, Place last) {}
+
+  /**
+   * Returns the newest revisions before one.
+   *
+   * @param limit the most lines
+   * @param fold whether consecutive runs, or scalings, are one line
+   */
+  public RevisionPage page(long before, int limit, boolean fold) {
+    RevisionCursor cursor = new RevisionCursor(events, newest);
+    List<Span> spans = new ArrayList<>();
+    Optional<Place> next = cursor.backTo(before - 1);
+    int unmarked = 0;
+    while (next.isPresent() && spans.size() < limit && unmarked < MOST_UNMARKED) {
+      Place last = next.get();
+      boolean folds = fold && last.mark().isRoutine();
+      long first = folds ? last.since() : last.revision();
+      next = cursor.backTo(first - 1);
+      while (folds && continues(next, last) && ++unmarked < MOST_UNMARKED) {
+        first = next.orElseThrow().since();
+        next = cursor.backTo(first - 1);
+      }
+      spans.addFirst(new Span(next.orElse(null), first, last));
+    }
+    return new RevisionPage(
+        lines(spans),
+        next.isPresent() ? OptionalLong.of(spans.getFirst().first()) : OptionalLong.empty());
+  }
+
+  private static boolean continues(Optional<Place> earlier, Place last) {
+    return earlier.isPresent() && earlier.get().mark().kind() == last.mark().kind();
+  }
+
+  private Stream<Line> lines(List<Span> spans) {
+    Place start = spans.isEmpty() ? null : spans.getFirst().before();
+    AtomicReference<@Nullable Revision> before =
+        new AtomicReference<>(start == null ? null : read(start));
+    return spans.stream()
+        .map(
+            span -> {
+              Revision last = read(span.last());
+              Series series =
+                  span.first() == last.number() ? null : new Series(span.first(), begun(span));
+              return new Line(last, before.getAndSet(last), series);
+            });
+  }
+
+  /** An emptied event still has its time, but a copy of the log may lack it here. */
+  private @Nullable Instant begun(Span span) {
+    Place before = span.before();
+    if (before == null || before.revision() != span.first() - 1) {
+      return null;
+    }
+    long expected = before.sequenceNr() + 1;
+    for (var later = events.from(expected).iterator(); later.hasNext(); expected++) {
+      StoredEvent event = later.next();
+      if (event.sequenceNr() != expected) {
+        break;
+      }
+      if (event.isEmptied() || Step.of(event).isPresent()) {
+        return LoggedEvents.of(event).recorded().meta().time();
+      }
+    }
+    return null;
+  }
+
+  private Revision read(Place place) {
+    Stream<LoggedEvent> own = logged(untilRemoved(place.sequenceNr()));
+    return Revisions.from(place.revision(), () -> lastChangeBefore(place), own)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "the retention has just removed revision " + place.revision()));
+  }
+
+  /** Nothing after an emptied event belongs to the revision, and there may be very many. */
+  private Stream<StoredEvent> untilRemoved(long sequenceNr) {
+    return events.from(sequenceNr).takeWhile(event -> !event.isEmptied());
+  }
+
+  private long lastChangeBefore(Place place) {
+    RevisionCursor cursor = new RevisionCursor(events, place);
+    Optional<Place> at = cursor.backTo(place.revision() - 1);
+    while (at.isPresent() && !at.get().mark().movesPrevious()) {
+      at = cursor.backTo(at.get().since() - 1);
+    }
+    return at.map(Place::revision).orElse(1L);
+  }
+
+  private Stream<LoggedEvent> from(long sequenceNr) {
+    return logged(events.from(sequenceNr));
+  }
+
+  private Stream<LoggedEvent> logged(Stream<StoredEvent> stored) {
+    return stored.takeWhile(event -> event.index() <= until).map(LoggedEvents::of);
+  }
+}
