@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -30,11 +31,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the horizon of the history: before it, only objects that still exist keep their events.
+ * Moves the horizon of the history: before it, only objects that still exist keep their events, and
+ * services lose their {@linkplain ReplacedUpdates old runs and scalings}.
  *
  * <p>It records the new horizon first, and then removes the content of the events. If the process
  * ends in between, the next leader continues. Blocks, and is used by one thread of the leader.
@@ -95,13 +98,14 @@ public final class HistoryRetention {
     List<StoredEvent> horizons = log.readEntity(HORIZONS);
     if (!horizons.isEmpty()
         && LoggedEvents.of(horizons.getLast()).recorded().event() instanceof HistoryRemoved last) {
-      finish(gone(last.from(), at(last.index())), last);
+      finish(removable(last.from(), at(last.index())), last);
     }
   }
 
   /** Removes the content of events, and of the records of earlier horizons. */
-  private void finish(Set<String> gone, HistoryRemoved removed) {
-    empty(gone, removed.index());
+  private void finish(Removable removable, HistoryRemoved removed) {
+    empty(removable.gone(), removed.index());
+    removable.replaced().forEach(this::emptyEach);
     long newest = log.readEntity(HORIZONS).getLast().index();
     journal.empty(HORIZONS, newest - 1).toCompletableFuture().join();
   }
@@ -115,8 +119,8 @@ public final class HistoryRetention {
       return false;
     }
     SwarmView then = at(next);
-    Set<String> gone = gone(from, then);
-    if (gone.isEmpty()) {
+    Removable removable = removable(from, then);
+    if (removable.gone().isEmpty() && removable.replaced().isEmpty()) {
       searched = next;
       return true;
     }
@@ -125,11 +129,11 @@ public final class HistoryRetention {
       LOG.warn("the history is kept: the state at event {} is too large to be recorded", next);
       return false;
     }
-    long events = horizon.events() + count(gone, next);
+    long events = horizon.events() + count(removable, next);
     Instant time = log.get(next).map(StoredEvent::writtenAt).orElseThrow();
     HistoryRemoved removed = new HistoryRemoved(next, time, from, events, derived);
     record(removed);
-    finish(gone, removed);
+    finish(removable, removed);
     LOG.info(
         "the history is complete from event {} of {} on; {} earlier ones have no content",
         next,
@@ -180,40 +184,58 @@ public final class HistoryRetention {
     return done;
   }
 
-  /** Finds the objects with events after an index that are gone in the later view. */
-  private Set<String> gone(long from, SwarmView then) {
+  /**
+   * What a horizon removes.
+   *
+   * @param gone the objects that lose all their events
+   * @param replaced the indexes of single events, by the service that goes on
+   */
+  private record Removable(Set<String> gone, Map<String, List<Long>> replaced) {}
+
+  /** Looks through the events after an index, up to the view at the horizon. */
+  private Removable removable(long from, SwarmView then) {
+    ReplacedUpdates replaced = new ReplacedUpdates(log);
     Set<String> gone = new LinkedHashSet<>();
     long read = from;
     while (read < then.index()) {
-      long after = read;
-      List<StoredEvent> page = rested(() -> log.read(after, PAGE));
+      long begun = System.nanoTime();
+      List<StoredEvent> page = log.read(read, (int) Math.min(PAGE, then.index() - read));
       for (StoredEvent event : page) {
-        if (event.index() <= then.index()
-            && !event.isEmptied()
-            && then.isGone(event.persistenceId())) {
-          gone.add(event.persistenceId());
+        String id = event.persistenceId();
+        boolean ofService = EntityKind.of(id) == EntityKind.SERVICE;
+        if (!then.isGone(id)) {
+          if (ofService) {
+            replaced.add(event);
+          }
+        } else if (ofService || !event.isEmptied()) {
+          gone.add(id); // A service is emptied in several writes, of which some may be left.
         }
       }
+      pace.rest(begun);
       read = page.getLast().index();
     }
-    return gone;
+    return new Removable(gone, replaced.found());
   }
 
-  private long count(Set<String> gone, long until) {
-    long events = 0;
-    for (String id : gone) {
-      events += rested(() -> removable(id, until));
+  private long count(Removable removable, long until) {
+    long events = removable.replaced().values().stream().mapToLong(List::size).sum();
+    for (String id : removable.gone()) {
+      events += rested(() -> losing(id, until));
     }
     return events;
   }
 
   /**
-   * Returns how many events an object loses: all or none. A request whose key was used again after
-   * the horizon keeps them.
+   * Returns how many events an object loses: all that have their content, or none. A request whose
+   * key was used again after the horizon keeps them.
    */
-  private int removable(String persistenceId, long until) {
-    var indexes = log.streamEntity(persistenceId).mapToLong(StoredEvent::index).summaryStatistics();
-    return indexes.getMax() > until ? 0 : (int) indexes.getCount();
+  private long losing(String persistenceId, long until) {
+    var indexes =
+        log.streamEntity(persistenceId)
+            .filter(event -> !event.isEmptied())
+            .mapToLong(StoredEvent::index)
+            .summaryStatistics();
+    return indexes.getMax() > until ? 0 : indexes.getCount();
   }
 
   private void record(HistoryRemoved removed) {
@@ -228,6 +250,14 @@ public final class HistoryRetention {
     }
   }
 
+  private void emptyEach(String service, List<Long> indexes) {
+    for (List<Long> part : indexes.stream().gather(Gatherers.windowFixed(PAGE)).toList()) {
+      long begun = System.nanoTime();
+      journal.emptyEach(service, part).toCompletableFuture().join();
+      pace.rest(begun);
+    }
+  }
+
   private void empty(Set<String> gone, long until) {
     List<String> all = List.copyOf(gone);
     for (int i = 0; i < all.size(); i += TOGETHER) {
@@ -236,7 +266,7 @@ public final class HistoryRetention {
           () -> {
             List<CompletableFuture<?>> written = new ArrayList<>();
             for (String id : part) {
-              if (removable(id, until) > 0) {
+              if (losing(id, until) > 0) {
                 written.add(journal.empty(id, until).toCompletableFuture());
               }
             }

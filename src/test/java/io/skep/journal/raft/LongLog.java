@@ -2,6 +2,7 @@ package io.skep.journal.raft;
 
 import io.skep.journal.EventSerializer;
 import io.skep.journal.PayloadCodec;
+import io.skep.journal.PayloadKey;
 import io.skep.model.Recorded;
 import io.skep.state.LoggedEvent;
 import java.io.IOException;
@@ -12,7 +13,10 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Writes long logs for benchmarks, as fast as the journal can. */
 public final class LongLog {
@@ -25,6 +29,29 @@ public final class LongLog {
     RaftJournal journal = RaftJournal.open(RaftJournalConfig.in(dir, "m1"), new Codec());
     journal.caughtUp().join();
     return journal;
+  }
+
+  /** Opens the log of a stopped daemon that is the only manager of its swarm. */
+  public static RaftJournal open(Path dir, String node, PayloadKey key) throws IOException {
+    RaftJournal journal =
+        RaftJournal.open(RaftJournalConfig.in(dir, node).sealedWith(key), new Codec());
+    journal.caughtUp().join();
+    return journal;
+  }
+
+  /** Appends the events that a writer passes on to an entity, and waits until all are committed. */
+  public static void append(
+      RaftJournal journal, String entity, Consumer<Consumer<Recorded<?>>> writer) {
+    AtomicLong last = new AtomicLong(journal.head(entity).highest());
+    Semaphore free = new Semaphore(UNDER_WAY);
+    writer.accept(
+        event -> {
+          free.acquireUninterruptibly();
+          var _ =
+              write(journal, entity, last.incrementAndGet(), event)
+                  .whenComplete((done, failure) -> free.release());
+        });
+    free.acquireUninterruptibly(UNDER_WAY);
   }
 
   /**
@@ -64,11 +91,15 @@ public final class LongLog {
 
   /** Appends one event, and waits until it is committed. */
   public static void append(RaftJournal journal, String entity, Recorded<?> event) {
-    long number = journal.head(entity).highest() + 1;
+    write(journal, entity, journal.head(entity).highest() + 1, event).join();
+  }
+
+  private static CompletableFuture<?> write(
+      RaftJournal journal, String entity, long number, Recorded<?> event) {
     EventBody body =
         new EventBody(
             event.meta().time().toEpochMilli(), "", journal.sealEvent(event, entity, number));
-    journal.write(new Operation.WriteEvents(entity, number, "writer", List.of(body))).join();
+    return journal.write(new Operation.WriteEvents(entity, number, "writer", List.of(body)));
   }
 
   /** Serializes events as the daemon does. */
