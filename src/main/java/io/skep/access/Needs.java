@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * such as {@code update}, on the object.
  */
 public final class Needs {
+  /** With a join token, anybody can add a manager. */
+  public static final Action TO_SEE_JOIN_TOKENS = new Action(Verb.PRIVILEGED, Kind.SWARM);
+
   private Needs() {}
 
   /**

@@ -11,6 +11,7 @@ import io.skep.api.node.NodeRoutes;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.RegistryLookup;
+import io.skep.api.resource.LimitedReads;
 import io.skep.api.secret.ConfigKind;
 import io.skep.api.secret.PayloadRoutes;
 import io.skep.api.secret.SecretKind;
@@ -81,7 +82,7 @@ public final class SwarmApi {
         swarm.build(),
         (method, handler) ->
             switch (method) {
-              case "GET" -> gate.reading(handler);
+              case "GET" -> LimitedReads.reading(gate, handler);
               case "POST" -> missing.explaining(pins.pinning(changing(gate, keyed, handler)));
               default -> gate.leading(handler);
             });

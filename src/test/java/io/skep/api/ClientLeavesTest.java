@@ -108,6 +108,7 @@ final class ClientLeavesTest extends ApiBench {
                 sent.query(),
                 sent.headers(),
                 sent.body(),
-                left));
+                left,
+                sent.shown()));
   }
 }

@@ -50,17 +50,20 @@ public final class AccessControl implements RequestFilter {
   private final Identities identities;
   private final TaskProxy tasks;
   private final AccessLog log;
-  private final Redaction redaction;
 
   /** Creates it for a daemon. */
   public AccessControl(
-      SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks, ActorSystem<?> system) {
+      SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks, ActorSystem<?> unused) {
+    this(lifecycle, identities, tasks);
+  }
+
+  /** Creates it for a daemon. */
+  public AccessControl(SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks) {
     this.lifecycle = lifecycle;
     this.gate = new Gate(lifecycle);
     this.identities = identities;
     this.tasks = tasks;
     this.log = new AccessLog(gate);
-    this.redaction = new Redaction(system);
   }
 
   @Override
@@ -172,7 +175,9 @@ public final class AccessControl implements RequestFilter {
       throw exactly.missing().get();
     }
     require(request, exactly.actions(), rights::allow);
-    redaction.apply(request, rule, rights, swarm.view());
+    if (rule.mayShowMoreThan(rights)) {
+      request.showOnly(rights);
+    }
     request.continueWhile(() -> exactly.actions().stream().allMatch(now.get()::allow));
     return exactly;
   }

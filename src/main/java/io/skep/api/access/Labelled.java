@@ -56,12 +56,7 @@ record Labelled(String id, String name, Map<String, String> labels) {
 
   /** A task has the present labels of its service. */
   static Labelled task(SwarmView view, String id, Task task) {
-    return of(
-        id,
-        task.serviceName(),
-        view.service(task.serviceId())
-            .map(each -> each.value().spec().labels())
-            .orElse(task.serviceLabels()));
+    return of(id, task.serviceName(), ObjectLookup.labels(view, task));
   }
 
   /** Finds a secret or a config. */

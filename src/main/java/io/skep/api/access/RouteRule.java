@@ -1,6 +1,9 @@
 package io.skep.api.access;
 
+import io.skep.access.Action;
 import io.skep.access.Kind;
+import io.skep.access.Needs;
+import io.skep.access.Rights;
 import io.skep.access.Rule;
 import io.skep.access.Verb;
 import io.skep.api.http.RequestTarget;
@@ -68,6 +71,13 @@ record RouteRule(String method, RoutePattern path, Scope scope, List<Verb> verbs
         || (method.equals("GET")
             && Set.of("version", "info", "events", "networks")
                 .contains(path.segments().getFirst()));
+  }
+
+  /** Whether the whole response may have objects or join tokens that these rights do not cover. */
+  boolean mayShowMoreThan(Rights rights) {
+    return scope == Scope.LIST
+        ? !rights.allow(new Action(Verb.READ, kind))
+        : operation().equals("swarm") && !rights.allow(Needs.TO_SEE_JOIN_TOKENS);
   }
 
   /** The position of the object in the path; -1 if the path names none. */

@@ -1,6 +1,10 @@
 package io.skep.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
 import io.skep.api.http.message.Headers;
 import io.skep.model.Principal;
 import java.time.Instant;
@@ -8,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed request.
@@ -25,6 +30,7 @@ import org.apache.pekko.util.ByteString;
  * @param headers as sent
  * @param body the whole body, limited in size; empty if there is none
  * @param clientLeft tells whether nobody waits for the response any more; long work asks it
+ * @param shown what a list or the swarm's description may show; all, unless the client is limited
  */
 public record ApiRequest(
     String id,
@@ -39,7 +45,8 @@ public record ApiRequest(
     Query query,
     Headers headers,
     ByteString body,
-    BooleanSupplier clientLeft) {
+    BooleanSupplier clientLeft,
+    Rights shown) {
   /** A request whose sender waits for the response. */
   public ApiRequest(
       String id,
@@ -67,7 +74,8 @@ public record ApiRequest(
         query,
         headers,
         body,
-        () -> false);
+        () -> false,
+        Rights.ALL);
   }
 
   public ApiRequest {
@@ -76,20 +84,25 @@ public record ApiRequest(
 
   /** Returns the same request with another id. */
   public ApiRequest withId(String other) {
-    return with(other, rawQuery, body);
+    return with(other, rawQuery, body, shown);
   }
 
   /** Returns the same request with another body. */
   public ApiRequest withBody(ByteString other) {
-    return with(id, rawQuery, other);
+    return with(id, rawQuery, other, shown);
   }
 
   /** Returns the same request with another query, given without the question mark. */
   public ApiRequest withRawQuery(String other) {
-    return with(id, other, body);
+    return with(id, other, body, shown);
   }
 
-  private ApiRequest with(String newId, String newQuery, ByteString newBody) {
+  /** Returns the same request for a client who may see only what these rights cover. */
+  public ApiRequest showingOnly(Rights rights) {
+    return with(id, rawQuery, body, rights);
+  }
+
+  private ApiRequest with(String newId, String newQuery, ByteString newBody, Rights newShown) {
     return new ApiRequest(
         newId,
         principal,
@@ -103,7 +116,8 @@ public record ApiRequest(
         newQuery.equals(rawQuery) ? query : Query.parse(newQuery),
         headers,
         newBody,
-        clientLeft);
+        clientLeft,
+        newShown);
   }
 
   /** Ends long work with an {@link ApiException} if the client has left. */
@@ -151,5 +165,16 @@ public record ApiRequest(
   /** Whether the client only asks what the request would do. */
   public boolean isDryRun() {
     return query().flag("dryRun");
+  }
+
+  /** Whether the response must leave something out. Only this manager knows what. */
+  public boolean isLimited() {
+    return !shown.equals(Rights.ALL);
+  }
+
+  /** Whether a list may show an object with these labels. */
+  public boolean shows(Kind kind, @Nullable Map<String, String> labels) {
+    return !isLimited()
+        || shown.allow(new Action(Verb.READ, kind, labels == null ? Map.of() : labels));
   }
 }

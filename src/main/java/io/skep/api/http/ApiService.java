@@ -51,19 +51,19 @@ final class ApiService {
         .answer()
         .orElseGet(
             () ->
-                request.edited(
-                    input.watching(
-                        left ->
-                            handling
-                                .answer(
-                                    head.method(),
-                                    request.target(),
-                                    request.principal(),
-                                    head.headers(),
-                                    body,
-                                    left)
-                                .toCompletableFuture()
-                                .join())));
+                input.watching(
+                    left ->
+                        handling
+                            .answer(
+                                head.method(),
+                                request.target(),
+                                request.principal(),
+                                head.headers(),
+                                body,
+                                left,
+                                request.shown())
+                            .toCompletableFuture()
+                            .join()));
   }
 
   /**

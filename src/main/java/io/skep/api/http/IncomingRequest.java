@@ -1,6 +1,7 @@
 package io.skep.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.access.Rights;
 import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.ByteOutput;
 import io.skep.api.http.message.Duplex;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ public final class IncomingRequest {
   private @Nullable ByteString body;
   private @Nullable PassThrough engine;
   private @Nullable ApiResponse answer;
-  private UnaryOperator<ApiResponse> editor = UnaryOperator.identity();
+  private Rights shown = Rights.ALL;
   private final List<BooleanSupplier> conditions = new ArrayList<>();
 
   IncomingRequest(
@@ -117,9 +117,9 @@ public final class IncomingRequest {
     answer = response;
   }
 
-  /** Changes the response of a handler. Those of engines stay as they are. */
-  public void editAnswer(UnaryOperator<ApiResponse> change) {
-    editor = change;
+  /** Has the handler leave out of its response what these rights do not cover. */
+  public void showOnly(Rights rights) {
+    shown = rights;
   }
 
   /** Cuts a long response off within seconds when this is no longer true. */
@@ -135,8 +135,8 @@ public final class IncomingRequest {
     return Optional.ofNullable(answer);
   }
 
-  ApiResponse edited(ApiResponse response) {
-    return editor.apply(response);
+  Rights shown() {
+    return shown;
   }
 
   List<BooleanSupplier> conditions() {

@@ -4,6 +4,7 @@ import io.skep.access.Access;
 import io.skep.access.Authorization;
 import io.skep.access.Caller;
 import io.skep.access.Denial;
+import io.skep.access.Rights;
 import io.skep.api.http.message.Headers;
 import io.skep.model.Principal;
 import io.skep.model.limit.Limit;
@@ -127,7 +128,13 @@ final class RequestHandling {
         .thenCompose(
             body ->
                 answer(
-                    request.method().name(), target, principal, headers(request), body, clientLeft))
+                    request.method().name(),
+                    target,
+                    principal,
+                    headers(request),
+                    body,
+                    clientLeft,
+                    Rights.ALL))
         .exceptionally(failure -> failed(request.method().name(), target, failure))
         .thenApply(Rendering::of);
   }
@@ -144,7 +151,8 @@ final class RequestHandling {
       Principal principal,
       Headers headers,
       ByteString body,
-      BooleanSupplier clientLeft) {
+      BooleanSupplier clientLeft,
+      Rights shown) {
     Optional<ApiResponse> refusal = refusal(target);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
@@ -162,7 +170,7 @@ final class RequestHandling {
       return match
           .get()
           .handler()
-          .handle(decode(method, target, principal, match.get(), headers, body, clientLeft))
+          .handle(decode(method, target, principal, match.get(), headers, body, clientLeft, shown))
           .exceptionally(failure -> failed(method, target, failure));
     } catch (RuntimeException thrown) {
       return CompletableFuture.completedFuture(failed(method, target, thrown));
@@ -176,7 +184,8 @@ final class RequestHandling {
       Router.Match match,
       Headers headers,
       ByteString body,
-      BooleanSupplier clientLeft) {
+      BooleanSupplier clientLeft,
+      Rights shown) {
     return new ApiRequest(
         run + "-" + requests.incrementAndGet(),
         principal,
@@ -190,7 +199,8 @@ final class RequestHandling {
         Query.parse(target.rawQuery()),
         ofManagers ? headers : headers.without(ForwardedApi::isOfManagers),
         body,
-        clientLeft);
+        clientLeft,
+        shown);
   }
 
   private CompletionStage<ByteString> body(HttpRequest request) {

@@ -3,11 +3,11 @@ package io.skep.api.network;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.skep.access.Kind;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
-import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Handler;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.MadeNetwork;
@@ -38,8 +38,7 @@ final class NetworkList implements Handler {
         .thenApply(
             engines ->
                 MadeNetwork.tree(engines) instanceof ArrayNode theirs
-                    ? ApiResponse.json(
-                        200, joined(theirs, new NetworkFilter(filters), request.version()))
+                    ? ApiResponse.json(200, joined(theirs, new NetworkFilter(filters), request))
                     : engines);
   }
 
@@ -47,11 +46,11 @@ final class NetworkList implements Handler {
   CompletionStage<ApiResponse> past(ApiRequest request, Supplier<SwarmView> view) {
     NetworkFilter filter = new NetworkFilter(new FilterSet(request.filters(400)));
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
-    add(all, view.get().shared(), filter, Map.of(), request.version());
+    add(all, view.get().shared(), filter, Map.of(), request);
     return CompletableFuture.completedFuture(ApiResponse.json(200, all));
   }
 
-  private ArrayNode joined(ArrayNode theirs, NetworkFilter filter, ApiVersion version) {
+  private ArrayNode joined(ArrayNode theirs, NetworkFilter filter, ApiRequest request) {
     ArrayNode own = JsonNodeFactory.instance.arrayNode();
     Map<String, JsonNode> made = new HashMap<>();
     for (JsonNode each : theirs) {
@@ -65,8 +64,21 @@ final class NetworkList implements Handler {
         .manager()
         .map(swarm -> swarm.view().current().shared())
         .ifPresentOrElse(
-            shared -> add(all, shared, filter, made, version), () -> all.addAll(made.values()));
-    return all.addAll(own);
+            shared -> add(all, shared, filter, made, request),
+            () -> addLocal(all, made.values(), request));
+    addLocal(all, own, request);
+    return all;
+  }
+
+  /** Adds networks as the engine has described them. */
+  private static void addLocal(ArrayNode all, Iterable<JsonNode> networks, ApiRequest request) {
+    for (JsonNode network : networks) {
+      Map<String, String> labels = new HashMap<>();
+      network.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
+      if (request.shows(Kind.NETWORK, labels)) {
+        all.add(network);
+      }
+    }
   }
 
   private static void add(
@@ -74,9 +86,10 @@ final class NetworkList implements Handler {
       SharedObjects shared,
       NetworkFilter filter,
       Map<String, JsonNode> made,
-      ApiVersion version) {
+      ApiRequest request) {
     shared.networks().entrySet().stream()
         .filter(each -> !each.getValue().value().spec().predefined())
+        .filter(each -> request.shows(Kind.NETWORK, each.getValue().value().spec().labels()))
         .filter(each -> filter.passes(each.getKey(), each.getValue().value()))
         .map(
             each -> {
@@ -84,7 +97,7 @@ final class NetworkList implements Handler {
               JsonNode here = spans ? null : made.get(each.getKey().value());
               return here == null
                   ? NetworkJson.listed(
-                      each.getKey(), each.getValue().value(), shared.addresses(), version)
+                      each.getKey(), each.getValue().value(), shared.addresses(), request.version())
                   : here;
             })
         .forEach(all::add);

@@ -20,6 +20,7 @@ import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.MadeNetwork;
 import io.skep.api.proxy.NetworkCreation;
 import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.LimitedReads;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
@@ -80,7 +81,7 @@ public final class NetworkRoutes {
 
   /** Engines have no record of their past, so there only the swarm's own networks are shown. */
   private Handler orPast(ViewHandler past, Handler present) {
-    Handler ofView = gate.reading(gate.ofView(past));
+    Handler ofView = LimitedReads.reading(gate, gate.ofView(past));
     return request ->
         AsOf.of(request.query(), request.headers()).isPresent()
             ? ofView.handle(request)

@@ -1,5 +1,6 @@
 package io.skep.api.node;
 
+import io.skep.access.Kind;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
@@ -73,7 +74,8 @@ public final class NodeRoutes {
     requireWords(filters, "membership", MEMBERSHIPS);
     List<byte[]> nodes = new ArrayList<>();
     for (Map.Entry<NodeId, Versioned<Node>> each : cache.inOrder(view.nodes())) {
-      if (passes(filters, each.getKey(), each.getValue().value())) {
+      Node node = each.getValue().value();
+      if (request.shows(Kind.NODE, node.spec().labels()) && passes(filters, each.getKey(), node)) {
         nodes.add(cache.bytes(view, each.getKey(), each.getValue()));
       }
     }

@@ -123,4 +123,11 @@ public final class ObjectLookup {
     }
     throw new ApiException(404, kind + " " + asked + " not found");
   }
+
+  /** Returns the labels by which access to a task is judged: the present ones of its service. */
+  public static Map<String, String> labels(SwarmView view, Task task) {
+    return view.service(task.serviceId())
+        .map(each -> each.value().spec().labels())
+        .orElse(task.serviceLabels());
+  }
 }

@@ -1,5 +1,6 @@
 package io.skep.api.secret;
 
+import io.skep.access.Kind;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
@@ -21,6 +22,7 @@ import io.skep.entity.payload.PayloadCommand.RemovePayload;
 import io.skep.entity.payload.PayloadCommand.UpdatePayload;
 import io.skep.entity.payload.PayloadRejection.OnlyLabels;
 import io.skep.entity.payload.SealedPayload;
+import io.skep.model.EntityKind;
 import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.SealedBytes;
 import io.skep.model.spec.PayloadSpec;
@@ -63,9 +65,11 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     FilterSet filters = new FilterSet(request.filters(500)).accepting(kind.filters());
     ActiveSwarm swarm = gate.manager();
+    Kind listed = kind.entity() == EntityKind.SECRET ? Kind.SECRET : Kind.CONFIG;
     var found =
         kind.all(source.get()).entrySet().stream()
             .sorted(Map.Entry.comparingByKey())
+            .filter(each -> request.shows(listed, each.getValue().value().spec().labels()))
             .filter(each -> passes(filters, each.getKey(), each.getValue().value()))
             .toList();
     return CompletableFuture.completedFuture(

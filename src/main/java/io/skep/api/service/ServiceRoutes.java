@@ -1,5 +1,6 @@
 package io.skep.api.service;
 
+import io.skep.access.Kind;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
@@ -56,6 +57,7 @@ public final class ServiceRoutes {
     SwarmView view = source.get();
     List<Map.Entry<ServiceId, Versioned<Service>>> services =
         cache.inOrder(view.services()).stream()
+            .filter(each -> request.shows(Kind.SERVICE, labels(each.getValue().value())))
             .filter(each -> passes(filters, each.getKey(), each.getValue().value()))
             .toList();
     return CompletableFuture.completedFuture(

@@ -3,22 +3,23 @@ package io.skep.api.swarm;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.json.MetaJson;
 import io.skep.entity.cluster.Cluster;
-import io.skep.model.SecretBox;
+import io.skep.model.Sealed;
 import io.skep.state.Versioned;
 import java.util.List;
+import java.util.function.Function;
 
 /** Encodes the swarm object as the API shows it. */
 public final class SwarmJson {
   private SwarmJson() {}
 
   /** Encodes the swarm with its join tokens, for {@code GET /swarm}. */
-  static byte[] render(Versioned<Cluster> entry, SecretBox secrets) {
+  static byte[] render(Versioned<Cluster> entry, Function<Sealed, String> tokens) {
     return write(
         entry,
         json -> {
           json.writeObjectFieldStart("JoinTokens");
-          json.writeStringField("Worker", secrets.open(entry.value().workerToken()));
-          json.writeStringField("Manager", secrets.open(entry.value().managerToken()));
+          json.writeStringField("Worker", tokens.apply(entry.value().workerToken()));
+          json.writeStringField("Manager", tokens.apply(entry.value().managerToken()));
           json.writeEndObject();
         });
   }

@@ -1,6 +1,7 @@
 package io.skep.api.swarm;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.skep.access.Needs;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
@@ -28,6 +29,7 @@ import io.skep.state.Versioned;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,9 +50,12 @@ public final class SwarmRoutes {
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
-    ActiveSwarm swarm = gate.manager();
+    Function<Sealed, String> tokens =
+        request.shown().allow(Needs.TO_SEE_JOIN_TOKENS)
+            ? gate.manager().secrets()::open
+            : token -> "";
     return CompletableFuture.completedFuture(
-        ByteLists.one(SwarmJson.render(cluster(source.get()), swarm.secrets())));
+        ByteLists.one(SwarmJson.render(cluster(source.get()), tokens)));
   }
 
   private static Versioned<Cluster> cluster(SwarmView view) {

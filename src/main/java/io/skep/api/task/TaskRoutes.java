@@ -1,5 +1,6 @@
 package io.skep.api.task;
 
+import io.skep.access.Kind;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -68,6 +69,7 @@ public final class TaskRoutes {
       if ((services.isEmpty() || services.contains(task.serviceId()))
           && (desired.isEmpty() || desired.contains(task.desired()))
           && passes(filters, each.getKey(), task)
+          && (!request.isLimited() || request.shows(Kind.SERVICE, ObjectLookup.labels(view, task)))
           && (!filters.has(UP_TO_DATE) || isUpToDate(view, task))) {
         tasks.add(each);
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.access.Rights;
 import io.skep.api.GoldenSwarm;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -12,12 +13,14 @@ import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Query;
 import io.skep.api.http.message.Headers;
+import io.skep.api.resource.LimitedReads;
 import io.skep.api.swarm.SwarmInfoSection;
 import io.skep.ca.UnlockKey;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +74,19 @@ final class GateTest {
     assertThatThrownBy(answer::join).hasMessageContaining(Gate.WORKER);
   }
 
+  /** The leader knows nothing of the client's limits. */
+  @Test
+  void aLimitedListIsNeverPassedToTheLeader() {
+    ApiRequest limited = request().showingOnly(new Rights(List.of()));
+    waiting.complete(null);
+    Handler list =
+        LimitedReads.reading(gate, request -> CompletableFuture.completedFuture(services()));
+    assertThat(list.handle(limited).toCompletableFuture().join().status()).isEqualTo(200);
+    assertThat(node.reads).isEmpty();
+    var _ = list.handle(request());
+    assertThat(node.reads).hasSize(1);
+  }
+
   @Test
   void infoSpeaksOfTheWorkerThatTheNodeIsNow() {
     CompletableFuture<JsonNode> info =
@@ -91,6 +107,7 @@ final class GateTest {
   /** A manager whose reads wait for a leader until it becomes a worker. */
   private static final class Demoted implements SwarmLifecycle {
     private final ActiveSwarm swarm;
+    private final List<ApiRequest> reads = new ArrayList<>();
     private boolean manages = true;
 
     Demoted(CompletionStage<Void> upToDate) {
@@ -105,7 +122,7 @@ final class GateTest {
               alone.secrets(),
               alone.external(),
               alone.refusals(),
-              new Waiting(upToDate),
+              new Waiting(upToDate, reads),
               alone.ids());
     }
 
@@ -161,7 +178,8 @@ final class GateTest {
     }
   }
 
-  private record Waiting(CompletionStage<Void> upToDate) implements LeaderClient {
+  private record Waiting(CompletionStage<Void> upToDate, List<ApiRequest> reads)
+      implements LeaderClient {
     @Override
     public CompletionStage<ApiResponse> lead(ApiRequest request, Handler here) {
       return upToDate.thenCompose(there -> here.handle(request));
@@ -169,6 +187,7 @@ final class GateTest {
 
     @Override
     public CompletionStage<ApiResponse> read(ApiRequest request, Handler here) {
+      reads.add(request);
       return lead(request, here);
     }
 
