@@ -2,7 +2,6 @@ package io.skep.fuzz;
 
 import io.skep.agent.docker.EngineLogTarget;
 import io.skep.agent.network.DnsTarget;
-import io.skep.api.automation.ScheduleTarget;
 import io.skep.api.event.EventSpanTarget;
 import io.skep.api.http.SpecTarget;
 import io.skep.api.http.UrlTarget;
@@ -13,6 +12,7 @@ import io.skep.audit.proof.ProofPartTarget;
 import io.skep.backup.BackupTarget;
 import io.skep.journal.raft.LogEntryTarget;
 import io.skep.model.constraint.ConstraintTarget;
+import io.skep.model.spec.ScheduleTarget;
 import io.skep.model.template.TemplateTarget;
 import io.skep.protocol.FrameTarget;
 import io.skep.protocol.NodeLogTarget;

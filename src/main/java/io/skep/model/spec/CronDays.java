@@ -81,7 +81,7 @@ final class CronDays {
       int number = Integer.parseInt(nth.group(2));
       return day -> day.equals(day.with(TemporalAdjusters.dayOfWeekInMonth(number, weekday)));
     }
-    BitSet values = CronField.WEEKDAY.values(text);
+    BitSet values = CronField.WEEKDAY.values(text.equalsIgnoreCase("L") ? "SUN" : text);
     return day -> values.get(day.getDayOfWeek().getValue() % WEEK);
   }
 

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The readings of a wall clock that a cron expression selects, by the rules of crontab(5). It knows
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
  */
 final class CronExpression {
   private static final int FIELDS = 6;
+  private static final int MOST = 32;
   private static final Map<String, String> SHORTCUTS =
       Map.of(
           "@yearly", "0 0 1 1 *",
@@ -47,8 +49,28 @@ final class CronExpression {
     days = eitherDay ? ofMonth.or(ofWeek) : ofMonth.and(ofWeek);
   }
 
-  /** Reads an expression; throws {@link IllegalArgumentException} with what is wrong in it. */
-  static CronExpression parse(String text) {
+  /**
+   * Reads the expressions of a text; throws {@link IllegalArgumentException} with what is wrong in
+   * it. There are several in {@code 0 9 * * * || 30 17 * * *}, and in {@code 0|30 9|17 * * *}.
+   */
+  static List<CronExpression> parse(String text) {
+    List<CronExpression> all = new ArrayList<>();
+    for (String part : text.split("\\|\\|", -1)) {
+      List<String[]> fields = fields(part.strip()).stream().map(it -> it.split("\\|", -1)).toList();
+      int count = fields.stream().mapToInt(choices -> choices.length).max().orElseThrow();
+      if (all.size() + count > MOST) {
+        throw new IllegalArgumentException(
+            "has too many expressions (expected: at most " + MOST + ")");
+      }
+      IntStream.range(0, count)
+          .mapToObj(at -> fields.stream().map(it -> it[Math.min(at, it.length - 1)]).toList())
+          .map(CronExpression::new)
+          .forEach(all::add);
+    }
+    return all;
+  }
+
+  private static List<String> fields(String text) {
     String whole = SHORTCUTS.getOrDefault(text.toLowerCase(Locale.ROOT), text);
     if (whole.startsWith("@")) {
       throw new IllegalArgumentException(
@@ -63,7 +85,7 @@ final class CronExpression {
           "is no cron expression (expected: five fields, such as '30 2 * * *', six with the"
               + " seconds first, or a shortcut such as @daily)");
     }
-    return new CronExpression(fields);
+    return fields;
   }
 
   private static boolean isWildcard(String field) {

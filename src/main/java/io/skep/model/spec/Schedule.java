@@ -36,12 +36,12 @@ public final class Schedule {
   private static final Instant ANY_TIME = Instant.parse("2030-01-01T00:00:00Z");
 
   private final String text;
-  private final CronExpression times;
+  private final List<CronExpression> expressions;
   private final ZoneId zone;
 
   private Schedule(String text, ZoneId zone) {
     this.text = text;
-    this.times = CronExpression.parse(text);
+    this.expressions = CronExpression.parse(text);
     this.zone = zone;
   }
 
@@ -95,7 +95,9 @@ public final class Schedule {
 
   /** Returns what the author of a schedule may not expect. */
   public static List<String> warnings(ServiceSpec spec) {
-    return of(spec).filter(schedule -> schedule.times.takesEitherDay()).stream()
+    return of(spec)
+        .filter(schedule -> schedule.expressions.stream().anyMatch(CronExpression::takesEitherDay))
+        .stream()
         .map(
             schedule ->
                 "schedule '%s' is due on its days of the month and also on its weekdays, as in cron"
@@ -123,13 +125,19 @@ public final class Schedule {
 
   /** Returns the first due time after this time; empty if there is none. */
   public Optional<Instant> after(Instant time) {
+    return expressions.stream()
+        .flatMap(times -> after(times, time).stream())
+        .min(Instant::compareTo);
+  }
+
+  private Optional<Instant> after(CronExpression times, Instant time) {
     ZoneRules rules = zone.getRules();
     Instant from = time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
     Instant horizon = from.plus(HORIZON);
     while (from.isBefore(horizon)) {
       ZoneOffsetTransition next = rules.nextTransition(from);
       Instant end = next == null ? horizon : next.getInstant();
-      Optional<Instant> due = between(rules, from, end);
+      Optional<Instant> due = between(times, rules, from, end);
       if (due.isPresent()) {
         return due;
       }
@@ -139,7 +147,8 @@ public final class Schedule {
   }
 
   /** Returns the first due time in a period in which the zone has one offset. */
-  private Optional<Instant> between(ZoneRules rules, Instant from, Instant end) {
+  private static Optional<Instant> between(
+      CronExpression times, ZoneRules rules, Instant from, Instant end) {
     ZoneOffset offset = rules.getOffset(from);
     LocalDateTime start = LocalDateTime.ofInstant(from, offset);
     ZoneOffsetTransition last = rules.previousTransition(from.plusSeconds(1));

@@ -4,7 +4,6 @@ import static io.skep.fuzz.Laws.require;
 import static io.skep.fuzz.Laws.requireEqual;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.api.automation.Automation;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.network.NetworkRequest;
 import io.skep.fuzz.FuzzTarget;
@@ -93,7 +92,6 @@ public final class SpecTarget implements FuzzTarget {
     if (ServiceSpecs.invalid(spec).isPresent()) {
       return false;
     }
-    Automation.check(spec);
     requireSameAgain(spec, ServiceSpec.class);
     requireSameAgain(ServiceSpecs.withDefaults(spec), ServiceSpec.class);
     return true;
