@@ -11,6 +11,7 @@ import io.skep.api.network.NetworkRoutes;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.undo.UndoRoutes;
 import io.skep.model.Cause;
+import io.skep.model.spec.NetworkSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.io.IOException;
@@ -114,6 +115,25 @@ final class UndoTest extends ApiBench {
     assertThat(undo(removed)).containsExactly("create web: ");
     assertThat(service("web").at("/TaskTemplate/ContainerSpec/Configs/0/ConfigID").asText())
         .isEqualTo(configId());
+  }
+
+  /** Without its scope, it came back as a network of one engine. */
+  @Test
+  void aNetworkComesBackWithItsWholeSpec() throws IOException {
+    change(
+        "POST",
+        "/networks/create",
+        """
+        {"Name":"n","Driver":"macvlan","Scope":"swarm","Options":{"parent":"eth9"},\
+        "IPAM":{"Config":[{"Subnet":"192.0.2.0/24"}]}}\
+        """);
+    List<NetworkSpec> before = networks();
+    assertThat(undo(change("DELETE", "/networks/n", ""))).containsExactly("create n: ");
+    assertThat(networks()).containsExactlyInAnyOrderElementsOf(before);
+  }
+
+  private List<NetworkSpec> networks() {
+    return view().shared().networks().values().stream().map(each -> each.value().spec()).toList();
   }
 
   private String configId() {

@@ -13,11 +13,11 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
+import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.math.BigDecimal;
 import java.time.Instant;
 
 /**
@@ -36,9 +36,9 @@ public final class DockerMapper {
     JsonFactory factory = new JsonFactoryBuilder().characterEscapes(new GoEscapes()).build();
     SimpleModule times = new SimpleModule("docker-times");
     times.addSerializer(Instant.class, new GoTimeSerializer());
-    times.addSerializer(double.class, new GoFloatSerializer());
     return JsonMapper.builder(factory)
         .addModule(times)
+        .addModule(SpecJson.goNumbers())
         .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .build();
   }
@@ -106,19 +106,6 @@ public final class DockerMapper {
   @FunctionalInterface
   public interface Writing {
     void to(JsonGenerator json) throws IOException;
-  }
-
-  /**
-   * Writes numbers as Go does with a float32: in the shortest form, without a fraction if it is
-   * zero.
-   */
-  private static final class GoFloatSerializer extends JsonSerializer<Double> {
-    @Override
-    public void serialize(Double value, JsonGenerator json, SerializerProvider provider)
-        throws IOException {
-      BigDecimal shortest = new BigDecimal(Float.toString(value.floatValue()));
-      json.writeNumber(shortest.stripTrailingZeros().toPlainString());
-    }
   }
 
   private static final class GoTimeSerializer extends JsonSerializer<Instant> {

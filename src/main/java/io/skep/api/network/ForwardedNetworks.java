@@ -5,6 +5,7 @@ import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.Router;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.model.spec.NetworkRequest;
 
 /** Routes that change the swarm's networks, for requests forwarded by other managers. */
 public final class ForwardedNetworks {

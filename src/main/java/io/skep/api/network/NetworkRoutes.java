@@ -29,6 +29,7 @@ import io.skep.entity.network.NetworkCommand.CreateNetwork;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.ObjectRejection.NotFound;
+import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.validation.NetworkSpecs;
 import io.skep.state.SharedObjects;

@@ -1,11 +1,12 @@
 package io.skep.api.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.audit.undo.UndoPlan.Action;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.skep.audit.undo.UndoPlan.Step;
 import io.skep.model.EntityKind;
+import io.skep.model.json.SpecJson;
+import io.skep.model.spec.NetworkRequest;
+import io.skep.model.spec.NetworkSpec;
 
 /**
  * The request of Docker's API that does a step.
@@ -16,39 +17,17 @@ record StepRequest(String method, String path, JsonNode body) {
   static StepRequest of(Step step) {
     String objects = "/" + step.kind() + "s";
     String object = step.kind() == EntityKind.SWARM ? "/swarm" : objects + "/" + step.id();
+    JsonNode spec = step.spec() == null ? MissingNode.getInstance() : SpecJson.tree(step.spec());
     return switch (step.action()) {
-      case CREATE -> new StepRequest("POST", objects + "/create", created(step));
-      case UPDATE ->
-          new StepRequest("POST", object + "/update?version=" + step.version(), step.spec());
-      case REMOVE -> new StepRequest("DELETE", object, step.spec());
+      case CREATE ->
+          new StepRequest(
+              "POST",
+              objects + "/create",
+              step.spec() instanceof NetworkSpec network
+                  ? SpecJson.tree(NetworkRequest.of(network))
+                  : spec);
+      case UPDATE -> new StepRequest("POST", object + "/update?version=" + step.version(), spec);
+      case REMOVE -> new StepRequest("DELETE", object, spec);
     };
-  }
-
-  /** Networks are created from other fields than those of their spec. */
-  private static JsonNode created(Step step) {
-    if (step.kind() != EntityKind.NETWORK || step.action() != Action.CREATE) {
-      return step.spec();
-    }
-    JsonNode spec = step.spec();
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    for (String same :
-        new String[] {"Name", "Labels", "Driver", "Options", "Internal", "Attachable", "Ingress"}) {
-      if (spec.has(same)) {
-        body.set(same, spec.get(same));
-      }
-    }
-    body.put("EnableIPv6", spec.path("IPv6").asBoolean());
-    ObjectNode addresses = body.putObject("IPAM");
-    addresses.put("Driver", spec.path("IpamDriver").asText("default"));
-    if (spec.has("IpamOptions")) {
-      addresses.set("Options", spec.get("IpamOptions"));
-    }
-    if (spec.has("Pools")) {
-      addresses.set("Config", spec.get("Pools"));
-    }
-    if (spec.has("ConfigFrom")) {
-      body.putObject("ConfigFrom").set("Network", spec.get("ConfigFrom"));
-    }
-    return body;
   }
 }

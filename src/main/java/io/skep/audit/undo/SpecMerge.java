@@ -2,6 +2,7 @@ package io.skep.audit.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.json.SpecJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,8 +28,9 @@ final class SpecMerge {
    * @param old the spec before the change
    * @param changed the spec after the change
    */
-  JsonNode without(JsonNode now, JsonNode old, JsonNode changed) {
-    return without("", now, old, changed);
+  Record without(Record now, Record old, Record changed) {
+    JsonNode merged = without("", SpecJson.tree(now), SpecJson.tree(old), SpecJson.tree(changed));
+    return SpecJson.read(merged, now.getClass());
   }
 
   private JsonNode without(String path, JsonNode now, JsonNode old, JsonNode changed) {

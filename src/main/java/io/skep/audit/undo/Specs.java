@@ -2,7 +2,7 @@ package io.skep.audit.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.skep.api.json.DockerMapper;
+import io.skep.audit.history.SpecDiff;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
@@ -10,6 +10,12 @@ import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
+import io.skep.model.json.SpecJson;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.state.ObjectName;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -17,33 +23,33 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What users have set for the objects of a view, as Docker's JSON. */
+/** The specs of the objects of a view, whatever their kind. */
 record Specs(SwarmView view) {
-  /** What a user has set for an object, and the version that an update must name. */
-  record Spec(JsonNode json, long version) {}
+  /** The spec of an object, and the version that an update must name. */
+  record Held(Record spec, long version) {}
 
   /** Returns the spec of an object; empty if the view does not have it, or if it has no spec. */
-  Optional<Spec> of(EntityKind kind, String id) {
+  Optional<Held> of(EntityKind kind, String id) {
     return switch (kind) {
-      case SWARM -> spec(view.cluster(), cluster -> cluster.spec());
-      case NODE -> spec(view.nodes().get(new NodeId(id)), node -> node.spec());
-      case SERVICE -> spec(view.services().get(new ServiceId(id)), service -> service.spec());
-      case SECRET -> spec(view.shared().secrets().get(new SecretId(id)), SealedPayload::spec);
-      case CONFIG -> spec(view.shared().configs().get(new ConfigId(id)), SealedPayload::spec);
+      case SWARM -> held(view.cluster(), cluster -> cluster.spec());
+      case NODE -> held(view.nodes().get(new NodeId(id)), node -> node.spec());
+      case SERVICE -> held(view.services().get(new ServiceId(id)), service -> service.spec());
+      case SECRET -> held(view.shared().secrets().get(new SecretId(id)), SealedPayload::spec);
+      case CONFIG -> held(view.shared().configs().get(new ConfigId(id)), SealedPayload::spec);
       case NETWORK ->
-          spec(view.shared().networks().get(new NetworkId(id)), network -> network.spec());
+          held(view.shared().networks().get(new NetworkId(id)), network -> network.spec());
       case TASK, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> Optional.empty();
     };
   }
 
-  private static <T> Optional<Spec> spec(@Nullable Versioned<T> entry, Function<T, Object> specOf) {
+  private static <T> Optional<Held> held(@Nullable Versioned<T> entry, Function<T, Record> specOf) {
     return Optional.ofNullable(entry)
-        .map(held -> new Spec(DockerMapper.tree(specOf.apply(held.value())), held.index()));
+        .map(each -> new Held(specOf.apply(each.value()), each.index()));
   }
 
-  /** Returns the spec, or {@link MissingNode} if there is none. */
-  JsonNode json(EntityKind kind, String id) {
-    return of(kind, id).map(Spec::json).orElse(MissingNode.getInstance());
+  /** Returns the spec; null if there is none. */
+  @Nullable Record spec(EntityKind kind, String id) {
+    return of(kind, id).map(Held::spec).orElse(null);
   }
 
   /** Returns the id of the object of this kind that has this name. */
@@ -51,5 +57,33 @@ record Specs(SwarmView view) {
     return kind == EntityKind.SERVICE
         ? view.serviceNamed(name).map(ServiceId::value)
         : Optional.ofNullable(view.shared().names().get(new ObjectName(kind, name)));
+  }
+
+  /** Returns the name in a spec; empty if it has none. */
+  static Optional<String> name(@Nullable Record spec) {
+    return Optional.ofNullable(
+            switch (spec) {
+              case ServiceSpec service -> service.name();
+              case NetworkSpec network -> network.name();
+              case PayloadSpec payload -> payload.name();
+              case NodeSpec node -> node.name();
+              case SwarmSpec swarm -> swarm.name();
+              case null, default -> null;
+            })
+        .filter(name -> !name.isEmpty());
+  }
+
+  /** Whether the API shows the same for both, to which an empty list is like a missing one. */
+  static boolean same(@Nullable Record one, @Nullable Record other) {
+    return tree(one).equals(tree(other));
+  }
+
+  /** Returns the differences, for users. */
+  static String words(Record from, Record to) {
+    return SpecDiff.words(tree(from), tree(to));
+  }
+
+  private static JsonNode tree(@Nullable Record spec) {
+    return spec == null ? MissingNode.getInstance() : SpecJson.tree(spec);
   }
 }

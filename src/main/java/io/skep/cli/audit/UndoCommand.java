@@ -71,6 +71,9 @@ public final class UndoCommand implements Callable<Integer> {
           response.getBody(),
           (id, data) -> {
             JsonNode event = parsed(data);
+            if (event.at("/data/automatic/kind").asText().matches("RUN|SCALING|REBALANCE")) {
+              return; // These cannot be taken back, and would bury the others.
+            }
             String cause = event.path("cause").asText();
             table.add(
                 cause.substring(COMMAND.length()).split(" ", 2)[0],

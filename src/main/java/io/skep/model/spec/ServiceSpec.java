@@ -3,10 +3,13 @@ package io.skep.model.spec;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Immutable;
 import io.skep.model.json.DockerJson;
+import io.skep.model.spec.container.ContainerSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The spec of a service; the API returns it as it was sent. */
@@ -52,6 +55,14 @@ public record ServiceSpec(
         name, next, taskTemplate, mode, updateConfig, rollbackConfig, networks, endpointSpec);
   }
 
+  /** Returns this spec without a label. */
+  public ServiceSpec withoutLabel(String key) {
+    Map<String, String> next = new TreeMap<>(Immutable.sortedOrEmpty(labels));
+    next.remove(key);
+    return new ServiceSpec(
+        name, next, taskTemplate, mode, updateConfig, rollbackConfig, networks, endpointSpec);
+  }
+
   /** Returns the value of a label. */
   public Optional<String> label(String key) {
     return Optional.ofNullable(labels == null ? null : labels.get(key));
@@ -80,7 +91,17 @@ public record ServiceSpec(
 
   /** Returns this spec with another image; one without a container stays as it is. */
   public ServiceSpec withImage(String next) {
-    return taskTemplate == null ? this : withTaskTemplate(taskTemplate.withImage(next));
+    return withContainer(container -> container.withImage(next));
+  }
+
+  /** See {@link ContainerSpec#withPayloadIds}. */
+  public ServiceSpec withPayloadIds(
+      BinaryOperator<String> ofSecret, BinaryOperator<String> ofConfig) {
+    return withContainer(container -> container.withPayloadIds(ofSecret, ofConfig));
+  }
+
+  private ServiceSpec withContainer(UnaryOperator<ContainerSpec> change) {
+    return taskTemplate == null ? this : withTaskTemplate(taskTemplate.withContainer(change));
   }
 
   /** Whether its containers may write to a named volume or a path of their hosts. */

@@ -6,6 +6,7 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.LogDriver;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The template for the tasks of a service. */
@@ -91,10 +92,10 @@ public record TaskSpec(
     return containerSpec == null ? "" : Objects.requireNonNullElse(containerSpec.image(), "");
   }
 
-  /** Returns this spec with another image; one without a container stays as it is. */
-  public TaskSpec withImage(String next) {
+  /** Returns this spec with its container changed; one without a container stays as it is. */
+  TaskSpec withContainer(UnaryOperator<ContainerSpec> change) {
     return new TaskSpec(
-        containerSpec == null ? null : containerSpec.withImage(next),
+        containerSpec == null ? null : change.apply(containerSpec),
         pluginSpec,
         networkAttachmentSpec,
         resources,
@@ -103,6 +104,21 @@ public record TaskSpec(
         networks,
         logDriver,
         forceUpdate,
+        runtime);
+  }
+
+  /** Returns this spec with another count of forced updates. */
+  public TaskSpec withForceUpdate(long next) {
+    return new TaskSpec(
+        containerSpec,
+        pluginSpec,
+        networkAttachmentSpec,
+        resources,
+        restartPolicy,
+        placement,
+        networks,
+        logDriver,
+        next,
         runtime);
   }
 }

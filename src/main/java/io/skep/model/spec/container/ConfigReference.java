@@ -3,6 +3,8 @@ package io.skep.model.spec.container;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.json.DockerJson;
+import io.skep.model.spec.fault.SpecFaults;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A service's reference to a config, which is used as a file or by the container runtime. */
@@ -11,4 +13,9 @@ public record ConfigReference(
     @Nullable FileTarget file,
     @Nullable RuntimeTarget runtime,
     @JsonProperty("ConfigID") @JsonInclude @Nullable String configId,
-    @JsonInclude @Nullable String configName) {}
+    @JsonInclude @Nullable String configName) {
+  ConfigReference withId(BinaryOperator<String> next) {
+    String id = next.apply(SpecFaults.orEmpty(configId), SpecFaults.orEmpty(configName));
+    return new ConfigReference(file, runtime, id, configName);
+  }
+}

@@ -6,6 +6,7 @@ import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The spec of a task's container. */
@@ -183,6 +184,43 @@ public record ContainerSpec(
         dnsConfig,
         secrets,
         configs,
+        isolation,
+        sysctls,
+        capabilityAdd,
+        capabilityDrop,
+        ulimits,
+        oomScoreAdj);
+  }
+
+  /**
+   * Returns this spec with other ids in its references to secrets and configs. Each function maps
+   * the present id and the name to the next id.
+   */
+  public ContainerSpec withPayloadIds(
+      BinaryOperator<String> ofSecret, BinaryOperator<String> ofConfig) {
+    return new ContainerSpec(
+        image,
+        labels,
+        command,
+        args,
+        hostname,
+        env,
+        dir,
+        user,
+        groups,
+        privileges,
+        init,
+        stopSignal,
+        tty,
+        openStdin,
+        readOnly,
+        mounts,
+        stopGracePeriod,
+        healthcheck,
+        hosts,
+        dnsConfig,
+        secrets == null ? null : secrets.stream().map(each -> each.withId(ofSecret)).toList(),
+        configs == null ? null : configs.stream().map(each -> each.withId(ofConfig)).toList(),
         isolation,
         sysctls,
         capabilityAdd,

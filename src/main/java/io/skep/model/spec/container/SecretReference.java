@@ -3,6 +3,8 @@ package io.skep.model.spec.container;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.json.DockerJson;
+import io.skep.model.spec.fault.SpecFaults;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A service's reference to a secret. */
@@ -10,4 +12,9 @@ import org.jspecify.annotations.Nullable;
 public record SecretReference(
     @Nullable FileTarget file,
     @JsonProperty("SecretID") @JsonInclude @Nullable String secretId,
-    @JsonInclude @Nullable String secretName) {}
+    @JsonInclude @Nullable String secretName) {
+  SecretReference withId(BinaryOperator<String> next) {
+    String id = next.apply(SpecFaults.orEmpty(secretId), SpecFaults.orEmpty(secretName));
+    return new SecretReference(file, id, secretName);
+  }
+}

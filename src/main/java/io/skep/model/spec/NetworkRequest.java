@@ -1,15 +1,14 @@
-package io.skep.api.network;
+package io.skep.model.spec;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.json.DockerJson;
-import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The body of {@code POST /networks/create}. */
+/** The body of {@code POST /networks/create}. A listed network has the same fields. */
 @DockerJson
 public record NetworkRequest(
     @Nullable String name,
@@ -27,14 +26,34 @@ public record NetworkRequest(
     @Nullable ConfigFrom configFrom) {
   /** The network on each node that provides the node-specific settings. */
   @DockerJson
-  record ConfigFrom(@Nullable String network) {}
+  public record ConfigFrom(@Nullable String network) {}
 
   /** Settings for the allocation of addresses. */
   @DockerJson
-  record Ipam(
+  public record Ipam(
       @Nullable String driver,
       @Nullable Map<String, String> options,
       @Nullable List<IpamPool> config) {}
+
+  /** Returns the request that creates a network of the swarm with this spec. */
+  public static NetworkRequest of(NetworkSpec spec) {
+    boolean hasIpam =
+        spec.ipamDriver() != null || spec.ipamOptions() != null || spec.pools() != null;
+    return new NetworkRequest(
+        spec.name(),
+        spec.driver(),
+        "swarm",
+        hasIpam ? new Ipam(spec.ipamDriver(), spec.ipamOptions(), spec.pools()) : null,
+        spec.internal(),
+        spec.attachable(),
+        spec.ingress(),
+        spec.ipv6(),
+        spec.options(),
+        spec.labels(),
+        false,
+        false,
+        spec.configFrom() == null ? null : new ConfigFrom(spec.configFrom()));
+  }
 
   /**
    * Whether the network belongs to the swarm. Configuration-only networks always belong to a node.
@@ -44,7 +63,7 @@ public record NetworkRequest(
   }
 
   /** Whether it asks for an overlay network that only exists on one node. */
-  boolean isLocalOverlay() {
+  public boolean isLocalOverlay() {
     return "overlay".equals(driver) && "local".equals(scope);
   }
 

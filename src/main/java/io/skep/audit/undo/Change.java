@@ -1,0 +1,68 @@
+package io.skep.audit.undo;
+
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.ImageTracking;
+import io.skep.model.spec.RebalanceLabel;
+import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an event did to the spec of an object that it did not remove.
+ *
+ * @param old null if it created the object
+ */
+record Change(@Nullable Record old, Record changed) {
+  /**
+   * Returns the change as if it had come after all that automation has done since. Thus the work of
+   * automation is no conflict, and stays unless the change began it or set the same field.
+   */
+  Change after(Record present) {
+    if (!(present instanceof ServiceSpec now && changed instanceof ServiceSpec service)) {
+      return this;
+    }
+    ServiceSpec before = old instanceof ServiceSpec spec ? spec : null;
+    ServiceSpec after = marked(service, now);
+    if (Autoscaling.isAsked(now)
+        && Autoscaling.isAsked(after)
+        && !now.replicas().equals(after.replicas())) {
+      before = before != null && Autoscaling.isAsked(before) ? before.withMode(now.mode()) : before;
+      after = after.withMode(now.mode());
+    }
+    if (ImageTracking.isAsked(now) && ImageTracking.isAsked(after) && tag(now).equals(tag(after))) {
+      before =
+          before != null && before.image().equals(after.image())
+              ? before.withImage(now.image())
+              : before;
+      after = after.withImage(now.image());
+    }
+    return new Change(before == null ? null : marked(before, now), after);
+  }
+
+  /** Returns the spec as the swarm would keep it, with its replicas within their bounds. */
+  static Record settled(Record spec) {
+    return spec instanceof ServiceSpec service ? AutomatedSpecs.bounded(service) : spec;
+  }
+
+  /**
+   * Takes over the marks of what has happened and cannot be taken back: a rebalance, and a forced
+   * run of a scheduled job, which an older counter would repeat.
+   */
+  private static ServiceSpec marked(ServiceSpec spec, ServiceSpec now) {
+    ServiceSpec moved =
+        now.label(RebalanceLabel.LABEL)
+            .map(mark -> spec.withLabel(RebalanceLabel.LABEL, mark))
+            .orElseGet(() -> spec.withoutLabel(RebalanceLabel.LABEL));
+    TaskSpec task = moved.taskTemplate();
+    TaskSpec present = now.taskTemplate();
+    return Schedule.isAsked(now) && task != null && present != null
+        ? moved.withTaskTemplate(task.withForceUpdate(present.forceUpdate()))
+        : moved;
+  }
+
+  private static String tag(ServiceSpec spec) {
+    return spec.image().replaceFirst("@.*", "");
+  }
+}
