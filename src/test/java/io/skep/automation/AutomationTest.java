@@ -1,4 +1,4 @@
-package io.skep.api.automation;
+package io.skep.automation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,17 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ListenAddress;
-import io.skep.api.json.DockerMapper;
-import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.Autoscaling;
 import io.skep.testbed.JsonServer;
 import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.MockRegistry;
+import io.skep.testbed.MockRegistry.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What labels ask for, rebalancing, and how it all shows in metrics and traces. */
@@ -74,23 +72,45 @@ final class AutomationTest {
   }
 
   @Test
-  void aNewDigestIsAnUpdateUnlessItWasRolledBack() {
-    String path = "/distribution/a:1/json";
-    others.answer(path, "{'Descriptor':{'digest':'sha256:" + "1".repeat(64) + "'}}");
-    create("tracked", "a:1", "'io.skep.image.track':'1s'", "'Replicated':{'Replicas':0}");
-    awaitLog("tracked", "image-tracker", "new digest");
-    daemon.skep("rollback", "tracked").orThrow();
-    int asked = others.requests(path).size();
-    await().atMost(LocalDaemon.SOON).until(() -> others.requests(path).size() > asked + 1);
-    assertThat(revisions("tracked")).isEqualTo(3);
-    others.answer(path, "{'Descriptor':{'digest':'sha256:" + "2".repeat(64) + "'}}");
-    awaitLog("tracked", "revision 4");
+  void aNewDigestIsAnUpdateUnlessItWasRolledBack() throws IOException {
+    try (MockRegistry registry = new MockRegistry()) {
+      registry.reply(request -> Reply.digest("sha256:" + "1".repeat(64)));
+      String image = registry.host() + "/a:1";
+      create("tracked", image, "'io.skep.image.track':'1s'", "'Replicated':{'Replicas':0}");
+      awaitLog("tracked", "image-tracker", "new digest");
+      daemon.skep("rollback", "tracked").orThrow();
+      long asked = registry.manifests("HEAD");
+      await().atMost(LocalDaemon.SOON).until(() -> registry.manifests("HEAD") > asked + 1);
+      assertThat(revisions("tracked")).isEqualTo(3);
+      registry.reply(request -> Reply.digest("sha256:" + "2".repeat(64)));
+      awaitLog("tracked", "revision 4");
+      assertThat(registry.manifests("GET")).isZero();
+      assertThat(others.requests("/distribution/" + image + "/json")).isEmpty();
+    }
+  }
+
+  @Test
+  void aRegistryWithoutHeadIsAskedThroughTheEngineAndThatShows() throws IOException {
+    try (MockRegistry registry = new MockRegistry()) {
+      registry.reply(request -> Reply.of(405));
+      String image = registry.host() + "/a:1";
+      String path = "/distribution/" + image + "/json";
+      others.answer(path, "{'Descriptor':{'digest':'sha256:" + "1".repeat(64) + "'}}");
+      create("headless", image, "'io.skep.image.track':'1s'", "'Replicated':{'Replicas':0}");
+      awaitLog("headless", "new digest", "status 405", "can count as a pull");
+      await().atMost(LocalDaemon.SOON).until(() -> registry.manifests("HEAD") > 1);
+      assertThat(others.requests(path)).hasSize(1);
+      await()
+          .atMost(LocalDaemon.SOON)
+          .untilAsserted(
+              () -> assertThat(daemon.skep("health").out()).contains("service headless: image"));
+    }
   }
 
   @Test
   void aQueryScalesWithinTheLimitsAndNoAnswerChangesNothing() {
     String labels =
-        "'@max':'4','@query':'queue','@target':'10','@cooldown':".replace("@", Scaling.PREFIX);
+        "'@max':'4','@query':'queue','@target':'10','@cooldown':".replace("@", Autoscaling.PREFIX);
     create("workers", "a", labels + "'0s'", "'Replicated':{'Replicas':2}");
     create("resting", "a", labels + "'1h'", "'Replicated':{'Replicas':2}");
     awaitLog("workers", "0 series");
@@ -99,30 +119,7 @@ final class AutomationTest {
     others.answer("/api/v1/query", "{'data':{'result':[{'value':[0,'0']}]}}");
     awaitLog("workers", "replicas 4 -> 1");
     assertThat(revisions("resting")).isOne();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"4,200,4", "4,215,4", "4,230,5", "4,100,2", "4,0,2", "4,9000,8"})
-  void smallChangesOfTheLoadAreTolerated(long now, double total, long next) {
-    assertThat(
-            new Scaling(2, 8, Map.of(Scaling.Metric.CPU, 50.0), "", Duration.ZERO)
-                .replicas(now, Map.of(Scaling.Metric.CPU, total)))
-        .isEqualTo(next);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "30 2 * * *,2026-07-01T00:30:00Z",
-    "@daily,2026-07-01T22:00:00Z",
-    "0 0 * * sun,2026-07-04T22:00:00Z"
-  })
-  void schedulesHaveTheirTimeZone(String text, Instant next) {
-    ServiceSpec job =
-        DockerMapper.read(LocalDaemon.json("{\"Mode\":{\"GlobalJob\":{}}}"), ServiceSpec.class)
-            .withLabel("io.skep.cron", text)
-            .withLabel("io.skep.cron.timezone", "Europe/Berlin");
-    assertThat(Schedule.of(job).orElseThrow().after(Instant.parse("2026-07-01T00:00:00.5Z")))
-        .isEqualTo(next);
+    assertThat(daemon.get("/services/workers").has("PreviousSpec")).isFalse();
   }
 
   @ParameterizedTest
@@ -159,6 +156,7 @@ final class AutomationTest {
       assertThat(after)
           .filteredOn(task -> !task.path("NodeID").equals(before.getFirst().path("NodeID")))
           .hasSize(2);
+      assertThat(daemon.get("/services/web").has("PreviousSpec")).isFalse();
       assertThat(daemon.skep("rebalance").orThrow()).startsWith("Nothing to move");
       worker.post("/swarm/leave", "");
     }
