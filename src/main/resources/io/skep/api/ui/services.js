@@ -1,7 +1,7 @@
 // Services with their health, and why they failed.
 import { html } from "./lib/lit-html.js";
 import { call } from "./api.js";
-import { ago, freshness, list, propose, search, step } from "./parts.js";
+import { ago, clock, freshness, list, propose, search, step } from "./parts.js";
 import { chosenService, matches, report, resource, state, swarm } from "./state.js";
 
 const why = resource((id) => call(`/skep/v1/why/service/${id}?told=true`));
@@ -28,7 +28,10 @@ export function view() {
     ${service && details(service)}`;
 }
 
-function row({ name, image, well, job, running, desired, failure, message }) {
+const schedule = ({ nextRun }) => nextRun && `next run ${clock(nextRun)}`;
+
+function row(service) {
+  const { name, image, well, job, running, desired, failure, message } = service;
   return html`<a class="row" href="#services/${name}" aria-current=${name === state.chosen}>
     <div class="line">
       <b class="grow">${name}</b><span class="dim wide">${image.split("@")[0]}</span
@@ -36,7 +39,7 @@ function row({ name, image, well, job, running, desired, failure, message }) {
         >${job ? "job" : `${running}/${desired}`} ${well ? "●" : "▲"}</b
       >
     </div>
-    ${failure ? html`<div class=${well ? freshness(failure.time) : "bad"}>${ago(failure.time)}: ${failure.error}</div>` : html`<div class="dim">${message ?? "no failures"}</div>`}</a
+    ${failure ? html`<div class=${well ? freshness(failure.time) : "bad"}>${ago(failure.time)}: ${failure.error}</div>` : html`<div class="dim">${schedule(service) ?? message ?? "no failures"}</div>`}</a
   >`;
 }
 
@@ -61,6 +64,7 @@ function details(service) {
       <button type="button" ?disabled=${state.past} @click=${restart}>Restart</button>
       ${"replicas" in service ? html`<input name="replicas" aria-label="Replicas" type="number" min="0" required .value=${service.replicas} /><button ?disabled=${state.past}>Scale</button>` : ""}
     </form>
+    ${service.nextRun && html`<p id="next-run">Scheduled: ${schedule(service)}</p>`}
     <h3>Why, the newest first</h3>
     <p class="dim">${story.error ?? story.value?.reason}</p>
     ${story.value?.because.map((line) => html`<p><span class="dim">${ago(line.time)}</span> ${line.text}</p>`)}
