@@ -36,10 +36,7 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
               return node == null
                   ? Optional.empty()
                   : idOf(task)
-                      .map(
-                          container ->
-                              new TaskContainer(
-                                  ObjectLookup.taskName(id, task), container, node, task));
+                      .map(container -> new TaskContainer(task.name(id), container, node, task));
             });
   }
 

@@ -71,20 +71,13 @@ public final class ObjectLookup {
                     asked,
                     view.tasks(),
                     TaskId::value,
-                    (id, task) -> taskName(id, task).equals(asked)));
+                    (id, task) -> task.name(id).equals(asked)));
   }
 
   public static String hostname(Node node) {
     NodeDescription description = node.description();
     String hostname = description == null ? null : description.hostname();
     return hostname == null ? "" : hostname;
-  }
-
-  /** The task's name: {@code service.slot.id}, with the node's id as the slot of a global task. */
-  public static String taskName(TaskId id, Task task) {
-    NodeId node = task.nodeId();
-    String slot = task.slot() > 0 || node == null ? Long.toString(task.slot()) : node.value();
-    return task.serviceName() + "." + slot + "." + id;
   }
 
   /** Returns the object with this id, in a time that does not depend on how many there are. */

@@ -102,7 +102,7 @@ public final class TaskRoutes {
 
   private static boolean passes(FilterSet filters, TaskId id, Task task) {
     return filters.prefix("id", id::value)
-        && filters.prefix("name", () -> ObjectLookup.taskName(id, task))
+        && filters.prefix("name", () -> task.name(id))
         && filters.labels("label", task.serviceLabels())
         && filters.exact("runtime", () -> "container");
   }

@@ -9,13 +9,14 @@ import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
-import io.skep.api.exec.TaskContainer;
+import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.journal.EventNames;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Release;
 import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
 import io.skep.node.StartupException;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -109,11 +110,8 @@ public final class Tracing implements ViewListener, AutoCloseable {
       span.updateName("task " + changed.status().state());
       Optional.ofNullable(changed.status().err())
           .ifPresent(error -> span.setStatus(StatusCode.ERROR, error));
-      TaskContainer.of(view, new TaskId(event.id()))
-          .ifPresent(
-              container ->
-                  span.setAttribute("container.id", container.id())
-                      .setAttribute("container.name", container.name()));
+      TaskId id = new TaskId(event.id());
+      view.task(id).ifPresent(task -> nameContainer(span, id, task.value()));
     }
     span.end(end);
     Ended ended = new Ended(span.getSpanContext(), end);
@@ -127,5 +125,15 @@ public final class Tracing implements ViewListener, AutoCloseable {
   @Override
   public void close() {
     provider.shutdown().join(1, TimeUnit.SECONDS);
+  }
+
+  private static void nameContainer(Span span, TaskId id, Task task) {
+    Optional.ofNullable(task.status().containerStatus())
+        .map(ContainerStatus::containerId)
+        .filter(container -> !container.isEmpty())
+        .ifPresent(
+            container ->
+                span.setAttribute("container.id", container)
+                    .setAttribute("container.name", task.name(id)));
   }
 }

@@ -129,4 +129,9 @@ public record Task(
     TaskState state = status.state();
     return state == null ? TaskState.NEW : state;
   }
+
+  /** The task's name: {@code service.slot.id}, with the node's id as the slot of a global task. */
+  public String name(TaskId id) {
+    return serviceName + "." + (slot > 0 || nodeId == null ? slot : nodeId.value()) + "." + id;
+  }
 }
