@@ -30,6 +30,13 @@ public final class AutomatedSpecs {
     return Schedule.isAsked(spec) || Autoscaling.isAsked(spec) || ImageTracking.isAsked(spec);
   }
 
+  /** Whether the update is a deploy, which cannot know the mark of a rebalance that goes well. */
+  static boolean meetsRebalance(Service service, UpdateService update) {
+    return update.source() == Source.DECLARED
+        && !service.hasPaused()
+        && service.spec().label(RebalanceLabel.LABEL).isPresent();
+  }
+
   /** Returns the spec with its replicas within the bounds of its autoscaling. */
   public static ServiceSpec bounded(ServiceSpec spec) {
     return withReplicas(spec, spec.replicas().orElse(1L));
@@ -45,7 +52,7 @@ public final class AutomatedSpecs {
   /** Returns the spec that takes effect with an update; the present one if it asks for no other. */
   public static ServiceSpec updated(Service service, UpdateService update) {
     ServiceSpec now = service.spec();
-    if (!isAutomated(update.spec())) {
+    if (!isAutomated(update.spec()) && !meetsRebalance(service, update)) {
       return update.spec();
     }
     Long asked = askedReplicas(service, update);

@@ -62,7 +62,7 @@ public final class AutomationNotices {
           .map("job %s is unchanged; 'docker service update --force' runs it now"::formatted);
     }
     return Optional.of(service.name())
-        .filter(name -> AutomatedSpecs.isAutomated(service.spec()) && service.hasPaused())
+        .filter(name -> service.hasPaused() && AutomatedSpecs.isAutomated(service.spec()))
         .map(
             "service %s is unchanged and stays paused; 'docker service update' resumes"::formatted);
   }

@@ -22,7 +22,9 @@ final class ServiceUpdates {
     ServiceSpec next = AutomatedSpecs.updated(service, update);
     Replicated declared = AutomatedSpecs.declared(service, update);
     Minor minor = null;
-    if (AutomatedSpecs.isAutomated(now) && next.equals(now)) {
+    boolean automated =
+        AutomatedSpecs.isAutomated(now) || AutomatedSpecs.meetsRebalance(service, update);
+    if (automated && next.equals(now)) {
       // An edit resumes a paused update, as in Swarm. A deploy is often repeated unattended.
       boolean resumes = update.source() == Source.EDITED && service.hasPaused();
       if (!resumes && keepsCredentials(service, update) && !declaresAnew(service, declared)) {

@@ -227,6 +227,16 @@ final class AutomatedServiceTest {
   }
 
   @Test
+  void aDeployDoesNotEndTheRebalanceOfAServiceWithoutLabels() {
+    ServiceSpec plain = Specs.service("web", 3);
+    life.tell(new CreateService(plain));
+    assertThat(after(deploy(plain)).revision()).as("as in Swarm").isEqualTo(2);
+    life.tell(automatic(Kind.REBALANCE, RebalanceLabel.set(plain, 2, List.of(1L))));
+    assertThat(life.ask(deploy(plain))).isEqualTo(Decision.nothing());
+    assertThat(after(deploy(Specs.service("web", 4))).spec()).isEqualTo(Specs.service("web", 4));
+  }
+
+  @Test
   void aNewImageIsAChangeOfTheApplicationAndItsRollbackIsRemembered() {
     life.tell(new CreateService(TRACKED.withImage("app:1@sha256:a")));
     life.tell(automatic(Kind.IMAGE, TRACKED.withImage("app:1@sha256:b")));
