@@ -4,6 +4,7 @@ import io.skep.command.CommandContext;
 import io.skep.command.EntityCommands;
 import io.skep.command.EntityRouter;
 import io.skep.command.PendingAnswers;
+import io.skep.command.ViewStates;
 import io.skep.journal.SwarmJournal;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
@@ -99,7 +100,11 @@ public final class TermActors {
     PendingAnswers open = new PendingAnswers();
     ActorRef<EntityRouter.Message> router =
         context.spawn(
-            EntityRouter.create(settings.entityIdle(), settings.maximumWaiting(), open),
+            EntityRouter.create(
+                settings.entityIdle(),
+                settings.maximumWaiting(),
+                open,
+                new ViewStates(view, journal.log()::lastIndex)),
             "entities");
     context.watch(router);
     return EntityCommands.patient(
