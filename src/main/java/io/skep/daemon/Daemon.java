@@ -7,11 +7,10 @@ import io.skep.api.audit.Audit;
 import io.skep.api.audit.AuditRoutes;
 import io.skep.api.audit.ProofRoutes;
 import io.skep.api.audit.StatsRoutes;
-import io.skep.api.automation.Automation;
-import io.skep.api.automation.LoadMeter;
 import io.skep.api.backup.BackupRoute;
 import io.skep.api.event.LoggedSwarmEvents;
 import io.skep.api.exec.NodeEngines;
+import io.skep.api.exec.TaskStatistics;
 import io.skep.api.health.DoctorRoute;
 import io.skep.api.health.Health;
 import io.skep.api.health.HealthRoutes;
@@ -29,6 +28,8 @@ import io.skep.api.proxy.RegistryLookup;
 import io.skep.api.swarm.SwarmInfoSection;
 import io.skep.api.system.SystemRoutes;
 import io.skep.audit.tracing.Tracing;
+import io.skep.automation.load.LoadMeter;
+import io.skep.automation.registry.Registries;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.rehearsal.WarmupRunner;
 import io.skep.daemon.settings.DaemonOptions;
@@ -60,7 +61,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -178,11 +178,12 @@ public final class Daemon implements AutoCloseable {
     EngineProxy engineProxy = EngineProxy.at(options.engine());
     Metrics metrics = new Metrics(new DaemonMetrics(host::membership, options.settings()));
     ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
-    host.leadWith(outside(metrics));
+    host.leadWith(outside(metrics, engineProxy, clients.engines()));
     host.onManaging(
-        automation(engineProxy, clients.engines())
-            .andThen(manager -> manager.system().journal().measure(metrics::wrote))
-            .andThen(manager -> clients.follow(manager.system().view())));
+        manager -> {
+          manager.system().journal().measure(metrics::wrote);
+          clients.follow(manager.system().view());
+        });
     MountedSockets sockets = new MountedSockets(options.hosts(), engineProxy, clients.identities());
     routes = metrics.timed(routes(host, engineProxy, metrics, clients, sockets));
     host.answerBy(
@@ -218,23 +219,21 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  private Duties.Outside outside(Metrics metrics) {
+  private Duties.Outside outside(Metrics metrics, EngineProxy engineProxy, NodeEngines engines) {
     Optional<Tracing> tracing =
         Optional.of(options.settings().all().getString("skep.traces.endpoint"))
             .filter(url -> !url.isEmpty())
             .map(url -> new Tracing(url));
     tracing.ifPresent(started::push);
-    return new Duties.Outside(metrics::decided, tracing.map(traces -> traces::changed));
-  }
-
-  private Consumer<SwarmManager> automation(EngineProxy engineProxy, NodeEngines engines) {
     Config scaling = options.settings().all().getConfig("skep.autoscale");
-    Automation.Sources sources =
-        new Automation.Sources(
-            new RegistryLookup(engineProxy)::digest,
-            new LoadMeter(engines, scaling.getString("prometheus")),
-            scaling.getDuration("interval"));
-    return manager -> Automation.start(manager.active(), manager.system()::leads, sources);
+    Duties.Sources sources =
+        new Duties.Sources(
+            view ->
+                new LoadMeter(new TaskStatistics(engines, view), scaling.getString("prometheus")),
+            scaling.getDuration("interval"),
+            new Registries(new RegistryLookup(engineProxy)));
+    return new Duties.Outside(
+        metrics::decided, tracing.map(traces -> traces::changed), Optional.of(sources));
   }
 
   /** The routes that this daemon answers for clients, each as {@code METHOD /path}. */

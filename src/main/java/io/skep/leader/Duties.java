@@ -7,6 +7,12 @@ import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.trail.AuditTrail;
 import io.skep.audit.trail.TrailConfig;
 import io.skep.audit.webhook.Webhooks;
+import io.skep.automation.CronPlanner;
+import io.skep.automation.Trouble;
+import io.skep.automation.runtime.AutoscalerActor;
+import io.skep.automation.runtime.DigestSource;
+import io.skep.automation.runtime.ImageTrackerActor;
+import io.skep.automation.runtime.LoadSource;
 import io.skep.command.RefusalLimit;
 import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
@@ -22,11 +28,13 @@ import io.skep.orchestrator.SchedulerActor;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.state.LiveView;
 import io.skep.state.ViewListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Every control loop of the swarm. Each keeps nothing that it cannot rebuild from the view, so it
@@ -63,10 +71,20 @@ public final class Duties {
    * @param metrics counts each event, on the one manager that has written it
    * @param traces empty if no traces are sent
    */
-  public record Outside(ViewListener metrics, Optional<ViewListener> traces) {
-    /** For a manager that nobody observes. */
-    public static final Outside NOTHING = new Outside((view, events) -> {}, Optional.empty());
+  public record Outside(
+      ViewListener metrics, Optional<ViewListener> traces, Optional<Sources> automation) {
+    /** For a manager without a daemon around it. */
+    public static final Outside NOTHING =
+        new Outside((view, events) -> {}, Optional.empty(), Optional.empty());
   }
+
+  /**
+   * Where automation looks.
+   *
+   * @param interval between two measurements of a service
+   */
+  public record Sources(
+      Function<LiveView, LoadSource> loads, Duration interval, DigestSource digests) {}
 
   /** Returns all duties. Those that watch events come first, so that they miss none. */
   public static List<Duty<?>> all(Term term, Manager manager, Outside outside) {
@@ -74,6 +92,9 @@ public final class Duties {
     all.add(Duty.listening("metrics", term.view(), outside.metrics()));
     outside.traces().ifPresent(traces -> all.add(Duty.listening("traces", term.view(), traces)));
     all.addAll(orchestration(term, manager.monitoring(), manager.agents()));
+    all.add(plans("schedules", term, new CronPlanner(term.limits())));
+    outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
+    outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));
     all.add(managers(term, manager));
     all.add(clocks(term, manager));
     all.add(refusals(term, manager));
@@ -122,6 +143,35 @@ public final class Duties {
                 term.decrypter(),
                 monitoring),
         dispatcher -> new Duty.Connection(() -> agents.lead(dispatcher), agents::follow));
+  }
+
+  private static Duty<?> autoscaler(Term term, Sources sources) {
+    return Duty.of(
+        "autoscaler",
+        report ->
+            AutoscalerActor.create(
+                term.view(),
+                term.commands(),
+                term.clock(),
+                term.ids(),
+                term.limits(),
+                sources.interval(),
+                sources.loads().apply(term.view()),
+                all -> report.waits(Trouble.summary(all))));
+  }
+
+  private static Duty<?> imageTracker(Term term, Sources sources) {
+    return Duty.of(
+        "image-tracker",
+        report ->
+            ImageTrackerActor.create(
+                term.view(),
+                term.commands(),
+                term.clock(),
+                term.ids(),
+                term.decrypter(),
+                sources.digests(),
+                all -> report.waits(Trouble.summary(all))));
   }
 
   private static Duty<?> managers(Term term, Manager manager) {

@@ -15,6 +15,8 @@ public final class DutyReport {
   /** Longer than the longest back-off and the longest period of a duty together. */
   private static final Duration QUIET = Duration.ofMinutes(1);
 
+  private static final int LONGEST = 500;
+
   private final String name;
   private final InstantSource clock;
   private long failures;
@@ -34,12 +36,12 @@ public final class DutyReport {
     inARow = isRecent(now) ? inARow + 1 : 1;
     failures++;
     failedAt = now;
-    failure = "last failed at " + now.truncatedTo(ChronoUnit.SECONDS) + ": " + why;
+    failure = "last failed at " + now.truncatedTo(ChronoUnit.SECONDS) + ": " + line(why.toString());
   }
 
   /** Records what the duty waits for; empty when it works again. */
   synchronized void waits(Optional<String> why) {
-    awaited = why.orElse(null);
+    awaited = why.map(DutyReport::line).orElse(null);
   }
 
   synchronized DutyStatus status() {
@@ -53,5 +55,13 @@ public final class DutyReport {
 
   private boolean isRecent(Instant now) {
     return Duration.between(failedAt, now).abs().compareTo(QUIET) < 0;
+  }
+
+  /** The text may come from a registry or a user, and goes to terminals. */
+  private static String line(String text) {
+    String line = text.replaceAll("[\\p{Cc}\\p{Cf}]+", " ");
+    return line.codePointCount(0, line.length()) <= LONGEST
+        ? line
+        : line.substring(0, line.offsetByCodePoints(0, LONGEST)) + "…";
   }
 }

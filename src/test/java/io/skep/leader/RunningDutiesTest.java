@@ -121,7 +121,7 @@ final class RunningDutiesTest {
       now = NOON.plus(Duration.ofMinutes(minutes));
       report.failed(new IllegalStateException("rare"));
     }
-    report.waits(Optional.of("the database is away"));
+    report.waits(Optional.of("the database\n\033is away"));
     assertThat(report.status())
         .isEqualTo(new DutyStatus("retention", "waiting", 5, "the database is away"));
     assertThat(DutyStatus.trouble(List.of(report.status()))).isEmpty();
