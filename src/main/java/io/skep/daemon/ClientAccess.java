@@ -29,7 +29,6 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Puts together what lets clients in: their identities, the dashboard, and the ways to other nodes.
@@ -79,8 +78,8 @@ final class ClientAccess {
         .addTo(routes);
   }
 
-  RequestFilter filter(ActorSystem<?> system) {
-    return new AccessControl(host, identities, tasks, system);
+  RequestFilter filter() {
+    return new AccessControl(host, identities, tasks);
   }
 
   Identities identities() {

@@ -322,7 +322,7 @@ public final class Daemon implements AutoCloseable {
         }
       }
       ApiServer server =
-          ApiServer.start(system, options.hosts(), routes, engineProxy, clients.filter(system));
+          ApiServer.start(system, options.hosts(), routes, engineProxy, clients.filter());
       started.push(server);
       clients.open(server);
       return server;
