@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.spec.IpBlock;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.OverlayNetwork;
-import java.math.BigInteger;
 import java.util.Optional;
 
 /** Finds subnets that keep an engine from creating an overlay. Its own error names none. */
@@ -19,7 +18,7 @@ final class Overlaps {
     for (IpamPool pool : overlay.pools()) {
       for (JsonNode theirs : other.at("/IPAM/Config")) {
         String subnet = theirs.path("Subnet").asText();
-        if (overlap(String.valueOf(pool.subnet()), subnet)) {
+        if (IpBlock.overlap(String.valueOf(pool.subnet()), subnet)) {
           return Optional.of(
               ("the subnet %s of network %s overlaps %s of the network %s on this node's engine:"
                       + " create one of them with another --subnet")
@@ -28,20 +27,5 @@ final class Overlaps {
       }
     }
     return Optional.empty();
-  }
-
-  private static boolean overlap(String one, String other) {
-    if (!one.contains("/") || !other.contains("/") || one.contains(":") != other.contains(":")) {
-      return false;
-    }
-    byte[] first = IpBlock.first(one);
-    int hostBits = first.length * Byte.SIZE - Math.min(bits(one), bits(other));
-    return new BigInteger(1, first)
-        .shiftRight(hostBits)
-        .equals(new BigInteger(1, IpBlock.first(other)).shiftRight(hostBits));
-  }
-
-  private static int bits(String subnet) {
-    return Integer.parseInt(subnet.substring(subnet.indexOf('/') + 1));
   }
 }

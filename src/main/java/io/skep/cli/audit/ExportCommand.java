@@ -7,9 +7,9 @@ import io.skep.audit.proof.ForgedException;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.migration.ComposeFile;
-import io.skep.cli.migration.SwarmObjects;
+import io.skep.cli.migration.ComposeExport;
 import io.skep.cli.output.ProgressLine;
+import io.skep.migration.compose.ComposeFile;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,12 +118,12 @@ public final class ExportCommand implements Callable<Integer> {
       if (allowStale) {
         api.allowStale(stale::add);
       }
-      ComposeFile services = new ComposeFile(SwarmObjects.read(api), stack, file);
+      ComposeFile services = ComposeExport.read(api, stack, file);
       if (file == null) {
         String yaml = services.yaml();
         apiClientOptions.print(spec, services.json(), out -> out.print(yaml));
       } else {
-        services.save();
+        ComposeExport.save(services, file);
       }
       stale.forEach(
           why -> spec.commandLine().getErr().println("warning: this may be outdated: " + why));

@@ -1,7 +1,6 @@
 package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
@@ -69,24 +68,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
         throw new CommandFailed(
             "--from: " + from + " is the swarm to copy to (expected: another one; see --host)");
       }
-      ArrayNode steps = ApiClient.JSON.createArrayNode();
-      for (SwarmImport.Step step :
-          new SwarmImport(SwarmObjects.read(docker), skep, secrets, services).plan()) {
-        ObjectNode row =
-            steps
-                .addObject()
-                .put("action", step.action())
-                .put("kind", step.kind())
-                .put("name", step.name())
-                .put("note", step.note());
-        try {
-          if (yes) {
-            step.work().run();
-          }
-        } catch (CommandFailed e) {
-          row.put("action", "failed").put("note", e.getMessage());
-        }
-      }
+      ArrayNode steps = new SwarmImport(docker, skep, secrets).run(services, yes);
       options.print(
           spec,
           steps,

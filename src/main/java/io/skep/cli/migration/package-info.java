@@ -1,4 +1,4 @@
-/** Commands that bring objects from Docker Swarm, and write stack files. */
+/** Reads swarms, carries out the plan of an import, and saves Compose files. */
 @NullMarked
 package io.skep.cli.migration;
 

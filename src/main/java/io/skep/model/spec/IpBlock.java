@@ -21,6 +21,28 @@ public final class IpBlock {
         new BigInteger(1, address).shiftRight(hostBits).shiftLeft(hostBits), address.length);
   }
 
+  /** Whether two blocks, given as CIDR, have an address in common; false if one is no block. */
+  public static boolean overlap(String one, String other) {
+    if (!one.contains("/") || !other.contains("/")) {
+      return false;
+    }
+    try {
+      byte[] first = first(one);
+      byte[] second = first(other);
+      int hostBits = first.length * Byte.SIZE - Math.min(bits(one), bits(other));
+      return first.length == second.length
+          && new BigInteger(1, first)
+              .shiftRight(hostBits)
+              .equals(new BigInteger(1, second).shiftRight(hostBits));
+    } catch (IllegalArgumentException noBlock) {
+      return false;
+    }
+  }
+
+  private static int bits(String cidr) {
+    return Integer.parseInt(cidr.substring(cidr.indexOf('/') + 1));
+  }
+
   /** Returns the address that many places behind another. */
   public static byte[] plus(byte[] address, long places) {
     return bytes(new BigInteger(1, address).add(BigInteger.valueOf(places)), address.length);

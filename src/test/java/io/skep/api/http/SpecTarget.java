@@ -5,10 +5,10 @@ import static io.skep.fuzz.Laws.requireEqual;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.json.DockerMapper;
-import io.skep.api.network.NetworkRequest;
 import io.skep.fuzz.FuzzTarget;
 import io.skep.fuzz.Inputs;
 import io.skep.model.spec.IpBlock;
+import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.ServiceSpec;

@@ -1,4 +1,4 @@
-package io.skep.cli.migration;
+package io.skep.migration.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,20 +1,14 @@
-package io.skep.cli.migration;
+package io.skep.migration.compose;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.skep.cli.client.ApiClient;
-import io.skep.cli.client.CommandFailed;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,19 +21,19 @@ import org.jspecify.annotations.Nullable;
 public final class ComposeFile implements ComposeService.Declarations {
   private final SwarmObjects swarm;
   private final String stack;
-  private final @Nullable Path file;
-  private final ObjectNode document = ApiClient.JSON.createObjectNode().put("version", "3.9");
-  private final Map<Path, byte[]> configs = new TreeMap<>();
+  private final @Nullable String file;
+  private final ObjectNode document = JsonNodeFactory.instance.objectNode().put("version", "3.9");
+  private final Map<String, byte[]> configs = new TreeMap<>();
   private final Set<String> notes = new TreeSet<>();
 
   /**
    * Translates the services of a stack.
    *
    * @param stack empty for all services
-   * @param file where it will be saved, with the content of configs beside it; null if it is only
-   *     printed
+   * @param file the name under which it will be saved, with the content of configs beside it; null
+   *     if it is only printed
    */
-  public ComposeFile(SwarmObjects swarm, String stack, @Nullable Path file) {
+  public ComposeFile(SwarmObjects swarm, String stack, @Nullable String file) {
     this.swarm = swarm;
     this.stack = stack;
     this.file = file;
@@ -72,10 +66,11 @@ public final class ComposeFile implements ComposeService.Declarations {
                             notes.add("service " + name + ": a Compose file cannot have " + field));
               }
             });
-    if (services.isEmpty()) {
-      throw new CommandFailed(
-          stack.isEmpty() ? "the swarm has no services" : "nothing found in stack: " + stack);
-    }
+  }
+
+  /** Whether there are no services in it. */
+  public boolean isEmpty() {
+    return document.path("services").isEmpty();
   }
 
   /** What the user has to do by hand. */
@@ -87,24 +82,13 @@ public final class ComposeFile implements ComposeService.Declarations {
     return escaped(document.deepCopy());
   }
 
-  public String yaml() throws IOException {
+  public String yaml() throws JsonProcessingException {
     return new YAMLMapper().writeValueAsString(json());
   }
 
-  /**
-   * Writes the file and the configs. Only the owner may read new ones, as variables may be secret.
-   */
-  public void save() throws IOException {
-    Map<Path, byte[]> all = new TreeMap<>(configs);
-    all.put(Objects.requireNonNull(file), yaml().getBytes(StandardCharsets.UTF_8));
-    for (Map.Entry<Path, byte[]> each : all.entrySet()) {
-      if (Files.notExists(each.getKey())) {
-        Files.createFile(
-            each.getKey(),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-      }
-      Files.write(each.getKey(), each.getValue());
-    }
+  /** The content of the configs, by the names of their files. */
+  public Map<String, byte[]> configs() {
+    return configs;
   }
 
   /** Keeps Docker's client from taking dollar signs for variables. */
@@ -173,9 +157,8 @@ public final class ComposeFile implements ComposeService.Declarations {
     if (file == null || config == null) {
       return external("config", name);
     }
-    String beside = file.getFileName() + "." + key(name);
-    configs.put(
-        file.resolveSibling(beside), Base64.getDecoder().decode(config.at("/Spec/Data").asText()));
+    String beside = file + "." + key(name);
+    configs.put(beside, Base64.getDecoder().decode(config.at("/Spec/Data").asText()));
     ComposeService.move(
         config.path("Spec").deepCopy(),
         declare("config", name).put("file", "./" + beside),

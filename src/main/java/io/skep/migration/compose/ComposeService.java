@@ -1,10 +1,11 @@
-package io.skep.cli.migration;
+package io.skep.migration.compose;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.skep.cli.client.ApiClient;
+import io.skep.model.spec.NetworkSpec;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,7 @@ final class ComposeService {
           "/Name|/TaskTemplate/(ForceUpdate|Runtime|Placement/Platforms.*)|.*/(Secret|Config)ID");
 
   private final ObjectNode rest;
-  private final ObjectNode service = ApiClient.JSON.createObjectNode();
+  private final ObjectNode service = JsonNodeFactory.instance.objectNode();
 
   /** Declares the objects that a service uses, and returns their keys in the file. */
   interface Declarations {
@@ -287,7 +288,7 @@ final class ComposeService {
       String[] paths = field.split("=");
       JsonNode value = take(from, paths[0]);
       if (value instanceof ObjectNode map) {
-        map.remove(List.of(SwarmObjects.STACK, "com.docker.stack.image", SwarmObjects.VXLAN_IDS));
+        map.remove(List.of(SwarmObjects.STACK, "com.docker.stack.image", NetworkSpec.VXLANS));
       }
       if (value.isContainerNode() ? !value.isEmpty() : !value.asText("").isEmpty()) {
         JsonPointer place = JsonPointer.compile("/" + paths[1]);

@@ -1,11 +1,10 @@
-package io.skep.cli.migration;
+package io.skep.migration.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,8 +21,6 @@ final class ComposeFileTest {
             one("web", service),
             one("back", "{'Driver': 'overlay', " + network + "}"),
             new TreeMap<>(),
-            new TreeMap<>(),
-            List.of(),
             Map.of("id", "back")),
         "",
         null);

@@ -1,0 +1,50 @@
+package io.skep.cli.migration;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.migration.compose.ComposeFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and saves a {@link ComposeFile}. */
+public final class ComposeExport {
+  private ComposeExport() {}
+
+  /**
+   * Translates the services of a stack.
+   *
+   * @param stack empty for all services
+   * @param file where it will be saved; null if it is only printed
+   */
+  public static ComposeFile read(ApiClient api, String stack, @Nullable Path file) {
+    String name = file == null ? null : String.valueOf(file.getFileName());
+    ComposeFile services = new ComposeFile(SwarmReader.objects(api), stack, name);
+    if (services.isEmpty()) {
+      throw new CommandFailed(
+          stack.isEmpty() ? "the swarm has no services" : "nothing found in stack: " + stack);
+    }
+    return services;
+  }
+
+  /** Writes the file, and the configs beside it. */
+  public static void save(ComposeFile services, Path file) throws IOException {
+    write(file, services.yaml().getBytes(StandardCharsets.UTF_8));
+    for (Map.Entry<String, byte[]> config : services.configs().entrySet()) {
+      write(file.resolveSibling(config.getKey()), config.getValue());
+    }
+  }
+
+  /** Only the owner may read a new file, as variables may be secret. */
+  private static void write(Path file, byte[] content) throws IOException {
+    if (Files.notExists(file)) {
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+    Files.write(file, content);
+  }
+}

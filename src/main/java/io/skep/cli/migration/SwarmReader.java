@@ -1,0 +1,98 @@
+package io.skep.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Paths;
+import io.skep.migration.Inventory;
+import io.skep.migration.compose.SwarmObjects;
+import io.skep.model.Immutable;
+import io.skep.model.json.SpecJson;
+import io.skep.model.spec.NetworkRequest;
+import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.NodeSpec;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Reads the objects of a swarm, Docker's or Skep's. */
+final class SwarmReader {
+  private SwarmReader() {}
+
+  /** Returns what an export needs, as the API shows it. */
+  static SwarmObjects objects(ApiClient api) {
+    SortedMap<String, JsonNode> services = byName(api.get("/services"), "/Spec/Name");
+    SortedMap<String, JsonNode> networks =
+        byName(api.get("/networks?filters=" + Paths.part("{\"scope\":[\"swarm\"]}")), "/Name");
+    Map<String, String> names = new HashMap<>();
+    networks.forEach((name, network) -> names.put(network.path("Id").asText(), name));
+    for (JsonNode service : services.values()) {
+      for (JsonNode attachment : SwarmObjects.attachments(service.path("Spec"))) {
+        names.computeIfAbsent(
+            attachment.path("Target").asText(),
+            id -> api.get("/networks/" + id + "?scope=swarm").path("Name").asText());
+      }
+    }
+    return new SwarmObjects(services, networks, byName(api.get("/configs"), "/Spec/Name"), names);
+  }
+
+  /** Returns what an import needs. */
+  static Inventory inventory(ApiClient api) {
+    SwarmObjects all = objects(api);
+    return new Inventory(
+        each(all.services(), SwarmReader::service),
+        each(all.networks(), network -> read(network, NetworkRequest.class).spec()),
+        each(byName(api.get("/secrets"), "/Spec/Name"), SwarmReader::payload),
+        each(
+            all.configs(),
+            config -> new Inventory.Config(payload(config), config.at("/Spec/Data").asText())),
+        api.get("/nodes").valueStream().map(SwarmReader::node).toList(),
+        all.networkNames());
+  }
+
+  private static Inventory.Service service(JsonNode json) {
+    return new Inventory.Service(
+        read(json.path("Spec"), ServiceSpec.class),
+        json.at("/Endpoint/Ports")
+            .valueStream()
+            .map(port -> read(port, PortConfig.class))
+            .toList());
+  }
+
+  private static PayloadSpec payload(JsonNode json) {
+    return read(json.path("Spec"), PayloadSpec.class);
+  }
+
+  private static Inventory.Node node(JsonNode json) {
+    return new Inventory.Node(
+        json.path("ID").asText(),
+        json.at("/Description/Hostname").asText(),
+        json.at("/Status/State").asText().equals("down"),
+        Immutable.sortedOrEmpty(read(json.path("Spec"), NodeSpec.class).labels()));
+  }
+
+  private static <T extends Record> T read(JsonNode json, Class<T> type) {
+    try {
+      return SpecJson.read(json, type);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailed("the swarm has sent something that is " + e.getMessage());
+    }
+  }
+
+  private static <T> SortedMap<String, T> each(
+      SortedMap<String, JsonNode> objects, Function<JsonNode, T> read) {
+    SortedMap<String, T> typed = new TreeMap<>();
+    objects.forEach((name, json) -> typed.put(name, read.apply(json)));
+    return typed;
+  }
+
+  private static SortedMap<String, JsonNode> byName(JsonNode objects, String pointer) {
+    SortedMap<String, JsonNode> named = new TreeMap<>();
+    objects.forEach(each -> named.put(each.at(pointer).asText(), each));
+    return named;
+  }
+}

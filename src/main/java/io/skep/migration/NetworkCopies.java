@@ -1,0 +1,109 @@
+package io.skep.migration;
+
+import static io.skep.model.EntityKind.NETWORK;
+
+import io.skep.migration.ImportStep.Action;
+import io.skep.migration.ImportStep.CreateNetwork;
+import io.skep.model.Immutable;
+import io.skep.model.spec.IpBlock;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.NetworkSpec.IpamPool;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans the copies of networks, one after the other. A copy keeps its subnets, except those that
+ * overlap one of the target or of an earlier copy. As for the swarm, only overlays count.
+ */
+final class NetworkCopies {
+  private final List<String> taken = new ArrayList<>();
+
+  NetworkCopies(Collection<NetworkSpec> present) {
+    present.stream()
+        .filter(NetworkSpec::spans)
+        .flatMap(network -> pools(network).stream())
+        .forEach(pool -> taken.add(subnet(pool)));
+  }
+
+  ImportStep step(String name, NetworkSpec network) {
+    if (network.ingress()) {
+      return ImportStep.idle(Action.SKIP, NETWORK, name, "Skep has its own ingress network");
+    }
+    if (network.configFrom() != null) {
+      // What it shows is the configuration of one node.
+      return ImportStep.create(
+          NETWORK, name, new CreateNetwork(copy(network, null, List.of(), false)));
+    }
+    List<IpamPool> kept = new ArrayList<>();
+    List<IpamPool> lost = new ArrayList<>();
+    for (IpamPool pool : pools(network)) {
+      (!network.spans() || take(subnet(pool)) ? kept : lost).add(pool);
+    }
+    Map<String, String> options = new TreeMap<>(Immutable.sortedOrEmpty(network.options()));
+    options.remove(NetworkSpec.VXLANS);
+    boolean losesIpv6 = !allIpv4(lost) && allIpv4(kept);
+    NetworkSpec copy = copy(network, options, kept, network.ipv6() && !losesIpv6);
+    return new ImportStep(Action.CREATE, NETWORK, name, note(kept, lost), new CreateNetwork(copy));
+  }
+
+  /** Such a step must come last, or the swarm could choose the subnet of a later copy. */
+  static boolean takesAnySubnet(ImportStep step) {
+    return step.work() instanceof CreateNetwork(NetworkSpec spec)
+        && spec.spans()
+        && pools(spec).stream().noneMatch(IpamPool::ofIpv4);
+  }
+
+  private boolean take(String subnet) {
+    boolean free = taken.stream().noneMatch(other -> IpBlock.overlap(subnet, other));
+    if (free) {
+      taken.add(subnet);
+    }
+    return free;
+  }
+
+  /** The swarm replaces only a missing IPv4 subnet. */
+  private static String note(List<IpamPool> kept, List<IpamPool> lost) {
+    if (lost.isEmpty()) {
+      return "";
+    }
+    String subnets = String.join(", ", lost.stream().map(NetworkCopies::subnet).toList());
+    return allIpv4(lost) && kept.stream().noneMatch(IpamPool::ofIpv4)
+        ? "with another subnet, as its own is in use: " + subnets
+        : "without the subnets that are in use: " + subnets;
+  }
+
+  private static NetworkSpec copy(
+      NetworkSpec old, @Nullable Map<String, String> options, List<IpamPool> pools, boolean ipv6) {
+    boolean own = old.configFrom() == null;
+    return new NetworkSpec(
+        old.name(),
+        old.labels(),
+        old.driver(),
+        options,
+        old.internal(),
+        old.attachable(),
+        false,
+        ipv6,
+        own ? old.ipamDriver() : null,
+        own ? old.ipamOptions() : null,
+        pools.isEmpty() ? null : pools,
+        false,
+        old.configFrom());
+  }
+
+  private static boolean allIpv4(List<IpamPool> pools) {
+    return pools.stream().allMatch(IpamPool::ofIpv4);
+  }
+
+  private static List<IpamPool> pools(NetworkSpec network) {
+    return network.pools() == null ? List.of() : network.pools();
+  }
+
+  private static String subnet(IpamPool pool) {
+    return String.valueOf(pool.subnet());
+  }
+}

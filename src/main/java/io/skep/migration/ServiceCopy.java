@@ -1,0 +1,76 @@
+package io.skep.migration;
+
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.NetworkAttachment;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the spec of a service fit for another swarm. */
+final class ServiceCopy {
+  private static final Pattern NODE_ID =
+      Pattern.compile("(?i)\\s*node\\.id\\s*([=!]=)\\s*(\\w+)\\s*");
+
+  private ServiceCopy() {}
+
+  /** Names networks and nodes instead of their ids, and keeps the ports that were chosen. */
+  static ServiceSpec of(Inventory.Service service, Inventory source) {
+    ServiceSpec spec = service.spec();
+    TaskSpec task = spec.taskTemplate();
+    EndpointSpec endpoint = spec.endpointSpec();
+    return new ServiceSpec(
+        spec.name(),
+        spec.labels(),
+        task == null
+            ? null
+            : task.withNetworks(networks(spec, task, source))
+                .withPlacement(placement(task.placement(), source)),
+        spec.mode(),
+        spec.updateConfig(),
+        spec.rollbackConfig(),
+        null,
+        service.ports().isEmpty()
+            ? endpoint
+            : new EndpointSpec(endpoint == null ? null : endpoint.mode(), service.ports()));
+  }
+
+  /** Old clients have put the networks beside the template. */
+  private static @Nullable List<NetworkAttachment> networks(
+      ServiceSpec spec, TaskSpec task, Inventory source) {
+    List<NetworkAttachment> networks =
+        task.networks() == null || task.networks().isEmpty() ? spec.networks() : task.networks();
+    return networks == null
+        ? null
+        : networks.stream()
+            .map(
+                each ->
+                    new NetworkAttachment(
+                        source.networkNames().get(String.valueOf(each.target())),
+                        each.aliases(),
+                        each.driverOpts()))
+            .toList();
+  }
+
+  private static @Nullable Placement placement(@Nullable Placement old, Inventory source) {
+    return old == null || old.constraints() == null
+        ? old
+        : new Placement(
+            old.constraints().stream().map(each -> byHostname(each, source)).toList(),
+            old.preferences(),
+            old.maxReplicas(),
+            old.platforms());
+  }
+
+  private static String byHostname(String constraint, Inventory source) {
+    Matcher byId = NODE_ID.matcher(constraint);
+    return source.nodes().stream()
+        .filter(node -> byId.matches() && node.id().equals(byId.group(2)))
+        .map(node -> "node.hostname" + byId.group(1) + node.hostname())
+        .findFirst()
+        .orElse(constraint);
+  }
+}
