@@ -1,5 +1,6 @@
 package io.skep.node;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.model.ClusterId;
@@ -116,6 +117,7 @@ public record SwarmState(
     return Integer.parseInt(listenAddress.substring(listenAddress.lastIndexOf(':') + 1));
   }
 
+  @JsonIgnore
   public boolean isManager() {
     return role == NodeRole.MANAGER;
   }
