@@ -17,7 +17,6 @@ import io.skep.model.Meta;
 import io.skep.model.Release;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
-import io.skep.node.StartupException;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
@@ -65,7 +64,7 @@ public final class Tracing implements ViewListener, AutoCloseable {
                       .build())
               .build();
     } catch (IllegalArgumentException e) {
-      throw new StartupException("skep.traces.endpoint: " + e.getMessage(), e);
+      throw new IllegalArgumentException("skep.traces.endpoint: " + e.getMessage(), e);
     }
     this.tracer = provider.get("io.skep");
   }
