@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +49,6 @@ public final class AccessControl implements RequestFilter {
   private final Identities identities;
   private final TaskProxy tasks;
   private final AccessLog log;
-
-  /** Creates it for a daemon. */
-  public AccessControl(
-      SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks, ActorSystem<?> unused) {
-    this(lifecycle, identities, tasks);
-  }
 
   /** Creates it for a daemon. */
   public AccessControl(SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks) {

@@ -3,6 +3,7 @@ package io.skep.api.gate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.access.Rights;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiVersion;
@@ -41,7 +42,8 @@ final class QuestionsTest {
           Query.NONE,
           Headers.NONE,
           ByteString.emptyByteString(),
-          left::get);
+          left::get,
+          Rights.ALL);
 
   @Test
   void oneTooManyIsRefusedAndOneWhoseClientHasLeftIsSkipped() {
