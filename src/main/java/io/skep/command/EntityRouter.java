@@ -113,11 +113,6 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
                 }));
   }
 
-  /** Creates a router whose entities all replay their events. */
-  public static Behavior<Message> create(Duration idle, int maximumWaiting, PendingAnswers open) {
-    return create(idle, maximumWaiting, open, ViewStates.none());
-  }
-
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()

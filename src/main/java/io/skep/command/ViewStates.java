@@ -15,11 +15,6 @@ import java.util.function.LongSupplier;
  * @param committed the index of the last committed event
  */
 public record ViewStates(LiveView view, LongSupplier committed) {
-  /** Returns states that are never known, so that every entity replays its events. */
-  static ViewStates none() {
-    return new ViewStates(new LiveView(), () -> 0);
-  }
-
   /** Returns the state of an object; empty if it is new or removed, as the view then lacks it. */
   <S> Optional<KnownState<S>> of(Function<SwarmView, Optional<Versioned<S>>> object) {
     if (object.apply(view.current()).isEmpty()) {
