@@ -35,7 +35,7 @@ public final class RetentionCommand implements Callable<Integer> {
       } else {
         out.printf(
             "The history is complete from event %d of %s on.%n"
-                + "%d earlier events of removed objects have lost their content.%n",
+                + "%d earlier events have lost their content.%n",
             horizon.path("index").asLong(),
             horizon.path("time").asText(),
             horizon.path("removed").asLong());
