@@ -5,6 +5,8 @@ import io.skep.entity.node.NodeEvent.NodeJoined;
 import io.skep.entity.node.NodeEvent.NodeRemoved;
 import io.skep.entity.node.NodeState;
 import io.skep.entity.node.NodeStatus;
+import io.skep.entity.service.Automatic;
+import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRemoved;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param without nodes that are removed at the start, or never join
  * @param added nodes that join at the start
  * @param specs what services are updated to at the start, or created with; later updates by users
- *     are left out
+ *     are left out, and those of automation change these specs
  */
 public record Changes(
     Set<NodeId> without, List<NewNodes> added, Map<ServiceId, ServiceSpec> specs) {
@@ -73,26 +75,28 @@ public record Changes(
   /**
    * Returns the changed events from outside: first those of the changes, then the recorded ones.
    */
-  List<LoggedEvent> applied(SwarmView view, Instant start, List<LoggedEvent> recorded) {
+  List<Input> applied(SwarmView view, Instant start, List<Input> recorded) {
     Meta meta =
         new Meta(start, Principal.system("what-if"), Cause.command("what-if", "a question"));
-    List<LoggedEvent> all = new ArrayList<>();
+    List<Input> all = new ArrayList<>();
     without.stream()
         .filter(view.nodes()::containsKey)
         .forEach(id -> all.add(event(EntityKind.NODE, id.value(), new NodeRemoved(), meta)));
     joined(view).forEach((id, node) -> all.add(event(EntityKind.NODE, id.value(), node, meta)));
     specs.forEach(
         (id, spec) -> {
-          if (view.services().containsKey(id)) {
-            all.add(event(EntityKind.SERVICE, id.value(), new ServiceUpdated(spec), meta));
+          Versioned<Service> present = view.services().get(id);
+          if (present != null) {
+            ServiceSpec first = ReplayedAutomation.scaledLike(spec, present.value().spec());
+            all.add(event(EntityKind.SERVICE, id.value(), new ServiceUpdated(first), meta));
           }
         });
-    recorded.stream().map(this::changed).filter(event -> event != null).forEach(all::add);
+    recorded.stream().map(this::changed).filter(input -> input != null).forEach(all::add);
     return all;
   }
 
-  private static LoggedEvent event(EntityKind kind, String id, Object event, Meta meta) {
-    return new LoggedEvent(0, kind.persistenceId(id), new Recorded<>(meta, event));
+  private static Input event(EntityKind kind, String id, Object event, Meta meta) {
+    return new Input(new LoggedEvent(0, kind.persistenceId(id), new Recorded<>(meta, event)), null);
   }
 
   private Map<NodeId, NodeJoined> joined(SwarmView view) {
@@ -136,23 +140,25 @@ public record Changes(
   }
 
   /** Returns what a recorded event becomes; null if it does not happen. */
-  private @Nullable LoggedEvent changed(LoggedEvent event) {
+  private @Nullable Input changed(Input input) {
+    LoggedEvent event = input.event();
     if (event.kind() == EntityKind.NODE && without.contains(new NodeId(event.id()))) {
       return null;
     }
     ServiceSpec spec =
         event.kind() == EntityKind.SERVICE ? specs.get(new ServiceId(event.id())) : null;
     return spec == null
-        ? event
+        ? input
         : switch ((ServiceEvent) event.recorded().event()) {
           case ServiceCreated created ->
               event(
                   EntityKind.SERVICE,
                   event.id(),
-                  new ServiceCreated(spec),
+                  new ServiceCreated(ReplayedAutomation.scaledLike(spec, created.spec())),
                   event.recorded().meta());
-          case ServiceRemoved removed -> event;
-          case ServiceUpdated updated -> null;
+          case ServiceRemoved removed -> input;
+          case ServiceUpdated updated ->
+              input.automation() == null || input.automation() == Automatic.Kind.RUN ? null : input;
           case ServiceRolledBack back -> null;
           case UpdateStatusChanged progress -> null;
         };

@@ -1,5 +1,7 @@
 package io.skep.whatif;
 
+import io.skep.automation.CronPlanner;
+import io.skep.entity.service.Automatic;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.EntityKind;
 import io.skep.model.IdSource;
@@ -36,6 +38,8 @@ final class Replay {
   private final Planning<ServiceId> services;
   private final Planning<ServiceId> reaper;
   private final Planning<NodeId> nodes;
+  private final Planning<ServiceId> schedules;
+  private final ReplayedAutomation automation;
   private final Course course;
   private final Pace pace;
 
@@ -46,7 +50,12 @@ final class Replay {
   private boolean waking;
   private boolean scheduling;
 
-  private Replay(RecordedTime recorded, RecordedLives lives, Course course, Pace pace) {
+  private Replay(
+      RecordedTime recorded,
+      RecordedLives lives,
+      Set<ServiceId> changed,
+      Course course,
+      Pace pace) {
     SwarmView view = recorded.view();
     IdSource ids = new IdSource(new SplittableRandom(view.index()));
     this.course = course;
@@ -59,27 +68,32 @@ final class Replay {
     this.services = new Planning<>(planner, swarm, time, agents, this::wake);
     this.reaper = new Planning<>(new TaskReaper(pace.limits()), swarm, time, agents, this::wake);
     this.nodes = new Planning<>(new ConstraintEnforcer(), swarm, time, agents, this::wake);
+    ChangedSchedules cron = new ChangedSchedules(new CronPlanner(pace.limits()), changed);
+    this.schedules = new Planning<>(cron, swarm, time, agents, this::wake);
+    this.automation = new ReplayedAutomation(swarm, time, pace.limits());
   }
 
   /**
    * Replays a time.
    *
    * @param outside what came from outside, in order
+   * @param changed the services that have another spec than in the record
    * @param names learns the names of all objects that take part
    */
   static Course run(
       RecordedTime recorded,
-      List<LoggedEvent> outside,
+      List<Input> outside,
+      Set<ServiceId> changed,
       RecordedLives lives,
       Names names,
       Pace pace) {
     Course course = new Course(recorded.view(), recorded.start(), names);
-    new Replay(recorded, lives, course, pace).run(outside, recorded.end());
+    new Replay(recorded, lives, changed, course, pace).run(outside, recorded.end());
     course.end(recorded.end());
     return course;
   }
 
-  private void run(List<LoggedEvent> outside, Instant end) {
+  private void run(List<Input> outside, Instant end) {
     agents.begin();
     schedule(outside, end);
     wake();
@@ -93,16 +107,22 @@ final class Replay {
    * Schedules events from outside. They keep their order even where their times do not, as these
    * are by the clocks of several managers.
    */
-  private void schedule(List<LoggedEvent> outside, Instant end) {
+  private void schedule(List<Input> outside, Instant end) {
     Instant last = time.instant();
-    for (LoggedEvent event : outside) {
-      Instant at = event.recorded().meta().time();
+    for (Input input : outside) {
+      Instant at = input.event().recorded().meta().time();
       last = at.isAfter(last) ? at : last;
-      time.at(
-          last.isBefore(end) ? last : end,
-          () ->
-              swarm.append(
-                  event.persistenceId(), event.recorded().event(), event.recorded().meta()));
+      time.at(last.isBefore(end) ? last : end, () -> take(input));
+    }
+  }
+
+  private void take(Input input) {
+    LoggedEvent event = input.event();
+    Automatic.Kind kind = input.automation();
+    if (kind == null) {
+      swarm.append(event.persistenceId(), event.recorded().event(), event.recorded().meta());
+    } else {
+      automation.repeat(event, kind);
     }
   }
 
@@ -113,6 +133,7 @@ final class Replay {
     services.follow(before, after, event);
     reaper.follow(before, after, event);
     nodes.follow(before, after, event);
+    schedules.follow(before, after, event);
     if (event.recorded().event() instanceof TaskCreated) {
       TaskId id = new TaskId(event.id());
       unseen.add(id);
@@ -143,6 +164,8 @@ final class Replay {
     nodes.run();
     services.run();
     reaper.run();
+    schedules.run();
+    automation.catchUp();
   }
 
   /** Starts a scheduling round after all else that happens at this time. */

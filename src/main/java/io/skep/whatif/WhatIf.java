@@ -6,6 +6,7 @@ import io.skep.whatif.Report.Moved;
 import io.skep.whatif.Report.Shortage;
 import io.skep.whatif.Report.Waiting;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Answers what would have been different with another fleet or other specs. It replays the recorded
@@ -46,6 +47,7 @@ public final class WhatIf {
         Replay.run(
             time,
             recording.outside(),
+            Set.of(),
             recording.lives(),
             names,
             new Pace(progress, 1, parts, time, limits, 2));
@@ -57,6 +59,7 @@ public final class WhatIf {
         Replay.run(
             time,
             changes.applied(time.view(), time.start(), recording.outside()),
+            changes.specs().keySet(),
             recording.lives(),
             names,
             new Pace(progress, 2, parts, time, limits, 2));
