@@ -3,9 +3,12 @@ package io.skep.automation;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
+import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
+import io.skep.orchestrator.JobRuns;
 import io.skep.state.SwarmView;
+import java.time.Instant;
 import java.util.Optional;
 
 /** What the digest of a tag means for a service that follows it. */
@@ -21,13 +24,10 @@ public final class ImagePlan {
         .filter(ImageName::isTagged);
   }
 
-  /** Whether a new image would interrupt neither an update nor a run of a job. */
-  public static boolean isFree(SwarmView view, ServiceId id, Service service) {
-    return service.hasSettled()
-        && !(service.spec().runsToCompletion()
-            && view.tasksOf(id).stream()
-                .flatMap(task -> view.task(task).stream())
-                .anyMatch(task -> task.value().isRunnable()));
+  /** Whether a new image would cut a run of a job short. */
+  public static boolean interrupts(SwarmView view, ServiceId id, Service service, Instant now) {
+    // Limits only hold tasks back, and a job whose tasks run is under way with any.
+    return service.spec().runsToCompletion() && JobRuns.isUnderWay(view, id, now, Limits.DEFAULT);
   }
 
   /** Returns the update to a digest; empty if the service has it, or was rolled back from it. */

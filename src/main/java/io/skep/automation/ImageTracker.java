@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a service needs the digest of its tag. {@link Lookups} decides when registries are
- * asked, and {@link ImagePlan} what follows from a digest. Intervals are counted in ticks, so the
- * time of day plays no part.
+ * asked, and {@link ImagePlan} what follows from a digest. Intervals are counted in ticks, so a
+ * clock that jumps changes none.
  */
 public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAnswer> {
   private final Decrypter secrets;
@@ -36,6 +36,8 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
 
   /** The sum of all ticks. All points in time are given by it. */
   private Duration time = Duration.ZERO;
+
+  private Instant timeOfDay = Instant.EPOCH;
 
   /** What is remembered of one service. */
   private static final class Watch {
@@ -83,6 +85,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
   @Override
   public List<Step<DigestQuestion>> tick(SwarmView view, Duration passed, Instant now) {
     time = time.plus(passed);
+    timeOfDay = now;
     view.services()
         .forEach(
             (id, entry) -> {
@@ -122,7 +125,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
       Lookups.Key key = watch.key;
       if (key != null) {
         used.add(key);
-        if (isDue(watch) && ImagePlan.isFree(view, each.getKey(), service)) {
+        if (isDue(watch) && service.hasSettled()) {
           lookups
               .result(key)
               .filter(result -> isNews(watch, result))
@@ -182,13 +185,16 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
     return result.number() > watch.usedUp && time.compareTo(result.askedAt().plus(life)) < 0;
   }
 
-  private static List<Step<DigestQuestion>> use(
+  private List<Step<DigestQuestion>> use(
       SwarmView view, ServiceId id, Watch watch, Service service, Lookups.Result result) {
     String digest = result.digest();
     Optional<Step.Change<DigestQuestion>> change =
         digest == null ? Optional.empty() : ImagePlan.of(view, id, service, digest);
     if (change.isEmpty()) {
       return conclude(watch, result, Optional.empty());
+    }
+    if (ImagePlan.interrupts(view, id, service, timeOfDay)) {
+      return List.of();
     }
     watch.executing = result;
     return List.of(change.get());

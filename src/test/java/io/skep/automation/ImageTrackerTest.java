@@ -91,9 +91,9 @@ final class ImageTrackerTest {
   void aRunOfAJobIsNotInterrupted() {
     ServiceMode job = new ServiceMode(null, null, new ReplicatedJob(1L, 1L), null);
     bench.create(spec("job", APP, "1h").withMode(job));
-    bench.seconds(1);
+    serve(1);
+    bench.seconds(5); // its task is yet to be created
     TaskId task = bench.start("job", 1).getFirst();
-    bench.answer(bench.asked.getFirst(), new DigestAnswer.Found(digest(1)));
     bench.seconds(200);
     assertThat(image("job")).isEqualTo(APP);
     bench.report(task, TaskState.COMPLETE);
