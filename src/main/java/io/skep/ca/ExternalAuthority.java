@@ -3,11 +3,10 @@ package io.skep.ca;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class ExternalAuthority {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalAuthority.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int LARGEST_ANSWER = 1 << 20;
   private static final int OK = 200;
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -101,11 +99,11 @@ public final class ExternalAuthority {
 
   private String signed(SignRequest request) {
     SignerUnavailable last = new SignerUnavailable("no external CA URLs");
-    try (HttpClient client = client()) {
+    try {
       byte[] body = MAPPER.writeValueAsBytes(request);
       for (String url : urls) {
         try {
-          return certificate(post(client, url, body));
+          return certificate(post(url, body));
         } catch (SignerUnavailable e) {
           LOG.warn("external CA {} did not sign: {}", url, e.getMessage());
           last = e;
@@ -115,15 +113,6 @@ public final class ExternalAuthority {
       throw new IllegalStateException("request cannot be encoded as JSON", e);
     }
     throw last;
-  }
-
-  private HttpClient client() {
-    return HttpClient.newBuilder()
-        .sslContext(context())
-        .connectTimeout(TIMEOUT)
-        .version(HttpClient.Version.HTTP_1_1)
-        .followRedirects(HttpClient.Redirect.NEVER)
-        .build();
   }
 
   /**
@@ -155,41 +144,28 @@ public final class ExternalAuthority {
     throw new SignerUnavailable("invalid HTTP scheme");
   }
 
-  private static byte[] post(HttpClient client, String url, byte[] body) {
+  private byte[] post(String url, byte[] body) {
     HttpRequest request =
         HttpRequest.newBuilder(address(url))
-            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
             .build();
     try {
-      HttpResponse<InputStream> response =
-          client.send(request, HttpResponse.BodyHandlers.ofInputStream());
-      try (InputStream answer = response.body()) {
-        byte[] bytes = answer.readNBytes(LARGEST_ANSWER);
-        if (response.statusCode() != OK) {
-          throw new SignerUnavailable(
-              "unexpected status code in CSR response: "
-                  + response.statusCode()
-                  + " - "
-                  + new String(bytes, StandardCharsets.UTF_8));
-        }
-        return bytes;
+      HttpResponse<byte[]> response =
+          WebCalls.once(WebCalls.builder().sslContext(context()), request, TIMEOUT);
+      if (response.statusCode() != OK) {
+        throw new SignerUnavailable(
+            "unexpected status code in CSR response: "
+                + response.statusCode()
+                + " - "
+                + new String(response.body(), StandardCharsets.UTF_8));
       }
+      return response.body();
     } catch (IOException e) {
+      String why = e.getCause() instanceof ConnectException ? "connection refused" : e.getMessage();
       throw new SignerUnavailable(
-          "unable to perform certificate signing request: Post \"" + url + "\": " + words(e), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SignerUnavailable("unable to perform certificate signing request: stopped", e);
+          "unable to perform certificate signing request: Post \"" + url + "\": " + why, e);
     }
-  }
-
-  private static String words(IOException failure) {
-    if (failure.getMessage() != null) {
-      return failure.getMessage();
-    }
-    return failure instanceof ConnectException ? "connection refused" : failure.toString();
   }
 
   private static String certificate(byte[] answer) {

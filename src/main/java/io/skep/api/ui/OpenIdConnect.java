@@ -3,7 +3,6 @@ package io.skep.api.ui;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.proc.BadJOSEException;
-import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
@@ -56,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 final class OpenIdConnect {
   private static final String COOKIE = "skep-sign-in=";
   private static final Pattern VERIFIER = Pattern.compile(COOKIE + "([\\w-]{43})");
-  private static final int TIMEOUT_MILLIS = 10_000;
+  private static final ProviderCalls CALLS = new ProviderCalls();
 
   private final Config settings;
   private final OIDCProviderMetadata provider;
@@ -74,13 +73,22 @@ final class OpenIdConnect {
     this.client = new ClientID(settings.getString("client-id"));
     this.callback = URI.create(settings.getString("url")).resolve("/ui/oidc/callback");
     try {
-      this.provider =
-          OIDCProviderMetadata.resolve(
-              new Issuer(settings.getString("issuer")), TIMEOUT_MILLIS, TIMEOUT_MILLIS);
+      this.provider = described(new Issuer(settings.getString("issuer")));
     } catch (IOException | GeneralException e) {
       throw new ApiException(
           502, "the identity provider does not describe itself: " + e.getMessage());
     }
+  }
+
+  private static OIDCProviderMetadata described(Issuer issuer)
+      throws IOException, GeneralException {
+    OIDCProviderMetadata provider =
+        OIDCProviderMetadata.parse(
+            CALLS.retrieveResource(OIDCProviderMetadata.resolveURL(issuer)).getContent());
+    if (!provider.getIssuer().equals(issuer)) {
+      throw new GeneralException("issuer: " + provider.getIssuer() + " (expected: " + issuer + ")");
+    }
+    return provider;
   }
 
   ApiResponse login() {
@@ -146,7 +154,7 @@ final class OpenIdConnect {
                     grant))
             .build()
             .toHTTPRequest();
-    TokenResponse response = OIDCTokenResponseParser.parse(limited(request).send());
+    TokenResponse response = OIDCTokenResponseParser.parse(CALLS.send(request));
     if (!response.indicatesSuccess()) {
       throw refused(response.toErrorResponse().getErrorObject().getCode());
     }
@@ -164,7 +172,7 @@ final class OpenIdConnect {
             client,
             signed.getHeader().getAlgorithm(),
             provider.getJWKSetURI().toURL(),
-            new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS))
+            CALLS)
         .validate(token, new Nonce(digest(verifier)));
   }
 
@@ -173,22 +181,14 @@ final class OpenIdConnect {
       throws IOException, GeneralException {
     UserInfo info =
         UserInfoSuccessResponse.parse(
-                limited(
-                        new UserInfoRequest(
-                                provider.getUserInfoEndpointURI(), tokens.getAccessToken())
-                            .toHTTPRequest())
-                    .send())
+                CALLS.send(
+                    new UserInfoRequest(provider.getUserInfoEndpointURI(), tokens.getAccessToken())
+                        .toHTTPRequest()))
             .getUserInfo();
     if (info == null || !info.getSubject().equals(identity.getSubject())) {
       throw refused("the provider does not describe the user of the ID token");
     }
     return info;
-  }
-
-  private static HTTPRequest limited(HTTPRequest request) {
-    request.setConnectTimeout(TIMEOUT_MILLIS);
-    request.setReadTimeout(TIMEOUT_MILLIS);
-    return request;
   }
 
   private Principal user(ClaimsSet claims) {

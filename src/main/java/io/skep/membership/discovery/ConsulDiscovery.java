@@ -12,11 +12,8 @@ record ConsulDiscovery(HttpStore store) implements Discovery {
     try {
       return Discovery.addresses(
           store.send("GET", "/v1/kv/" + store.key() + "?raw", authorization(), ""));
-    } catch (IOException e) {
-      if (e.getCause() instanceof FileNotFoundException) {
-        return List.of(); // Consul answers 404 for a key that is not set.
-      }
-      throw e;
+    } catch (FileNotFoundException unset) {
+      return List.of(); // Consul answers 404 for a key that is not set.
     }
   }
 

@@ -1,14 +1,20 @@
 package io.skep.membership.discovery;
 
+import io.skep.protocol.web.WebCalls;
+import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /** A key in a store with an HTTP API. */
 record HttpStore(URI server, String key) {
-  private static final int TIMEOUT_MILLIS = 3_000;
-  private static final int LARGEST = 1 << 16;
+  private static final Duration CONNECT = Duration.ofSeconds(3);
+  private static final Duration PATIENCE = Duration.ofSeconds(6);
 
   static HttpStore of(String kind, String where) {
     URI uri = URI.create((kind.endsWith("+https") ? "https://" : "http://") + where);
@@ -18,26 +24,45 @@ record HttpStore(URI server, String key) {
     return new HttpStore(uri, uri.getRawPath().substring(1));
   }
 
-  /** Returns the response, if that is a success. Authorization and body may be empty. */
+  /**
+   * Returns the response, if that is a success. Authorization and body may be empty.
+   *
+   * @throws FileNotFoundException for status 404
+   */
   String send(String method, String path, String authorization, String body) throws IOException {
-    HttpURLConnection http = (HttpURLConnection) server.resolve(path).toURL().openConnection();
+    HttpResponse<byte[]> response;
     try {
-      http.setRequestMethod(method);
-      http.setConnectTimeout(TIMEOUT_MILLIS);
-      http.setReadTimeout(TIMEOUT_MILLIS);
-      if (!authorization.isEmpty()) {
-        http.setRequestProperty("Authorization", authorization);
-      }
-      if (!body.isEmpty()) {
-        http.setDoOutput(true);
-        http.setRequestProperty("Content-Type", "application/json");
-        http.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
-      }
-      return new String(http.getInputStream().readNBytes(LARGEST), StandardCharsets.UTF_8);
+      response =
+          WebCalls.once(
+              WebCalls.builder()
+                  .connectTimeout(CONNECT)
+                  .followRedirects(HttpClient.Redirect.NORMAL),
+              request(method, path, authorization, body),
+              PATIENCE);
     } catch (IOException e) {
-      throw new IOException(server + ": " + e, e);
-    } finally {
-      http.disconnect();
+      throw new IOException(server + ": " + e.getMessage(), e);
+    }
+    if (response.statusCode() / 100 != 2) {
+      String words = server + ": status " + response.statusCode() + " (expected: 200)";
+      throw response.statusCode() == 404
+          ? new FileNotFoundException(words)
+          : new IOException(words);
+    }
+    return new String(response.body(), StandardCharsets.UTF_8);
+  }
+
+  private HttpRequest request(String method, String path, String authorization, String body)
+      throws IOException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(server.resolve(path)).method(method, BodyPublishers.ofString(body));
+    if (!body.isEmpty()) {
+      request.header("Content-Type", "application/json");
+    }
+    try {
+      return (authorization.isEmpty() ? request : request.header("Authorization", authorization))
+          .build();
+    } catch (IllegalArgumentException withTheToken) {
+      throw new IOException("the token has characters that no HTTP header may have");
     }
   }
 }

@@ -1,0 +1,69 @@
+package io.skep.api.ui;
+
+import com.nimbusds.jose.util.Resource;
+import com.nimbusds.jose.util.ResourceRetriever;
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import com.nimbusds.oauth2.sdk.http.HTTPResponse;
+import io.skep.protocol.web.WebCalls;
+import java.io.IOException;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+/** Sends the requests of the OpenID library, which would otherwise use a client of its own. */
+final class ProviderCalls implements ResourceRetriever {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  HTTPResponse send(HTTPRequest request) throws IOException {
+    HttpResponse<byte[]> response =
+        WebCalls.once(
+            WebCalls.builder().followRedirects(HttpClient.Redirect.NORMAL),
+            translated(request),
+            PATIENCE);
+    HTTPResponse answer = new HTTPResponse(response.statusCode());
+    response
+        .headers()
+        .map()
+        .forEach((name, values) -> answer.setHeader(name, values.toArray(String[]::new)));
+    if (response.body().length > 0) {
+      answer.setBody(new String(response.body(), StandardCharsets.UTF_8));
+    }
+    return answer;
+  }
+
+  private static HttpRequest translated(HTTPRequest request) throws IOException {
+    String body = request.getBody();
+    try {
+      HttpRequest.Builder builder =
+          HttpRequest.newBuilder(request.getURI())
+              .method(
+                  request.getMethod().name(),
+                  body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+      request
+          .getHeaderMap()
+          .forEach((name, values) -> values.forEach(value -> builder.header(name, value)));
+      return builder.build();
+    } catch (IllegalArgumentException e) {
+      // The message of the cause may have a token in it.
+      throw new IOException("no valid HTTP request can be sent to " + request.getURL(), e);
+    }
+  }
+
+  @Override
+  public Resource retrieveResource(URL url) throws IOException {
+    HTTPResponse answer = send(new HTTPRequest(HTTPRequest.Method.GET, url));
+    if (!answer.indicatesSuccess() || answer.getBody() == null) {
+      throw new IOException(
+          "status "
+              + answer.getStatusCode()
+              + " from "
+              + url
+              + " (expected: 200, with a document)");
+    }
+    return new Resource(answer.getBody(), answer.getHeaderValue("Content-Type"));
+  }
+}
