@@ -13,15 +13,17 @@ import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.Versions;
-import io.skep.ca.JoinToken;
-import io.skep.ca.UnlockKey;
+import io.skep.ca.PkiException;
+import io.skep.ca.SignerUnavailable;
+import io.skep.ca.rotation.KeyRotation;
+import io.skep.ca.rotation.RootRotationRequest.Means;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;
-import io.skep.entity.cluster.RootChange;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.Sealed;
 import io.skep.model.SecretBox;
+import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.model.spec.validation.SwarmSpecs;
 import io.skep.state.SwarmView;
@@ -78,11 +80,11 @@ public final class SwarmRoutes {
         request,
         EntityKind.SWARM,
         "",
-        () -> update(swarm, request, sent, version, new Rotation(worker, manager, unlock)));
+        () -> update(swarm, request, sent, version, new KeyRotation(worker, manager, unlock)));
   }
 
   private CompletionStage<ApiResponse> update(
-      ActiveSwarm swarm, ApiRequest request, SwarmSpec sent, long version, Rotation rotation) {
+      ActiveSwarm swarm, ApiRequest request, SwarmSpec sent, long version, KeyRotation rotation) {
     ErrorResponses.require(SwarmSpecs.unreadable(sent));
     Versioned<Cluster> entry = cluster(swarm.view().current());
     ErrorResponses.require(SwarmSpecs.invalid(sent));
@@ -90,9 +92,8 @@ public final class SwarmRoutes {
     Cluster cluster = entry.value();
     Meta meta = ErrorResponses.meta(request);
     return CompletableFuture.supplyAsync(
-            () -> RootRotationRequest.wanted(sent.caConfig(), cluster, means(swarm), meta.time()),
+            () -> command(swarm, sent, cluster, rotation, meta),
             task -> Thread.ofVirtual().name("next-root").start(task))
-        .thenApply(root -> command(swarm, sent, cluster, rotation, root.orElse(null)))
         .thenCompose(command -> swarm.commands().cluster(command, meta))
         .thenApply(
             commandResult -> {
@@ -101,43 +102,17 @@ public final class SwarmRoutes {
             });
   }
 
-  private RootRotationRequest.Means means(ActiveSwarm swarm) {
-    SecretBox secrets = swarm.secrets();
-    return new RootRotationRequest.Means(secrets::seal, secrets::open, swarm.external(), random);
-  }
-
   private UpdateSwarm command(
-      ActiveSwarm swarm,
-      SwarmSpec sent,
-      Cluster cluster,
-      Rotation rotation,
-      @Nullable RootChange root) {
-    return new UpdateSwarm(
-        SwarmSpecs.updated(sent),
-        cluster.revision(),
-        rotation.worker() ? token(swarm, cluster) : null,
-        rotation.manager() ? token(swarm, cluster) : null,
-        needsKey(sent, cluster, rotation)
-            ? swarm.secrets().seal(UnlockKey.create(random).text())
-            : null,
-        root);
-  }
-
-  /** Whether autolock needs a new key: there is none yet, or the client wants to rotate it. */
-  private static boolean needsKey(SwarmSpec sent, Cluster cluster, Rotation rotation) {
-    return locks(sent) && (rotation.unlockKey() || cluster.unlockKey() == null);
-  }
-
-  private static boolean locks(SwarmSpec spec) {
-    return spec.encryptionConfig() != null && spec.encryptionConfig().autoLockManagers();
-  }
-
-  /** The tokens and keys that the client wants to rotate. */
-  private record Rotation(boolean worker, boolean manager, boolean unlockKey) {}
-
-  private Sealed token(ActiveSwarm swarm, Cluster cluster) {
-    String root = cluster.tlsInfo().trustRoot();
-    return swarm.secrets().seal(JoinToken.create(root == null ? "" : root, random));
+      ActiveSwarm swarm, SwarmSpec sent, Cluster cluster, KeyRotation rotation, Meta meta) {
+    SecretBox secrets = swarm.secrets();
+    Means means = new Means(secrets::seal, secrets::open, swarm.external(), random);
+    try {
+      return rotation.command(sent, cluster, means, meta.time());
+    } catch (PkiException refused) {
+      throw ErrorResponses.of(SpecFault.invalid(String.valueOf(refused.getMessage())));
+    } catch (SignerUnavailable e) {
+      throw new ApiException(500, "rpc error: code = Internal desc = " + e.getMessage());
+    }
   }
 
   private static boolean flag(ApiRequest request, String name) {
@@ -154,7 +129,7 @@ public final class SwarmRoutes {
   private CompletionStage<ApiResponse> unlockKey(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     Cluster cluster = cluster(swarm.view().current()).value();
-    boolean locks = locks(cluster.spec());
+    boolean locks = cluster.spec().locksManagers();
     @Nullable Sealed key = cluster.unlockKey();
     return CompletableFuture.completedFuture(
         ApiResponse.json(

@@ -43,4 +43,9 @@ public record SwarmSpec(
         ? Duration.ofDays(90)
         : Duration.ofNanos(caConfig.nodeCertExpiry());
   }
+
+  /** Whether it turns autolock on. */
+  public boolean locksManagers() {
+    return encryptionConfig != null && encryptionConfig.autoLockManagers();
+  }
 }

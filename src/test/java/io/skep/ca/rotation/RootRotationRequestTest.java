@@ -1,4 +1,4 @@
-package io.skep.api.swarm;
+package io.skep.ca.rotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,5 @@
-package io.skep.api.swarm;
+package io.skep.ca.rotation;
 
-import io.skep.api.http.ApiException;
-import io.skep.api.resource.ErrorResponses;
 import io.skep.ca.ExternalAuthorities;
 import io.skep.ca.ExternalAuthority;
 import io.skep.ca.JoinToken;
@@ -11,9 +9,7 @@ import io.skep.ca.SignerUnavailable;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.RootChange;
 import io.skep.entity.cluster.RootRotation;
-import io.skep.model.Rejection;
 import io.skep.model.Sealed;
-import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.model.spec.swarm.CaConfig;
 import java.security.SecureRandom;
@@ -31,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * rules. A root without a private key requires a reachable external CA, both to use it and to
  * rotate from or to it.
  */
-final class RootRotationRequest {
+public final class RootRotationRequest {
   private static final Logger LOG = LoggerFactory.getLogger(RootRotationRequest.class);
   private static final CaConfig NOTHING = new CaConfig(0, null, null, null, 0);
 
@@ -41,7 +37,7 @@ final class RootRotationRequest {
   private final Means means;
 
   /** What is needed to create and check root certificates. */
-  record Means(
+  public record Means(
       Function<String, Sealed> seal,
       Function<Sealed, String> open,
       ExternalAuthorities external,
@@ -55,21 +51,15 @@ final class RootRotationRequest {
   }
 
   /**
-   * Returns the requested change; empty if there is none. Blocks while checking external CAs;
-   * throws {@link ApiException}.
+   * Returns the requested change; empty if there is none. Blocks while checking external CAs.
+   *
+   * @throws PkiException if the request is refused
+   * @throws SignerUnavailable if the external CA does not sign the next root
    */
   static Optional<RootChange> wanted(
       @Nullable CaConfig asked, Cluster cluster, Means means, Instant now) {
-    try {
-      return Optional.ofNullable(
-          new RootRotationRequest(asked == null ? NOTHING : asked, cluster, means).change(now));
-    } catch (PkiException e) {
-      throw refused(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static ApiException refused(String words) {
-    return ErrorResponses.of(new SpecFault(true, Rejection.Code.INVALID_ARGUMENT, words));
+    return Optional.ofNullable(
+        new RootRotationRequest(asked == null ? NOTHING : asked, cluster, means).change(now));
   }
 
   private @Nullable RootChange change(Instant now) {
@@ -115,7 +105,7 @@ final class RootRotationRequest {
     }
     if (info.certIssuerPublicKey() != null
         && info.certIssuerPublicKey().equals(cluster.tlsInfo().certIssuerPublicKey())) {
-      throw refused("Cannot update to a cert with an identical key");
+      throw new PkiException("Cannot update to a cert with an identical key");
     }
     RootRotation under = cluster.rotation();
     if (under != null && RootCa.isSame(pem, String.valueOf(under.tlsInfo().trustRoot()))) {
@@ -127,7 +117,7 @@ final class RootRotationRequest {
   private void requireSigner(String wanted, String which) {
     List<String> urls = ExternalAuthorities.urls(asked, wanted, root);
     if (urls.isEmpty() || !means.external().at(urls, wanted).isReachable()) {
-      throw refused(
+      throw new PkiException(
           "there must be at least one valid, reachable external CA corresponding to the "
               + which
               + " CA certificate");
@@ -150,7 +140,8 @@ final class RootRotationRequest {
       return RootCa.crossSigned(certificate, root, means.open().apply(old), means.random());
     }
     if (key == null) {
-      throw refused("rotating from one external CA to a different external CA is not supported");
+      throw new PkiException(
+          "rotating from one external CA to a different external CA is not supported");
     }
     ExternalAuthority signer =
         means.external().at(ExternalAuthorities.urls(asked, root, root), root);
@@ -158,11 +149,8 @@ final class RootRotationRequest {
       return signer.crossSign(certificate, key);
     } catch (SignerUnavailable | PkiException e) {
       LOG.warn("the external CA refused to sign the new root: {}", e.getMessage());
-      throw new ApiException(
-          500,
-          "rpc error: code = Internal desc = unable to generate a cross-signed certificate for root"
-              + " rotation: "
-              + e.getMessage());
+      throw new SignerUnavailable(
+          "unable to generate a cross-signed certificate for root rotation: " + e.getMessage(), e);
     }
   }
 }
