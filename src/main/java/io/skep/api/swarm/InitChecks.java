@@ -9,8 +9,8 @@ import io.skep.model.json.ApiString;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.swarm.SwarmSpec;
+import io.skep.model.spec.validation.OverlaySettings;
 import io.skep.model.spec.validation.SwarmSpecs;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,11 +29,6 @@ public final class InitChecks {
   private static final String REMOTE = "invalid remote address: %s (expected: host[:port])";
   private static final String DATA_PATH =
       "data path address must be a non-zero IP address or network interface";
-  private static final int DATA_PATH_PORT = 4789;
-  private static final int LEAST_DATA_PATH_PORT = 1024;
-  private static final int LARGEST_DATA_PATH_PORT = 49_151;
-  private static final int SUBNET_SIZE = 24;
-  private static final int LARGEST_SUBNET_SIZE = 29;
   private static final Set<String> AVAILABILITIES = ApiString.all(Availability.values());
 
   private InitChecks() {}
@@ -49,10 +44,10 @@ public final class InitChecks {
         AddressOption.parse(listenText, AddressOption.DEFAULT_PORT, LISTEN).resolved(LISTEN);
     AddressOption advertise = advertise(asked.advertiseAddr(), listen);
     AddressOption dataPath = nonZero(asked.dataPathAddr(), 0, DATA_PATH);
-    int dataPathPort = dataPathPort(asked.dataPathPort());
-    int subnetSize = asked.subnetSize() == 0 ? SUBNET_SIZE : (int) asked.subnetSize();
-    List<String> pools = asked.defaultAddrPool();
-    checkPools(pools, subnetSize);
+    ErrorResponses.require(
+        OverlaySettings.fault(asked.dataPathPort(), asked.defaultAddrPool(), asked.subnetSize()));
+    OverlaySettings overlays =
+        OverlaySettings.of(asked.dataPathPort(), asked.defaultAddrPool(), asked.subnetSize());
     String availability = availability(asked.availability());
     SwarmSpec spec = SwarmSpecs.initial(asked.spec());
     requireValid(spec);
@@ -62,12 +57,12 @@ public final class InitChecks {
         advertise == null ? null : advertise.host(),
         advertise == null ? listen.port() : advertise.port(),
         dataPath == null ? null : dataPath.host(),
-        dataPathPort,
+        (int) overlays.dataPathPort(),
         spec,
         availability,
-        asked.autoLockManagers() || locks(spec),
-        pools(pools, asked.subnetSize()),
-        subnetSize);
+        asked.autoLockManagers() || spec.locksManagers(),
+        overlays.pools(),
+        overlays.subnetSize());
   }
 
   /** Validates a request to join a swarm; throws {@link ApiException}. */
@@ -97,11 +92,6 @@ public final class InitChecks {
         asked.joinToken() == null ? "" : asked.joinToken(),
         availability(asked.availability()),
         dataPath == null ? null : dataPath.host());
-  }
-
-  /** Whether the spec enables autolock, which has the same effect as the request's own flag. */
-  private static boolean locks(SwarmSpec spec) {
-    return spec.encryptionConfig() != null && spec.encryptionConfig().autoLockManagers();
   }
 
   private static String manager(String address) {
@@ -139,67 +129,11 @@ public final class InitChecks {
     return resolved;
   }
 
-  private static int dataPathPort(long port) {
-    if (port == 0) {
-      return DATA_PATH_PORT;
-    }
-    if (port < LEAST_DATA_PATH_PORT || port > LARGEST_DATA_PATH_PORT) {
-      throw new ApiException(
-          500, "Datapath port number is not in valid range (1024-49151) : " + port);
-    }
-    return (int) port;
-  }
-
-  /**
-   * Returns the default address pool if the client left out both the pools and the subnet size, as
-   * Swarm does.
-   */
-  private static @Nullable List<String> pools(@Nullable List<String> pools, long subnetSize) {
-    boolean none = pools == null || pools.isEmpty();
-    return none && subnetSize == 0 ? List.of("10.0.0.0/8") : none ? null : pools;
-  }
-
-  private static void checkPools(@Nullable List<String> pools, int subnetSize) {
-    if (pools != null && subnetSize > LARGEST_SUBNET_SIZE) {
-      throw new ApiException(500, "subnet size is out of range: " + subnetSize);
-    }
-    for (String pool : pools == null ? List.<String>of() : pools) {
-      int prefix = prefix(pool);
-      if (prefix < 0) {
-        throw new ApiException(
-            500, "invalid base pool " + pool + ": invalid CIDR address: " + pool);
-      }
-      if (subnetSize < prefix) {
-        throw new ApiException(
-            500,
-            "invalid CIDR: \"%s\". Subnet size is too small for pool: %d"
-                .formatted(pool, subnetSize));
-      }
-    }
-  }
-
-  private static int prefix(String cidr) {
-    int slash = cidr.indexOf('/');
-    try {
-      int bits =
-          Byte.SIZE
-              * InetAddress.ofLiteral(cidr.substring(0, Math.max(0, slash))).getAddress().length;
-      int prefix = Integer.parseInt(cidr.substring(slash + 1));
-      return prefix <= bits ? prefix : -1;
-    } catch (IllegalArgumentException malformed) {
-      return -1;
-    }
-  }
-
   private static void requireValid(SwarmSpec spec) {
     Optional<SpecFault> fault = SwarmSpecs.invalid(spec);
     if (fault.isPresent()) {
       throw new ApiException(
           500, "error updating cluster settings: " + ErrorResponses.of(fault.get()).words());
     }
-  }
-
-  public static ApiException notYet(String what) {
-    return new ApiException(501, what + " is not supported by Skep yet");
   }
 }

@@ -1,0 +1,74 @@
+package io.skep.model.spec.validation;
+
+import io.skep.model.Rejection.Code;
+import io.skep.model.spec.fault.SpecFault;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a new swarm fixes for all of its overlay networks, with Swarm's defaults and checks.
+ *
+ * @param pools from which subnets are cut; null if the client has given only their size
+ * @param subnetSize the length of their prefix
+ */
+public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, int subnetSize) {
+  private static final int DATA_PATH_PORT = 4789;
+  private static final int LEAST_DATA_PATH_PORT = 1024;
+  private static final int LARGEST_DATA_PATH_PORT = 49_151;
+  private static final int SUBNET_SIZE = 24;
+  private static final int LARGEST_SUBNET_SIZE = 29;
+
+  /** Returns the first fault in the settings as a client has sent them, with 0 for a default. */
+  public static Optional<SpecFault> fault(long port, @Nullable List<String> pools, long size) {
+    if (port != 0 && (port < LEAST_DATA_PATH_PORT || port > LARGEST_DATA_PATH_PORT)) {
+      return fault("Datapath port number is not in valid range (1024-49151) : " + port);
+    }
+    if (pools == null) {
+      return Optional.empty();
+    }
+    int bits = of(port, pools, size).subnetSize;
+    return bits > LARGEST_SUBNET_SIZE
+        ? fault("subnet size is out of range: " + bits)
+        : pools.stream().flatMap(pool -> poolFault(pool, bits).stream()).findFirst();
+  }
+
+  /** Fills in the defaults; that for the pools only if their size is left out too. */
+  public static OverlaySettings of(long port, @Nullable List<String> pools, long size) {
+    boolean none = pools == null || pools.isEmpty();
+    return new OverlaySettings(
+        port == 0 ? DATA_PATH_PORT : port,
+        none && size == 0 ? List.of("10.0.0.0/8") : none ? null : pools,
+        size == 0 ? SUBNET_SIZE : (int) size);
+  }
+
+  private static Optional<SpecFault> poolFault(String pool, int subnetSize) {
+    int prefix = prefix(pool);
+    if (prefix < 0) {
+      return fault("invalid base pool " + pool + ": invalid CIDR address: " + pool);
+    }
+    return subnetSize < prefix
+        ? fault(
+            "invalid CIDR: \"%s\". Subnet size is too small for pool: %d"
+                .formatted(pool, subnetSize))
+        : Optional.empty();
+  }
+
+  private static int prefix(String cidr) {
+    int slash = cidr.indexOf('/');
+    try {
+      int bits =
+          Byte.SIZE
+              * InetAddress.ofLiteral(cidr.substring(0, Math.max(0, slash))).getAddress().length;
+      int prefix = Integer.parseInt(cidr.substring(slash + 1));
+      return prefix <= bits ? prefix : -1;
+    } catch (IllegalArgumentException malformed) {
+      return -1;
+    }
+  }
+
+  private static Optional<SpecFault> fault(String words) {
+    return Optional.of(new SpecFault(false, Code.UNKNOWN, words));
+  }
+}
