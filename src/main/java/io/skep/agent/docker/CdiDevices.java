@@ -2,6 +2,7 @@ package io.skep.agent.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.node.DiscreteResource;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.NamedResource;
 import java.util.List;
@@ -57,7 +58,10 @@ final class CdiDevices {
   }
 
   private static String kind(GenericResource resource) {
-    return EngineApi.JSON.<JsonNode>valueToTree(resource).findPath("Kind").asText();
+    NamedResource named = resource.namedResourceSpec();
+    DiscreteResource counted = resource.discreteResourceSpec();
+    String kind = named != null ? named.kind() : counted != null ? counted.kind() : null;
+    return kind == null ? "" : kind;
   }
 
   /** Adds the devices among the resources of a task to its {@code HostConfig}. */

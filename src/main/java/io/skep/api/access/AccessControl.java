@@ -242,11 +242,7 @@ public final class AccessControl implements RequestFilter {
     Policy policy = identities.policy();
     AccessEnabled ca = policy.ca();
     List<Action> needed =
-        wanted.actions().stream()
-            .filter(each -> policy.protects(each, () -> Labelled.all(swarm.view().current())))
-            .map(each -> new Action(Verb.APPROVE, each.kind(), each.labels()))
-            .distinct()
-            .toList();
+        policy.approvalsFor(wanted.actions(), () -> Labelled.all(swarm.view().current()));
     if (ca == null || needed.isEmpty() || !mayNeedApproval(request, rule)) {
       return;
     }

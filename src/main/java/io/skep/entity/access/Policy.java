@@ -92,6 +92,21 @@ public record Policy(
   }
 
   /**
+   * Returns what a second person must be allowed, to approve these actions; empty if none is
+   * needed.
+   *
+   * @param labels those of all objects
+   */
+  public List<Action> approvalsFor(
+      List<Action> actions, Supplier<Stream<Map<String, String>>> labels) {
+    return actions.stream()
+        .filter(each -> protects(each, labels))
+        .map(each -> new Action(Verb.APPROVE, each.kind(), each.labels()))
+        .distinct()
+        .toList();
+  }
+
+  /**
    * Whether the action needs a second person. While anything does, so do changes of the policy:
    * else an admin could invent the second person.
    *

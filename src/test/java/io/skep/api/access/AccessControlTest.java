@@ -202,6 +202,7 @@ final class AccessControlTest {
         ",'Mounts':[{'Type':'volume','Target':'/a','VolumeOptions':{'DriverConfig':{'Options':{'a':'b'}}}}]",
         ",'CapabilityAdd':['CAP_NET_ADMIN']",
         ",'Privileges':{'Seccomp':{'Mode':'unconfined'}}",
+        "},'LogDriver':{'Name':'syslog','Options':{'syslog-address':'unix:///none.sock'}},'Placement':{",
         "},'Networks':[{'Target':'host'}],'Placement':{"
       })
   void whatReachesTheHostIsForAdmins(String more) {
