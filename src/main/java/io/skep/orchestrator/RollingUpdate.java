@@ -1,5 +1,6 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.FallBackService;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
@@ -281,7 +282,8 @@ final class RollingUpdate {
 
   private void fail(SlotTask task, boolean rollBack) {
     boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
-    boolean fallsBack = rollBack && !rollingBack && service.service().previousSpec() != null;
+    boolean fallsBack =
+        rollBack && !rollingBack && AutomatedSpecs.fallback(service.service()) != null;
     Optional<Rejection> obstacle = fallsBack ? service.againstPrevious() : Optional.empty();
     boolean canFallBack = fallsBack && obstacle.isEmpty();
     String what = canFallBack ? "update rolled back" : "update paused";

@@ -2,6 +2,7 @@ package io.skep.orchestrator;
 
 import io.skep.command.admission.ServiceRules;
 import io.skep.entity.node.Node;
+import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Immutable;
@@ -51,7 +52,7 @@ record ServiceContext(
    * been removed, or another service may use its port.
    */
   Optional<Rejection> againstPrevious() {
-    return Optional.ofNullable(service().previousSpec())
+    return Optional.ofNullable(AutomatedSpecs.fallback(service()))
         .<Rejection>flatMap(previous -> ServiceLimits.check(limits, service().spec(), previous))
         .or(() -> ServiceRules.goingBack(view, id).against(view));
   }

@@ -53,10 +53,10 @@ public final class ServiceRules {
     return view.format() < Automatic.FORMAT ? new Plain(command) : command;
   }
 
-  /** Returns the rule for a service that rolls back to its previous spec. */
+  /** Returns the rule for a service that rolls back after a failed update. */
   public static AdmissionRule goingBack(SwarmView view, ServiceId id) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
-    return of(view, id, before, previous(before), false);
+    return of(view, id, before, fallback(before), false);
   }
 
   private static AdmissionRule of(
@@ -110,12 +110,16 @@ public final class ServiceRules {
       case ChangeAutomatically change -> AutomatedSpecs.bounded(change.spec());
       case RevertService revert -> restored(before, revert.spec());
       case RollBackService back -> previous(before);
-      case FallBackService back -> previous(before);
+      case FallBackService back -> fallback(before);
       case Plain plain -> next(before, plain.command());
       case Addressed addressed -> next(before, addressed.command());
       case SetUpdateStatus set -> null;
       case RemoveService remove -> null;
     };
+  }
+
+  private static @Nullable ServiceSpec fallback(@Nullable Service before) {
+    return before == null ? null : AutomatedSpecs.fallback(before);
   }
 
   private static @Nullable ServiceSpec previous(@Nullable Service before) {

@@ -13,6 +13,7 @@ import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,26 @@ public final class AutomatedSpecs {
     return Autoscaling.isAsked(service.spec())
         ? withReplicas(earlier, service.spec().replicas().orElse(1L))
         : bounded(earlier);
+  }
+
+  /**
+   * Returns the spec that takes effect when an update fails; null if there is none. A rebalance
+   * that fails takes back only itself, as the application was running well before it.
+   */
+  public static @Nullable ServiceSpec fallback(Service service) {
+    ServiceSpec previous = service.previousSpec();
+    if (isRebalanced(service)) {
+      return withoutRebalance(service.spec());
+    }
+    return previous == null ? null : restored(service, previous);
+  }
+
+  /** Whether the service was rebalanced after the last change of its application. */
+  static boolean isRebalanced(Service service) {
+    ServiceSpec previous = service.previousSpec();
+    Optional<String> mark = service.spec().label(RebalanceLabel.LABEL);
+    return mark.isPresent()
+        && (previous == null || !mark.equals(previous.label(RebalanceLabel.LABEL)));
   }
 
   /** Returns the spec that takes effect with an update; the present one if it asks for no other. */
@@ -130,16 +151,21 @@ public final class AutomatedSpecs {
    * which the Docker CLI adds only when it asks the registry.
    */
   private static ServiceSpec comparable(ServiceSpec spec) {
-    Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(spec.labels()));
-    labels.remove(RebalanceLabel.LABEL);
     TaskSpec task = spec.taskTemplate();
     Placement was = task == null || task.placement() == null ? ANYWHERE : task.placement();
     Placement placement =
         new Placement(was.constraints(), was.preferences(), was.maxReplicas(), null);
+    return withoutRebalance(spec)
+        .withTaskTemplate(task == null ? null : task.withPlacement(placement));
+  }
+
+  private static ServiceSpec withoutRebalance(ServiceSpec spec) {
+    Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(spec.labels()));
+    labels.remove(RebalanceLabel.LABEL);
     return new ServiceSpec(
         spec.name(),
         labels,
-        task == null ? null : task.withPlacement(placement),
+        spec.taskTemplate(),
         spec.mode(),
         spec.updateConfig(),
         spec.rollbackConfig(),

@@ -63,6 +63,10 @@ public record Service(
     return isIn(UpdateState.PAUSED) || isIn(UpdateState.ROLLBACK_PAUSED);
   }
 
+  boolean hasRolledBack() {
+    return isIn(UpdateState.ROLLBACK_COMPLETED);
+  }
+
   /** Whether a command of a client who has seen this revision overwrites nobody's change. */
   boolean follows(long seen) {
     Automatic last = automation.automatic();

@@ -93,7 +93,7 @@ public sealed interface ServiceCommand {
 
   /**
    * Rolls back to the previous spec because the update to {@code revision} failed; clears the
-   * previous spec.
+   * previous spec. For a rebalance, see {@link AutomatedSpecs#fallback}.
    */
   record FallBackService(long revision, UpdateStatus status) implements ServiceCommand {}
 

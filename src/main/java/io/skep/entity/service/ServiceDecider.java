@@ -176,16 +176,20 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   }
 
   private static Decision<ServiceEvent> fallBack(Service state, FallBackService command) {
-    ServiceSpec previous = state.previousSpec();
-    return previous == null || command.revision() != state.revision()
-        ? Decision.nothing()
-        : Decision.accept(
-            new ServiceRolledBack(
-                AutomatedSpecs.restored(state, previous),
-                null,
+    ServiceSpec spec = AutomatedSpecs.fallback(state);
+    if (spec == null || command.revision() != state.revision()) {
+      return Decision.nothing();
+    }
+    return Decision.accept(
+        AutomatedSpecs.isRebalanced(state)
+            ? new ServiceRolledBack(
+                spec,
+                state.previousSpec(),
                 command.status(),
-                state.previousRegistryAuth(),
-                null));
+                state.registryAuth(),
+                state.previousRegistryAuth())
+            : new ServiceRolledBack(
+                spec, null, command.status(), state.previousRegistryAuth(), null));
   }
 
   private static Decision<ServiceEvent> setStatus(Service state, SetUpdateStatus command) {

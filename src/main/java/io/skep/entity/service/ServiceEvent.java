@@ -93,7 +93,7 @@ public sealed interface ServiceEvent {
   /**
    * The service was rolled back to an earlier spec.
    *
-   * @param previousSpec the spec for another rollback, null after an automatic one
+   * @param previousSpec the spec for another rollback, null after that of a failed update
    * @param registryAuth the registry credentials of {@code spec}
    * @param previousRegistryAuth the registry credentials of {@code previousSpec}
    * @param toRevision the revision that the user has requested, null for the previous one

@@ -26,7 +26,9 @@ final class ServiceUpdates {
         AutomatedSpecs.isAutomated(now) || AutomatedSpecs.meetsRebalance(service, update);
     if (automated && next.equals(now)) {
       // An edit resumes a paused update, as in Swarm. A deploy is often repeated unattended.
-      boolean resumes = update.source() == Source.EDITED && service.hasPaused();
+      // It also clears a finished rollback, which a waiting client would take for its own outcome.
+      boolean resumes =
+          update.source() == Source.EDITED && (service.hasPaused() || service.hasRolledBack());
       if (!resumes && keepsCredentials(service, update) && !declaresAnew(service, declared)) {
         return Optional.empty();
       }

@@ -152,7 +152,7 @@ final class AutomatedServiceTest {
     life.tell(new UpdateService(scaled(null).withImage("bad"), 1, new Sealed("second")));
     autoscale(3);
     autoscale(6);
-    life.tell(automatic(Kind.REBALANCE, RebalanceLabel.set(now().spec(), 5, List.of(1L))));
+    autoscale(5);
 
     for (ServiceCommand back :
         List.of(
@@ -163,6 +163,17 @@ final class AutomatedServiceTest {
       assertThat(after.spec()).isEqualTo(withReplicas(good, 4L));
       assertThat(after.registryAuth()).isEqualTo(first);
     }
+  }
+
+  @Test
+  void aFailedRebalanceTakesBackOnlyItselfButARollbackPassesOverIt() {
+    life.tell(new CreateService(TRACKED));
+    life.tell(deploy(TRACKED.withImage("app:2")));
+    life.tell(automatic(Kind.REBALANCE, RebalanceLabel.set(now().spec(), 3, List.of(1L))));
+    assertThat(after(new RollBackService(3, BACK)).spec()).isEqualTo(TRACKED);
+    life.tell(new FallBackService(3, BACK));
+    assertThat(now().spec()).isEqualTo(TRACKED.withImage("app:2"));
+    assertThat(now().previousSpec()).isEqualTo(TRACKED);
   }
 
   private Service after(ServiceCommand command) {
