@@ -5,15 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.Objects;
 
 /**
  * Evaluates queries.
@@ -24,24 +22,18 @@ record Prometheus(String url) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** In bytes; one number takes a few hundred. */
-  private static final long LARGEST = 1 << 20;
-
   /** Returns the one number that the query yields, as a scalar or a single series. Blocks. */
-  double value(String query) throws IOException, InterruptedException {
+  double value(String query) throws IOException {
     if (url.isEmpty()) {
       throw new IOException("the leader has no setting skep.autoscale.prometheus");
     }
-    try (HttpClient http = HttpClient.newHttpClient()) {
+    try {
       String path = "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8);
       URI uri = URI.create(url.replaceFirst("/$", "") + path);
       return number(
-          http.send(
-              HttpRequest.newBuilder(uri).timeout(PATIENCE).build(),
-              BodyHandlers.limiting(BodyHandlers.ofByteArray(), LARGEST)));
+          WebCalls.once(WebCalls.builder(), HttpRequest.newBuilder(uri).build(), PATIENCE));
     } catch (IOException | IllegalArgumentException e) {
-      String why = Objects.requireNonNullElse(e.getMessage(), "it cannot be reached");
-      throw new IOException("Prometheus has no answer to " + query + ": " + why, e);
+      throw new IOException("Prometheus has no answer to " + query + ": " + e.getMessage(), e);
     }
   }
 

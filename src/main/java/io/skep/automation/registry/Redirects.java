@@ -1,11 +1,11 @@
 package io.skep.automation.registry;
 
+import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,20 +21,16 @@ record Redirects(HttpClient http, boolean insecure) {
   private static final int MOST = 5;
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-  /** In bytes; the only bodies are those with tokens. */
-  private static final long LARGEST = 1 << 20;
-
   /** Returns all responses; the last one is no redirect. */
   List<HttpResponse<byte[]>> send(HttpRequest.Builder builder)
       throws IOException, InterruptedException {
-    HttpRequest request = builder.timeout(PATIENCE).header("User-Agent", "skep").build();
+    HttpRequest request = builder.header("User-Agent", "skep").build();
     List<HttpResponse<byte[]>> responses = new ArrayList<>();
     while (responses.size() <= MOST) {
       if (!insecure && !"https".equalsIgnoreCase(request.uri().getScheme())) {
         throw new IOException("it leads to plain HTTP at " + request.uri().getHost());
       }
-      HttpResponse<byte[]> response =
-          http.send(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), LARGEST));
+      HttpResponse<byte[]> response = WebCalls.send(http, request, PATIENCE);
       responses.add(response);
       Optional<String> location = response.headers().firstValue("Location");
       if (!STATUSES.contains(response.statusCode()) || location.isEmpty()) {

@@ -3,12 +3,12 @@ package io.skep.automation.registry;
 import io.skep.automation.DigestAnswer;
 import io.skep.automation.DigestQuestion;
 import io.skep.automation.runtime.DigestSource;
+import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -22,7 +22,6 @@ public final class Registries implements DigestSource {
   private static final Logger LOG = LoggerFactory.getLogger(Registries.class);
   private static final URI DOCKER_HUB = URI.create("https://registry-1.docker.io");
   private static final Path CERTIFICATES = Path.of("/etc/docker/certs.d");
-  private static final Duration CONNECT = Duration.ofSeconds(10);
 
   /** An engine starts several processes for {@code /info}. */
   private static final Duration SETTINGS_LAST = Duration.ofMinutes(1);
@@ -83,18 +82,17 @@ public final class Registries implements DigestSource {
   private DigestAnswer head(EngineSettings known, URI base, ImageTag image, Credentials credentials)
       throws InterruptedException {
     boolean insecure = known.isInsecure(base);
-    try (HttpClient http =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT)
-            .proxy(known.proxies())
-            .sslContext(tls.context(base, insecure))
-            .build()) {
-      return new ManifestHead(new Redirects(http, insecure), base, image, credentials).ask();
+    try {
+      HttpClient http =
+          WebCalls.builder().proxy(known.proxies()).sslContext(tls.context(base, insecure)).build();
+      try {
+        return new ManifestHead(new Redirects(http, insecure), base, image, credentials).ask();
+      } finally {
+        http.shutdownNow();
+      }
     } catch (IOException e) {
       LOG.debug("HEAD at {} failed", base, e);
-      String why = Objects.requireNonNullElse(e.getMessage(), "it cannot be reached");
-      return new DigestAnswer.NeedsEngine("HEAD at " + base + " failed: " + why);
+      return new DigestAnswer.NeedsEngine("HEAD at " + base + " failed: " + e.getMessage());
     }
   }
 
