@@ -19,7 +19,7 @@ In this checkout (see CONTRIBUTING.md):
   bench, bench-cassandra, bench-console, bench-daemon, bench-failover,
   bench-gossip, bench-history, bench-journal, bench-limits,
   bench-many-services, bench-network, bench-port-ranges, bench-proof,
-  bench-scale
+  bench-revisions, bench-scale
                 Run a benchmark; see docs/benchmarks.md.
 USAGE
 }
@@ -40,6 +40,7 @@ program_of() {
     bench-network) echo io.skep.multijvm.NetworkBench ;;
     bench-port-ranges) echo io.skep.multijvm.PortRangeBench ;;
     bench-proof) echo io.skep.bench.ProofBench ;;
+    bench-revisions) echo io.skep.bench.RevisionsBench ;;
     bench-scale) echo io.skep.bench.ScaleBench ;;
     chaos) echo io.skep.multijvm.Chaos ;;
     chaos-maintenance) echo io.skep.multijvm.Maintenance ;;
