@@ -51,7 +51,7 @@ final class CommandTypes {
               SubscriptionCommand.FinishRedelivery.class,
               HistoryRemoved.class),
           "the leader, while it carries out another command",
-          Set.of(ServiceCommand.Addressed.class, CommandRefused.class));
+          Set.of(ServiceCommand.Addressed.class, ServiceCommand.Plain.class, CommandRefused.class));
 
   private CommandTypes() {}
 

@@ -2,7 +2,6 @@ package io.skep.simulation;
 
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
-import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.orchestrator.Plan;
@@ -109,7 +108,9 @@ final class Concern<K> {
     laws.plan(view, planner.name(), key, plan, clock.instant());
     if (plan.orders().isEmpty()) {
       if (plan.wakeAt() != null) {
-        wakes.put(key, clock.timerFor(plan.wakeAt()).plusMillis(1));
+        Instant latest = clock.instant().plus(Plan.LONGEST_WAIT);
+        Instant at = plan.wakeAt().isAfter(latest) ? latest : plan.wakeAt();
+        wakes.put(key, clock.timerFor(at).plusMillis(1));
       }
       return;
     }
@@ -128,8 +129,7 @@ final class Concern<K> {
     Flight flight = inFlight.get(key);
     PlannedCommand plannedCommand = flight.orders.removeFirst();
     Meta meta =
-        new Meta(
-            clock.instant(), Principal.system(planner.name()), Cause.event(plannedCommand.cause()));
+        new Meta(clock.instant(), Principal.system(planner.name()), plannedCommand.recordedCause());
     CommandResult commandResult =
         (switch (plannedCommand) {
               case PlannedCommand.ToTask to -> commands.task(to.id(), to.command(), meta);

@@ -9,6 +9,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.scheduler.NaiveScheduler;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,12 +18,30 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether the swarm is in its desired state, and if not, reports the differences. */
 final class Convergence {
+  private static final Duration STEP = Duration.ofSeconds(5);
+  private static final Duration PATIENCE = Duration.ofMinutes(30);
+
   private final SimulatedSwarm swarm;
   private final Set<ServiceId> services;
 
   Convergence(SimulatedSwarm swarm, Set<ServiceId> services) {
     this.swarm = swarm;
     this.services = Set.copyOf(services);
+  }
+
+  /** Runs the swarm until it has only these services, in their desired states. */
+  static void await(SimulatedSwarm swarm, Set<ServiceId> services) {
+    Convergence convergence = new Convergence(swarm, services);
+    for (Duration passed = Duration.ZERO;
+        passed.compareTo(PATIENCE) < 0;
+        passed = passed.plus(STEP)) {
+      swarm.run(STEP);
+      if (convergence.problems().isEmpty()) {
+        return;
+      }
+    }
+    List<String> problems = convergence.problems();
+    Laws.hold("the swarm converges once faults stop", problems.isEmpty(), problems);
   }
 
   List<String> problems() {

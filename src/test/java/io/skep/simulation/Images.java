@@ -15,10 +15,30 @@ final class Images {
       List.of("crash:1", "crash:2", "broken:1", "missing:1", "sick:1", "ends:1");
   static final List<String> JOBS = List.of("job:1", "job:2", "job:1", "jobfail:1", "missing:1");
 
+  /** The host of the simulated registry; nothing connects to it. */
+  static final String REGISTRY = "registry.test/";
+
+  static final String TRACKED_SERVICE = REGISTRY + "app:1";
+  static final String TRACKED_JOB = REGISTRY + "report:1";
+  static final List<String> TRACKED = List.of(TRACKED_SERVICE, TRACKED_JOB);
+  static final List<String> GOOD_DIGESTS = List.of("sha256:a1", "sha256:a2", "sha256:a3");
+  static final List<String> BAD_DIGESTS = List.of("sha256:b1", "sha256:b2");
+
   private Images() {}
 
   static InMemoryEngine all(InMemoryEngine engine) {
+    Program report = Program.ends(Duration.ofSeconds(12), 0);
+    for (String digest : GOOD_DIGESTS) {
+      engine.withImage(TRACKED_SERVICE + "@" + digest, Program.forever());
+      engine.withImage(TRACKED_JOB + "@" + digest, report);
+    }
+    for (String digest : BAD_DIGESTS) {
+      TRACKED.forEach(
+          tag -> engine.withImage(tag + "@" + digest, Program.ends(Duration.ofSeconds(1), 1)));
+    }
     return engine
+        .withImage(TRACKED_SERVICE, Program.forever())
+        .withImage(TRACKED_JOB, report)
         .withImage("web:1", Program.forever())
         .withImage("web:2", Program.forever())
         .withImage("web:3", Program.forever())

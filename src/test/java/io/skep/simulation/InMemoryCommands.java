@@ -47,6 +47,7 @@ import io.skep.model.SubscriptionId;
 import io.skep.model.TaskId;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -99,9 +100,11 @@ public class InMemoryCommands implements Commands {
 
   @Override
   public CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta) {
+    SwarmView now = view.current();
+    ServiceCommand allowed = now.cluster() == null ? command : ServiceRules.inFormat(now, command);
     return judged(
-        ServiceRules.of(view.current(), id, command),
-        () -> decide("service|" + id, new ServiceDecider(id.value()), command, meta));
+        ServiceRules.of(now, id, command),
+        () -> decide("service|" + id, new ServiceDecider(id.value()), allowed, meta));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.skep.simulation;
 
+import io.skep.access.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,6 +94,18 @@ final class MutatedProduct extends ClassLoader {
           loadClass("io.skep.simulation.Simulate")
               .getMethod("firstBroken", long.class)
               .invoke(null, seeds);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns the first seed whose story with automation breaks this law; 0 if none does. */
+  long firstToBreak(String law, long seeds) {
+    try {
+      return (Long)
+          loadClass("io.skep.simulation.Simulate")
+              .getMethod("firstToBreak", String.class, long.class)
+              .invoke(null, law, seeds);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

@@ -19,7 +19,7 @@ record Mutation(String name, List<Patch> patches) {
     return new Mutation(name, List.of(new Patch(file, text, by)));
   }
 
-  private Mutation and(String file, String text, String by) {
+  Mutation and(String file, String text, String by) {
     List<Patch> more = new ArrayList<>(patches);
     more.add(new Patch(file, text, by));
     return new Mutation(name, more);
@@ -55,11 +55,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "the reaper skips jobs",
             "orchestrator/TaskReaper",
-            "    for (SlotTasks slot : slots) {",
-            "    boolean job = service != null && service.spec().mode() != null"
-                + " && (service.spec().mode().replicatedJob() != null"
-                + " || service.spec().mode().globalJob() != null);\n"
-                + "    for (SlotTasks slot : job ? List.<SlotTasks>of() : slots) {"),
+            "forgetOldest(slot, service, limit, draft);",
+            "if (!service.spec().runsToCompletion()) forgetOldest(slot, service, limit, draft);"),
         of(
             "the updater waits without limit for RUNNING",
             "orchestrator/UpdateTimeout",
@@ -153,7 +150,7 @@ record Mutation(String name, List<Patch> patches) {
             "if (earliest != null && service.now().isBefore(Instant.EPOCH)) {"),
         of(
             "a replacement does not wait for the old task to stop",
-            "orchestrator/RestartSupervisor",
+            "orchestrator/ServiceContext",
             "return task.hasEnded() || task.willNeverRun()",
             "return task.hasEnded() || !task.willNeverRun()"),
         of(

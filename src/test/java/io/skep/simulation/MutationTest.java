@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ final class MutationTest {
 
   @Test
   void everyDefectHasItsPlaceInTheSource() {
-    assertThat(Stream.concat(Mutation.all().stream(), Mutation.ofRules().stream()))
+    assertThat(Stream.concat(ofCore(), ofAutomation()))
         .allSatisfy(mutation -> assertThat(MutatedProduct.sources(mutation)).isNotEmpty());
   }
 
@@ -33,6 +34,38 @@ final class MutationTest {
   @Tag("exhaustive")
   void everyDefectPlantedBetweenObjectsIsCaught() {
     assertThat(uncaught(Mutation.ofRules())).isEmpty();
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void everyDefectOfAutomationIsCaughtByItsLaw() {
+    assertThat(missed(AutomationDefect.all())).isEmpty();
+  }
+
+  private static Stream<Mutation> ofCore() {
+    return Stream.concat(Mutation.all().stream(), Mutation.ofRules().stream());
+  }
+
+  private static Stream<Mutation> ofAutomation() {
+    return AutomationDefect.all().stream().map(AutomationDefect::mutation);
+  }
+
+  private static List<String> missed(List<AutomationDefect> defects) {
+    List<String> missed = new ArrayList<>();
+    for (AutomationDefect defect : defects) {
+      String name = defect.mutation().name();
+      long seed = MutatedProduct.of(defect.mutation()).firstToBreak(defect.law(), SEEDS);
+      if (seed == 0) {
+        missed.add(name);
+        System.out.println("planted: " + name + ": NOT caught");
+      } else {
+        System.out.printf("planted: %s: caught by \"%s\", seed %d%n", name, defect.law(), seed);
+        assertThat(Simulate.run(Simulate.Part.AUTOMATION, seed, Simulate.STEPS))
+            .as("the clean product under the same seed")
+            .isNull();
+      }
+    }
+    return missed;
   }
 
   private static List<String> uncaught(List<Mutation> mutations) {
@@ -60,7 +93,7 @@ final class MutationTest {
     String broken = MutatedProduct.of(mutation).firstBroken(SEEDS);
     if (!broken.isEmpty()) {
       long seed = Long.parseLong(broken.substring(broken.lastIndexOf(' ') + 1));
-      assertThat(Simulate.run(seed, Simulate.STEPS))
+      assertThat(Simulate.run(Simulate.Part.CORE, seed, Simulate.STEPS))
           .as("the clean product under the same seed")
           .isNull();
     }
@@ -73,10 +106,10 @@ final class MutationTest {
    * @param args part of the name of the defects to test
    */
   public static void main(String[] args) {
-    List<Mutation> some =
-        Stream.concat(Mutation.all().stream(), Mutation.ofRules().stream())
-            .filter(mutation -> args.length == 0 || mutation.name().contains(args[0]))
-            .toList();
-    System.exit(uncaught(some).isEmpty() ? 0 : 1);
+    Predicate<Mutation> named = mutation -> args.length == 0 || mutation.name().contains(args[0]);
+    List<String> left = uncaught(ofCore().filter(named).toList());
+    left.addAll(
+        missed(AutomationDefect.all().stream().filter(it -> named.test(it.mutation())).toList()));
+    System.exit(left.isEmpty() ? 0 : 1);
   }
 }

@@ -42,13 +42,20 @@ final class ServiceConvergence {
   List<String> problems() {
     Map<Object, List<Task>> slots = new TreeMap<>();
     Map<Object, Integer> ended = new HashMap<>();
+    Set<Long> runs = new HashSet<>();
+    boolean scheduled = Timetable.of(service.spec()).isPresent();
     int running = 0;
     int waiting = 0;
     Set<Object> complete = new HashSet<>();
     for (TaskId taskId : view.tasksOf(id)) {
       Task task = view.tasks().get(taskId).value();
       Object place = isGlobal() ? String.valueOf(task.nodeId()) : task.slot();
-      ended.merge(place, task.state().isTerminal() ? 1 : 0, Integer::sum);
+      runs.add(task.revision());
+      // A scheduled job keeps its last runs, and each has a history of its own.
+      ended.merge(
+          scheduled ? List.of(task.revision(), place) : place,
+          task.state().isTerminal() ? 1 : 0,
+          Integer::sum);
       if (task.revision() == service.revision() && task.state() == TaskState.COMPLETE) {
         complete.add(place);
       }
@@ -74,6 +81,9 @@ final class ServiceConvergence {
             problems.add(id + ": " + count + " tasks kept in slot " + place);
           }
         });
+    if (scheduled && runs.size() > HISTORY + 1) {
+      problems.add(id + ": " + runs.size() + " runs kept");
+    }
     int over = ended.size() - slots.size();
     numbers(slots.size(), over, running, waiting, complete.size());
     if (isUnderWay() && (waiting == 0 || UpdateDeadline.of(service.spec()).isPresent())) {

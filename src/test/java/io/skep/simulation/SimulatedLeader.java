@@ -14,6 +14,7 @@ import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.orchestrator.ConstraintEnforcer;
+import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
 import io.skep.protocol.DispatcherMessage;
@@ -28,6 +29,7 @@ import io.skep.whatif.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +53,7 @@ final class SimulatedLeader {
   private final Timeline time;
   private final WallClock clock;
   private final Chance chance;
-  private final List<Concern<?>> concerns;
+  private final List<Concern<?>> concerns = new ArrayList<>();
   private final Scheduler scheduler;
   private final SteppedDispatcher dispatcher;
   private final ViewListener listener;
@@ -87,18 +89,9 @@ final class SimulatedLeader {
     this.listener = this::follow;
     this.seen = live.listen(listener);
     this.scheduler = Scheduler.of(seen, clock.instant());
-    this.concerns =
-        List.of(
-            new Concern<>(
-                new ServicePlanner(() -> new TaskId(ids.next())),
-                live,
-                commands,
-                time,
-                clock,
-                chance,
-                laws),
-            new Concern<>(new TaskReaper(), live, commands, time, clock, chance, laws),
-            new Concern<>(new ConstraintEnforcer(), live, commands, time, clock, chance, laws));
+    add(new ServicePlanner(() -> new TaskId(ids.next())), commands);
+    add(new TaskReaper(), commands);
+    add(new ConstraintEnforcer(), commands);
     this.dispatcher =
         new SteppedDispatcher(seen, commands, clock, ids, term, () -> time.elapsed().toNanos());
     time.after(LOOK, this::look);
@@ -113,6 +106,16 @@ final class SimulatedLeader {
     dispatcher.follow(view, events);
     seen = view;
     poke();
+  }
+
+  /** Adds a planner, which sends its commands to these. */
+  <K> void add(Planner<K> planner, Commands to) {
+    concerns.add(new Concern<>(planner, live, to, time, clock, chance, laws));
+  }
+
+  /** Returns the commands of its term. */
+  Commands commands() {
+    return commands;
   }
 
   boolean isAlive() {

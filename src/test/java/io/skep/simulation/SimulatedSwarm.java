@@ -10,6 +10,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.orchestrator.TrialSwarm;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -22,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,8 @@ final class SimulatedSwarm {
   private final Wire.Weather weather = new Wire.Weather();
   private final Troubles troubles = new Troubles();
   private final Map<NodeId, SimulatedNode> nodes = new LinkedHashMap<>();
+  private final List<TrialSwarm.Listener> listeners = new ArrayList<>();
+  private Consumer<SimulatedLeader> equipment = any -> {};
   private @Nullable SimulatedLeader leader;
   private SwarmView seen = SwarmView.empty();
   private long term;
@@ -76,6 +80,7 @@ final class SimulatedSwarm {
     for (LoggedEvent event : events) {
       trace.event(event);
       laws.event(before, view, event);
+      listeners.forEach(listener -> listener.happened(before, view, event));
     }
   }
 
@@ -94,7 +99,19 @@ final class SimulatedSwarm {
             laws,
             weather,
             this::unreachable);
+    equipment.accept(leader);
     nodes.values().forEach(node -> node.follow(leader));
+  }
+
+  /** Tells the listener of each event from now on. */
+  void listen(TrialSwarm.Listener listener) {
+    listeners.add(listener);
+  }
+
+  /** Gives the present leader more to do, and each later one. */
+  void equipLeaders(Consumer<SimulatedLeader> more) {
+    equipment = more;
+    more.accept(leader);
   }
 
   private Set<NodeId> unreachable() {
@@ -158,8 +175,12 @@ final class SimulatedSwarm {
 
   /** Returns the metadata for a user's command. */
   Meta user() {
-    return new Meta(
-        clock.instant(), Principal.user("root", 0), Cause.command(ids.next(), "a test"));
+    return user("a test");
+  }
+
+  /** Returns the metadata for the command of a user's request with this name. */
+  Meta user(String request) {
+    return new Meta(clock.instant(), Principal.user("root", 0), Cause.command(ids.next(), request));
   }
 
   void run(Duration duration) {

@@ -16,7 +16,7 @@ final class SimulationTest {
 
   @Test
   void whateverHappensAllLawsHoldAndTheSwarmConvergesOncePeaceReturns() {
-    assertThat(Simulate.run(FROM, SEEDS, ENOUGH, Simulate.STEPS)).isEmpty();
+    assertThat(Simulate.run(Simulate.Part.CORE, FROM, SEEDS, ENOUGH, Simulate.STEPS)).isEmpty();
   }
 
   @Test

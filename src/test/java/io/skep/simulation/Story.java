@@ -25,8 +25,6 @@ import java.util.random.RandomGenerator;
  * swarm must reach its desired state. The frequency of faults is random too.
  */
 final class Story {
-  private static final Duration STEP = Duration.ofSeconds(5);
-  private static final Duration PATIENCE = Duration.ofMinutes(30);
   private static final Duration LONGEST_MONITOR = Duration.ofSeconds(10);
   private static final int MOST_SERVICES = 6;
   private static final int ACTS = 14;
@@ -56,7 +54,7 @@ final class Story {
       trouble();
       boolean epilogue = chance.half();
       makePeace(epilogue);
-      settle();
+      Convergence.await(swarm, services.keySet());
       if (epilogue) {
         // An update that waits for room may still monitor a task, and would rightly pause if a
         // drain stopped it.
@@ -64,7 +62,7 @@ final class Story {
         // In peace, a change of a node alone has to move its tasks: no service is updated any more.
         hosts.drain();
         hosts.relabel();
-        settle();
+        Convergence.await(swarm, services.keySet());
       }
       Replay.check(swarm.log().log(), swarm.view(), chance.below(8) == 0);
       if (chance.below(4) == 0) {
@@ -234,19 +232,5 @@ final class Story {
                 : good;
           });
     }
-  }
-
-  private void settle() {
-    Convergence convergence = new Convergence(swarm, services.keySet());
-    for (Duration passed = Duration.ZERO;
-        passed.compareTo(PATIENCE) < 0;
-        passed = passed.plus(STEP)) {
-      swarm.run(STEP);
-      if (convergence.problems().isEmpty()) {
-        return;
-      }
-    }
-    List<String> problems = convergence.problems();
-    Laws.hold("the swarm converges once faults stop", problems.isEmpty(), problems);
   }
 }

@@ -19,7 +19,7 @@ final class Trace {
                   + " "
                   + event.kind()
                   + " "
-                  + event.id().substring(0, 6)
+                  + event.id().substring(0, Math.min(6, event.id().length()))
                   + " ["
                   + event.recorded().meta().principal()
                   + ", "

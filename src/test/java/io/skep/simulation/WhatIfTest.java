@@ -177,7 +177,7 @@ final class WhatIfTest extends LawBench {
     return WhatIf.answer(time, changes, Limits.DEFAULT, percent -> {});
   }
 
-  private static RecordedTime after(List<LoggedEvent> log, int from, Instant end) {
+  static RecordedTime after(List<LoggedEvent> log, int from, Instant end) {
     return new RecordedTime(
         SwarmView.empty().applyAll(log.subList(0, from)),
         log.get(from - 1).recorded().meta().time(),
