@@ -1,14 +1,13 @@
 package io.skep.backup;
 
 import com.typesafe.config.Config;
+import io.skep.backup.JournalCopy.Copied;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.cassandra.CassandraKeyspace;
 import io.skep.journal.cassandra.JournalRepair;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
-import io.skep.journal.copy.JournalCopy;
-import io.skep.journal.copy.JournalCopy.Copied;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.node.DataDirectory;
 import io.skep.node.JournalKind;

@@ -7,7 +7,6 @@ import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
-import io.skep.journal.copy.JournalCopy;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;

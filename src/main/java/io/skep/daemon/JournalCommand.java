@@ -1,11 +1,11 @@
 package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.backup.JournalCopy.Copied;
 import io.skep.backup.JournalMove;
 import io.skep.cli.output.ProgressLine;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.copy.CopyFailedException;
-import io.skep.journal.copy.JournalCopy.Copied;
 import io.skep.node.JournalKind;
 import io.skep.node.StartupException;
 import java.io.IOException;

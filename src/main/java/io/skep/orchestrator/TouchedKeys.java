@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Reports the objects whose plans may have changed, and wakes nobody if there are none. */
-final class TouchedKeys<K> implements ViewListener {
+public final class TouchedKeys<K> implements ViewListener {
   private final Planner<K> planner;
   private final Consumer<Set<K>> report;
   private SwarmView seen = SwarmView.empty();
 
-  TouchedKeys(Planner<K> planner, Consumer<Set<K>> report) {
+  public TouchedKeys(Planner<K> planner, Consumer<Set<K>> report) {
     this.planner = planner;
     this.report = report;
   }
 
   /** Starts to listen, and returns the view from which on changes are reported. */
-  synchronized SwarmView follow(LiveView live) {
+  public synchronized SwarmView follow(LiveView live) {
     seen = live.listen(this);
     return seen;
   }

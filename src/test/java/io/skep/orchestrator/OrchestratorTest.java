@@ -30,6 +30,7 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.model.spec.swarm.DispatcherConfig;
 import io.skep.model.spec.swarm.SwarmSpec;
+import io.skep.orchestrator.runtime.Batches;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.AgentMessage.ReportsStored;

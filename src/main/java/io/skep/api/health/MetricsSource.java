@@ -1,8 +1,8 @@
 package io.skep.api.health;
 
+import io.skep.audit.replay.ReplayCheck;
 import io.skep.raft.Managers;
 import io.skep.state.SwarmView;
-import io.skep.state.checkpoint.ReplayCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,14 +1,9 @@
 package io.skep.journal.copy;
 
-import io.skep.audit.proof.EventRecord;
-import io.skep.audit.proof.Hash;
 import io.skep.journal.EmptiedPayload;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.HexFormat;
 
 /**
  * An event with all that a journal stores of it.
@@ -74,35 +69,6 @@ public record CopiedEvent(
    */
   public byte[] payload(PayloadCipher cipher) {
     return opensTerm() ? sealed : cipher.open(sealed, place(persistenceId, sequenceNr));
-  }
-
-  /**
-   * The event's leaf in the Merkle tree over the log.
-   *
-   * @throws EventUnreadableException if the key is wrong or the bytes were changed
-   */
-  Hash leaf(PayloadCipher cipher) {
-    return Hash.leaf(
-        new EventRecord(
-                index,
-                term,
-                Instant.ofEpochMilli(writtenAt),
-                persistenceId,
-                opensTerm() ? term : sequenceNr,
-                serializerId,
-                manifest,
-                digest(cipher))
-            .toBytes());
-  }
-
-  private String digest(PayloadCipher cipher) {
-    if (opensTerm()) {
-      // Each journal writes it in a form of its own; the tree records only the name.
-      return EventRecord.digest(TermOpened.read(sealed).node().getBytes(StandardCharsets.UTF_8));
-    }
-    return EmptiedPayload.digestIn(sealed)
-        .map(digest -> HexFormat.of().formatHex(digest))
-        .orElseGet(() -> EventRecord.digest(payload(cipher)));
   }
 
   /** The same event, encrypted with another key. */

@@ -268,7 +268,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   }
 
   /** Deletes the checkpoints after this index, as they are wrong. */
-  void forgetAfter(long index) {
+  public void forgetAfter(long index) {
     files.tailMap(index, false).values().forEach(this::forget);
   }
 

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.skep.backup.JournalCopy;
+import io.skep.backup.JournalCopy.Copied;
+import io.skep.backup.JournalCopy.Step;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EventLog;
 import io.skep.journal.PayloadKey;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
-import io.skep.journal.copy.JournalCopy;
-import io.skep.journal.copy.JournalCopy.Copied;
-import io.skep.journal.copy.JournalCopy.Step;
 import io.skep.journal.raft.RaftEventSource;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.journal.raft.RaftJournalConfig;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.audit.eventtree.EventTree;
+import io.skep.backup.JournalCopy;
+import io.skep.backup.JournalCopy.Copied;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadKey;
 import io.skep.journal.StoredEvent;
@@ -11,8 +13,6 @@ import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
-import io.skep.journal.copy.JournalCopy;
-import io.skep.journal.copy.JournalCopy.Copied;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.skep.orchestrator;
+package io.skep.orchestrator.runtime;
 
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;

@@ -1,10 +1,12 @@
-package io.skep.state.checkpoint;
+package io.skep.audit.replay;
 
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.ViewDiff;
 import io.skep.journal.EventLog;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
+import io.skep.state.checkpoint.ViewCheckpoints;
+import io.skep.state.checkpoint.ViewDigest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.skep.state.checkpoint;
+package io.skep.audit.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,9 @@ import io.skep.model.Cause;
 import io.skep.state.LoggedEvent;
 import io.skep.state.RandomWorld;
 import io.skep.state.SwarmView;
+import io.skep.state.checkpoint.ViewCheckpoints;
 import io.skep.state.checkpoint.ViewCheckpoints.Limits;
+import io.skep.state.checkpoint.ViewDigest;
 import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Seeds;
 import java.io.IOException;

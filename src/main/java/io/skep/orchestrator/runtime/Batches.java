@@ -1,8 +1,9 @@
-package io.skep.orchestrator;
+package io.skep.orchestrator.runtime;
 
 import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.limit.Size;
+import io.skep.orchestrator.PlannedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,9 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Sends many commands a few at a time, so that those of others get their turn in between. */
-final class Batches {
+public final class Batches {
   /** How many commands of one sender are under way at most. */
-  static final int SIZE = 500;
+  public static final int SIZE = 500;
 
   /** The memory of the tasks that one batch creates, unless a single one is larger. */
   private static final long MEMORY = 4 << 20;

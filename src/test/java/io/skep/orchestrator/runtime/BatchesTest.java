@@ -1,4 +1,4 @@
-package io.skep.orchestrator;
+package io.skep.orchestrator.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

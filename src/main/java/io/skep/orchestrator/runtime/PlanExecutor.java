@@ -1,9 +1,13 @@
-package io.skep.orchestrator;
+package io.skep.orchestrator.runtime;
 
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.Planner;
+import io.skep.orchestrator.TouchedKeys;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;

@@ -1,8 +1,18 @@
-package io.skep.journal.copy;
+package io.skep.backup;
 
 import io.skep.audit.proof.CompactRange;
+import io.skep.audit.proof.EventRecord;
 import io.skep.audit.proof.Hash;
+import io.skep.journal.EmptiedPayload;
 import io.skep.journal.PayloadCipher;
+import io.skep.journal.TermOpened;
+import io.skep.journal.copy.CopiedEvent;
+import io.skep.journal.copy.CopyFailedException;
+import io.skep.journal.copy.EventSource;
+import io.skep.journal.copy.EventTarget;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -80,9 +90,9 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
           if (copies.isEmpty()) {
             throw new CopyFailedException("event " + event.index() + " is missing in the copy");
           }
-          var leaf = copies.get(at++).leaf(to);
+          var leaf = leaf(copies.get(at++), to);
           tree.append(leaf);
-          if (!leaf.equals(event.leaf(from))) {
+          if (!leaf.equals(leaf(event, from))) {
             throw new CopyFailedException("event " + event.index() + " differs in the copy");
           }
           done = event.index();
@@ -106,5 +116,35 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
     return events.getLast().index() <= until
         ? events
         : events.subList(0, (int) (until - events.getFirst().index() + 1));
+  }
+
+  /**
+   * The event's leaf in the Merkle tree over the log.
+   *
+   * @throws EventUnreadableException if the key is wrong or the bytes were changed
+   */
+  private static Hash leaf(CopiedEvent event, PayloadCipher cipher) {
+    return Hash.leaf(
+        new EventRecord(
+                event.index(),
+                event.term(),
+                Instant.ofEpochMilli(event.writtenAt()),
+                event.persistenceId(),
+                event.opensTerm() ? event.term() : event.sequenceNr(),
+                event.serializerId(),
+                event.manifest(),
+                digest(event, cipher))
+            .toBytes());
+  }
+
+  private static String digest(CopiedEvent event, PayloadCipher cipher) {
+    if (event.opensTerm()) {
+      // Each journal writes it in a form of its own; the tree records only the name.
+      return EventRecord.digest(
+          TermOpened.read(event.sealed()).node().getBytes(StandardCharsets.UTF_8));
+    }
+    return EmptiedPayload.digestIn(event.sealed())
+        .map(digest -> HexFormat.of().formatHex(digest))
+        .orElseGet(() -> EventRecord.digest(event.payload(cipher)));
   }
 }
