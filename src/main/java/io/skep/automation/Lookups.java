@@ -61,6 +61,7 @@ final class Lookups {
 
   private static final class Lookup {
     final Key key;
+    final Key account;
     @Nullable DigestQuestion question;
     @Nullable Result result;
     long number;
@@ -74,6 +75,7 @@ final class Lookups {
 
     Lookup(Key key) {
       this.key = key;
+      this.account = key.account();
     }
 
     void conclude(@Nullable String digest, @Nullable String trouble) {
@@ -128,7 +130,7 @@ final class Lookups {
     List<Lookup> due = new ArrayList<>();
     for (Lookup lookup : lookups.values()) {
       if (lookup.question != null) {
-        underWay.merge(lookup.key.account(), 1, Integer::sum);
+        underWay.merge(lookup.account, 1, Integer::sum);
       } else if (wanted.containsKey(lookup.key) && time.compareTo(lookup.notBefore) >= 0) {
         due.add(lookup);
       }
@@ -136,9 +138,8 @@ final class Lookups {
     due.sort(Comparator.comparingLong(lookup -> lookup.number));
     List<Step<DigestQuestion>> steps = new ArrayList<>();
     for (Lookup lookup : due) {
-      Key account = lookup.key.account();
-      if (!throttledUntil.containsKey(account)
-          && underWay.merge(account, 1, Integer::sum) <= AT_ONCE) {
+      if (!throttledUntil.containsKey(lookup.account)
+          && underWay.merge(lookup.account, 1, Integer::sum) <= AT_ONCE) {
         lookup.interval = wanted.getOrDefault(lookup.key, Duration.ZERO);
         steps.add(ask(lookup, false, time));
       }
@@ -184,7 +185,7 @@ final class Lookups {
                 : backOff(lookup);
         // The present tick has partly passed.
         Duration until = time.plus(wait).plus(ControlLoop.TICK);
-        throttledUntil.merge(lookup.key.account(), until, Durations::max);
+        throttledUntil.merge(lookup.account, until, Durations::max);
       }
       case DigestAnswer.NeedsEngine(String reason) when question.viaEngine() ->
           fail(lookup, reason, time);

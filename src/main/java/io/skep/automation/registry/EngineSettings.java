@@ -72,7 +72,7 @@ record EngineSettings(
   List<URI> addresses(String registry) {
     URI secured = url("https://" + registry).orElse(null);
     if (secured == null || !isInsecure(secured)) {
-      return Stream.ofNullable(secured).toList();
+      return secured == null ? List.of() : List.of(secured);
     }
     URI plain = URI.create("http://" + registry);
     return Hosts.isLoopback(plain.getHost()) ? List.of(plain, secured) : List.of(secured, plain);

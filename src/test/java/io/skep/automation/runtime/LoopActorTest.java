@@ -23,8 +23,11 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,21 +54,22 @@ final class LoopActorTest {
     CountDownLatch hanging = new CountDownLatch(1);
     CountDownLatch interrupted = new CountDownLatch(1);
     ActorRef<LoopActor.Message> actor =
-        spawn(
-            question -> {
-              if (question.image().startsWith("odd")) {
-                throw new IllegalStateException("a defect that this test has planted");
-              }
-              if (question.image().startsWith("slow")) {
-                hanging.countDown();
-                try {
-                  new CountDownLatch(1).await();
-                } finally {
-                  interrupted.countDown();
-                }
-              }
-              return new DigestAnswer.Found(DIGEST);
-            });
+        kit.spawn(
+            tracker(
+                question -> {
+                  if (question.image().startsWith("odd")) {
+                    throw new IllegalStateException("a defect that this test has planted");
+                  }
+                  if (question.image().startsWith("slow")) {
+                    hanging.countDown();
+                    try {
+                      new CountDownLatch(1).await();
+                    } finally {
+                      interrupted.countDown();
+                    }
+                  }
+                  return new DigestAnswer.Found(DIGEST);
+                }));
     create("slow");
     assertThat(hanging.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
     create("odd");
@@ -86,16 +90,25 @@ final class LoopActorTest {
     assertThat(troubles.get()).isEmpty();
   }
 
-  private ActorRef<LoopActor.Message> spawn(DigestSource source) {
-    return kit.spawn(
-        ImageTrackerActor.create(
-            view,
-            commands,
-            () -> Instant.EPOCH,
-            new IdSource(new Random(1)),
-            box -> "",
-            source,
-            troubles::set));
+  @Test
+  void thereIsNoTimerUntilAServiceAsks() {
+    var actor = BehaviorTestKit.create(tracker(question -> new DigestAnswer.Failed("no")));
+    actor.runOne();
+    assertThat(actor.getAllEffects()).noneMatch(Effect.TimerScheduled.class::isInstance);
+    create("web");
+    actor.runOne();
+    assertThat(actor.getAllEffects()).anyMatch(Effect.TimerScheduled.class::isInstance);
+  }
+
+  private Behavior<LoopActor.Message> tracker(DigestSource source) {
+    return ImageTrackerActor.create(
+        view,
+        commands,
+        () -> Instant.EPOCH,
+        new IdSource(new Random(1)),
+        box -> "",
+        source,
+        troubles::set);
   }
 
   private void create(String name) {
