@@ -1,161 +1,106 @@
 package io.skep;
 
-import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the dependencies between packages, and which packages may use libraries. */
+/** Checks the dependencies between packages, and what each kind of package may do. */
 final class RoomsTest {
+  /** The minimum number of classes, as rules always hold for an empty set. */
+  private static final int FLOOR = 2000;
 
-  private static final String[] KINDS = {
-    "entity.cluster",
-    "entity.node",
-    "entity.service",
-    "entity.task",
-    "entity.payload",
-    "entity.secret",
-    "entity.config",
-    "entity.network",
-    "entity.subscription",
-    "entity.request",
-    "entity.refusal",
-    "entity.retention",
-    "entity.access",
-  };
+  private static final int TOP_LEVEL = 28;
 
-  /**
-   * Maps each package to the packages that it may use; any other package is an error. An entry also
-   * applies to subpackages without an entry of their own.
-   */
-  private static final Map<String, Set<String>> MAY_USE = new TreeMap<>();
+  /** Deciders, states and plans are pure in every package. */
+  private static final List<String> PURE =
+      List.of(
+          "model.*",
+          "access",
+          "entity.*",
+          "state",
+          "command.admission",
+          "scheduler",
+          "orchestrator",
+          "automation",
+          "whatif",
+          "migration.*",
+          "audit.proof",
+          "audit.undo");
 
-  static {
-    allow("model");
-    allow("access", "model");
-    allow("timer");
-    allow("text");
-    allow("settings");
-    allow("app", "daemon");
-    allow("entity", "model");
-    for (String kind : KINDS) {
-      allow(kind, "model", "entity");
-    }
-    allow("entity.access", "model", "entity", "access");
-    allow("discovery", "text");
-    allow("entity.secret", "model", "entity", "entity.payload");
-    allow("entity.config", "model", "entity", "entity.payload");
-    allowWithKinds("state", "model");
-    allowWithKinds("state.history", "model", "state", "journal", "entity");
-    allowWithKinds("state.checkpoint", "model", "state", "state.history", "journal");
-    allowWithKinds("scheduler", "model", "state");
-    allowWithKinds("command.admission", "model", "state");
-    allowWithKinds("command", "model", "entity", "state", "command.admission");
-    allowWithKinds(
-        "orchestrator",
-        "model",
-        "state",
-        "entity",
-        "command.admission",
-        "command",
-        "scheduler",
-        "protocol",
-        "dispatcher");
-    allowWithKinds(
-        "whatif", "model", "entity", "state", "state.history", "scheduler", "orchestrator");
-    allow("protocol", "model");
-    allowWithKinds("dispatcher", "model", "protocol", "state", "entity", "command");
-    allowWithKinds("diagnosis", "model", "state", "protocol", "dispatcher", "agent");
-    allowWithKinds("webhook", "model", "state", "state.history", "entity", "command", "journal");
-    allow("trail", "model", "state", "state.history", "journal", "journal.cassandra");
-    allow("agent", "model", "protocol");
-    allow("agent.docker", "model", "protocol", "agent");
-    allow("agent.network", "model", "protocol", "agent");
-    allow("membership", "model");
-    allow("ca", "model");
-    allow("ca.control", "model", "access", "ca", "protocol");
-    allow("raft", "model");
-    allowWithKinds("journal", "model", "raft", "entity", "proof");
-    allow("journal.cassandra", "model", "raft", "journal", "text");
-    allow("proof", "text");
-    allow("eventtree", "proof", "journal", "ca");
-    allow("cli", "model", "ca", "proof", "text");
-  }
+  private static final Pattern LIBRARIES =
+      Pattern.compile(
+          "(org\\.apache\\.(pekko|ratis)|org\\.rocksdb|com\\.github\\.dockerjava|com\\.datastax)\\..*");
 
-  /** These packages connect the others, so they may use all of them. */
-  private static final Set<String> OPEN = Set.of("api", "daemon");
+  private static final Pattern CLOCKS_AND_CHANCE =
+      Pattern.compile(
+          "java\\.time\\.\\w+\\.(now|system\\w*|tick\\w*)\\(.*"
+              + "|java\\.lang\\.System\\.(nanoTime|currentTimeMillis|getenv|out|err|in)\\b.*"
+              + "|java\\.lang\\.Math\\.random.*|java\\.util\\.UUID\\.random.*"
+              + "|java\\.util\\.(Date|Random|SplittableRandom)\\.<init>\\(\\)"
+              + "|java\\.security\\.SecureRandom\\.<init>.*");
 
-  /** Applies to these entries only, and not to subpackages that have an entry of their own. */
-  private static final Set<String> PURE =
-      Set.of("model", "access", "state", "command.admission", "scheduler", "proof", "whatif");
+  private static final Pattern THREADS_AND_IO =
+      Pattern.compile(
+          "java\\.lang\\.(Thread|Process|Runtime\\.).*|java\\.util\\.Timer.*"
+              + "|java\\.util\\.concurrent\\.(\\w*(Executor|Future|Stage|Pool|Latch|Semaphore|Queue|Random)|locks\\.).*"
+              + "|java\\.nio\\.(file|channels)\\..*|java\\.io\\.(File|RandomAccess|Console).*"
+              + "|java\\.net\\.(\\w*Socket|http\\.|URL\\.|\\w*URLConnection|InetAddress\\.get(All)?ByName).*"
+              + "|java\\.lang\\.Class\\.getResource.*|org\\.slf4j\\..*");
 
-  private static final String[] LIBRARIES_OF_THE_SHELL = {
-    "org.apache.pekko..", "org.apache.ratis..", "org.rocksdb..", "com.github.dockerjava..",
-  };
+  private static final Pattern TREES =
+      Pattern.compile("com\\.fasterxml\\.jackson\\.databind\\.(JsonNode|node\\.).*");
 
-  private static JavaClasses product;
+  private static final Pattern OTHER_CLIENTS =
+      Pattern.compile(
+          "java\\.net\\.(\\w*URLConnection|URL\\.open).*|okhttp3\\..*|org\\.apache\\.(hc\\.client5|http)\\..*"
+              + "|com\\.nimbusds\\..*(HTTPRequest\\.send\\(\\)|DefaultResourceRetriever)");
 
-  @BeforeAll
-  static void readTheProduct() {
-    product =
-        new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("io.skep");
-  }
+  private static final Pattern WAITING =
+      Pattern.compile(
+          ".*\\.(delayedExecutor|sleep|parkNanos|schedule(Once|At\\w+|With\\w+)|start\\w*Timer\\w*)\\(.*"
+              + "|.*\\.Source\\.tick\\(.*|java\\.util\\.(Timer|concurrent\\.Scheduled).*");
 
   @Test
   void enoughClassesAreSeenForTheRulesToMeanAnything() {
-    assertThat(product.size()).isGreaterThan(FLOOR);
-  }
-
-  /**
-   * The minimum number of classes, as rules always hold for an empty set. Raised as the product
-   * grows.
-   */
-  private static final int FLOOR = 1200;
-
-  @Test
-  void everyRoomIsInTheTable() {
-    Set<String> unknown = new TreeSet<>();
-    for (JavaClass type : product) {
-      if (row(type).isEmpty()) {
-        unknown.add(type.getName());
-      }
-    }
-    assertThat(unknown).isEmpty();
+    assertThat(Rooms.PRODUCT.size()).isGreaterThan(FLOOR);
   }
 
   @Test
-  void eachRoomUsesOnlyWhatItsRowNames() {
+  void everyPackageHasARowAndEveryRowAPackage() {
+    Set<String> rooms = new TreeSet<>();
+    Rooms.PRODUCT.stream()
+        .filter(type -> !type.getSimpleName().equals("package-info"))
+        .forEach(type -> rooms.add(Rooms.of(type)));
+    assertThat(Rooms.all()).containsExactlyElementsOf(rooms);
+  }
+
+  @Test
+  void theTopLevelDoesNotGrow() {
+    assertThat(Rooms.all().stream().map(room -> room.replaceFirst("\\..*", "")).distinct())
+        .hasSizeLessThanOrEqualTo(TOP_LEVEL);
+  }
+
+  @Test
+  void eachPackageUsesOnlyWhatItsRowNames() {
     Set<String> broken = new TreeSet<>();
-    for (JavaClass type : product) {
-      String mine = row(type);
-      if (OPEN.contains(mine)) {
-        continue;
-      }
+    for (JavaClass type : Rooms.PRODUCT) {
       for (Dependency use : type.getDirectDependenciesFromSelf()) {
         JavaClass target = use.getTargetClass().getBaseComponentType();
-        if (!target.getPackageName().startsWith("io.skep")) {
-          continue;
-        }
-        String other = row(target);
-        if (!other.equals(mine) && !MAY_USE.getOrDefault(mine, Set.of()).contains(other)) {
-          broken.add(mine + " may not use " + other + ": " + use.getDescription());
+        if (target.getPackageName().startsWith("io.skep")
+            && !Rooms.mayUse(Rooms.of(type), Rooms.of(target))) {
+          broken.add(Rooms.file(type) + " may not use " + Rooms.of(target));
         }
       }
     }
@@ -163,73 +108,164 @@ final class RoomsTest {
   }
 
   @Test
-  void theCommandLineSpeaksHttpAloneAndKnowsNothingOfPekko() {
-    noClasses()
-        .that()
-        .resideInAPackage("io.skep.cli..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("org.apache.pekko..", "org.apache.ratis..", "org.rocksdb..")
-        .check(product);
-  }
-
-  @Test
-  void pureRoomsKnowNothingOfTheLibrariesAroundThem() {
-    List<String> libraries =
-        Arrays.stream(LIBRARIES_OF_THE_SHELL).map(name -> name.replace("..", ".")).toList();
-    Set<String> broken = new TreeSet<>();
-    for (JavaClass type : product) {
-      if (PURE.contains(row(type))) {
-        type.getDirectDependenciesFromSelf().stream()
-            .filter(use -> libraries.stream().anyMatch(use.getTargetClass().getName()::startsWith))
-            .forEach(use -> broken.add(use.getDescription()));
+  void onlyEntryPointsMayUseTheApiOrTheDaemon() {
+    for (String room : Rooms.all()) {
+      for (String other : Rooms.all()) {
+        if (isEntryPoint(other) && !isEntryPoint(room)) {
+          assertThat(Rooms.mayUse(room, other)).as("%s may use %s", room, other).isFalse();
+        }
       }
     }
-    assertThat(broken).isEmpty();
+  }
+
+  private static boolean isEntryPoint(String room) {
+    return Stream.of("api.*", "daemon.*", "cli.*", "app")
+        .anyMatch(name -> Rooms.matches(name, room));
   }
 
   @Test
-  void decisionsAndPlansKnowNothingOfTheLibrariesAroundThem() {
-    noClasses()
-        .that()
-        .haveSimpleNameEndingWith("Decider")
-        .or()
-        .haveSimpleNameEndingWith("State")
-        .or()
-        .haveSimpleNameEndingWith("Plan")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(LIBRARIES_OF_THE_SHELL)
-        .allowEmptyShould(true)
-        .check(product);
+  void noPackagesDependOnEachOtherInACircle() {
+    slices().matching("io.skep.(**)").should().beFreeOfCycles().check(Rooms.PRODUCT);
+    slices().matching("io.skep.(*)..").should().beFreeOfCycles().check(Rooms.PRODUCT);
   }
 
   @Test
-  void noRoomsLeanOnEachOtherInACircle() {
-    slices()
-        .matching("io.skep.(*)..")
-        .should()
-        .beFreeOfCycles()
-        .ignoreDependency(resideInAnyPackage("io.skep.daemon.."), alwaysTrue())
-        .check(product);
+  void theCommandLineStartsWithoutTheLibrariesOfTheDaemon() {
+    Pattern heavy = Pattern.compile("(org\\.apache\\.(pekko|ratis)|org\\.rocksdb)\\..*");
+    assertThat(using(heavy, in("cli.*", "migration"))).isEmpty();
   }
 
-  /** Returns the most specific entry for this class's package; empty if there is none. */
-  private static String row(JavaClass type) {
-    String name = type.getPackageName().replaceFirst("^io\\.skep\\.?", "");
-    while (!name.isEmpty() && !MAY_USE.containsKey(name) && !OPEN.contains(name)) {
-      name = name.contains(".") ? name.substring(0, name.lastIndexOf('.')) : "";
-    }
-    return name;
+  @Test
+  void pureCodeUsesNoClockAndNoChanceOfItsOwn() {
+    assertThat(using(CLOCKS_AND_CHANCE, RoomsTest::isPure)).isEmpty();
   }
 
-  private static void allow(String room, String... others) {
-    MAY_USE.put(room, new TreeSet<>(Arrays.asList(others)));
+  @Test
+  void pureCodeUsesNoThreadsFilesSocketsOrLibrariesAroundIt() {
+    assertThat(using(LIBRARIES, RoomsTest::isPure))
+        .containsOnly(
+            "entity.EventSourcedEntity", "entity.EntityMessage"); // the actor of a decider
+    assertThat(using(THREADS_AND_IO, RoomsTest::isPure))
+        .containsOnly(
+            "entity.EventSourcedEntity",
+            "entity.KnownState",
+            "model.limit.Limits", // a default depends on the size of the heap
+            "state.LiveView", // hands each new view to those who wait for it
+            "model.Release"); // reads its version from the jar
   }
 
-  private static void allowWithKinds(String room, String... others) {
-    Set<String> all = new TreeSet<>(Arrays.asList(KINDS));
-    all.addAll(Arrays.asList(others));
-    MAY_USE.put(room, all);
+  @Test
+  void decisionsAreMadeOnTypedSpecs() {
+    assertThat(using(TREES, in("migration.compose").negate().and(RoomsTest::isPure)))
+        .as("these read files, find unknown keys, or compare and merge whole specs")
+        .containsOnly(
+            "audit.proof.ExportReader",
+            "audit.proof.ExportVerifier",
+            "audit.undo.SpecMerge",
+            "audit.undo.Specs",
+            "audit.undo.UndoPlan",
+            "model.json.SpecJson",
+            "model.spec.validation.UnknownKey");
+    assertThat(using(Pattern.compile(".*\\.(DockerMapper|SpecJson)\\.tree\\(.*"), type -> true))
+        .as("these render, compare or merge")
+        .containsOnly(
+            "api.access.RequestActions",
+            "api.exec.TaskProxy",
+            "api.revision.RevisionJson",
+            "api.service.DryRun",
+            "api.undo.StepRequest",
+            "audit.undo.SpecMerge",
+            "audit.undo.Specs",
+            "cli.migration.SwarmImport");
+  }
+
+  @Test
+  void thereAreFourHttpClients() {
+    assertThat(using(Pattern.compile("java\\.net\\.http\\.HttpClient\\.new.*"), type -> true))
+        .containsOnly("protocol.web.WebCalls");
+    assertThat(
+            using(
+                Pattern.compile("org\\.apache\\.pekko\\.http\\.javadsl\\.Http"),
+                in("ca.control").negate()))
+        .isEmpty();
+    assertThat(
+            using(
+                Pattern.compile("com\\.github\\.dockerjava\\..*"),
+                in("agent.docker", "cli.*", "daemon.warmup").negate()))
+        .isEmpty();
+    assertThat(
+            using(
+                Pattern.compile("io\\.skep\\.api\\.proxy\\.EngineClient"),
+                in("api.*", "daemon.*").negate()))
+        .isEmpty();
+    assertThat(using(OTHER_CLIENTS, type -> true)).isEmpty();
+  }
+
+  /** Loops belong in {@link io.skep.leader.Duties}. */
+  @Test
+  void theApiAndTheDaemonWaitOnlyForRequestsAndForThisNode() {
+    assertThat(using(WAITING, in("api.*")))
+        .as("deadlines and retries of one request, or of one client's stream")
+        .containsOnly(
+            "api.event.EventsHandler",
+            "api.exec.TerminalRoutes",
+            "api.forwarding.AbandonedRequests",
+            "api.forwarding.HeldRequests",
+            "api.forwarding.LeaderForwarder",
+            "api.forwarding.LeaderRoute",
+            "api.forwarding.LinearizableReads",
+            "api.gate.Gate",
+            "api.http.ApiServer",
+            "api.http.ClientConnection",
+            "api.http.Listener",
+            "api.network.NetworkRemoval",
+            "api.proxy.EngineClient",
+            "api.ui.OverviewRoute");
+    assertThat(using(WAITING, in("daemon.*")))
+        .as("this node's start, its own membership and its own connections")
+        .containsOnly(
+            "daemon.Daemon",
+            "daemon.manager.LeaderAnnouncer",
+            "daemon.manager.ManagerSystem",
+            "daemon.manager.NodeDisconnector",
+            "daemon.manager.SwarmManager",
+            "daemon.peers.ManagerDiscovery",
+            "daemon.peers.WebSocketDuplex",
+            "daemon.rehearsal.LeaderWarmup",
+            "daemon.rehearsal.WarmupRunner",
+            "daemon.socket.LocalEngine",
+            "daemon.swarm.JoinCheck",
+            "daemon.swarm.LeaderRequests",
+            "daemon.swarm.PendingJoin",
+            "daemon.swarm.RaftGroupJoin",
+            "daemon.swarm.SwarmHost",
+            "daemon.warmup.StartupCacheTraining");
+  }
+
+  @Test
+  void theApiActsOnlyInTheNameOfItsClients() {
+    assertThat(using(Pattern.compile("io\\.skep\\.model\\.Principal\\.system\\(.*"), in("api.*")))
+        .as("these name a connection between nodes, and write no event in that name")
+        .containsOnly("api.forwarding.ForwardedRequest", "api.http.ForwardedApi");
+  }
+
+  private static boolean isPure(JavaClass type) {
+    return PURE.stream().anyMatch(name -> Rooms.matches(name, Rooms.of(type)))
+        || Rooms.file(type).matches(".*(Decider|Planner|Plan)");
+  }
+
+  private static Predicate<JavaClass> in(String... names) {
+    return type -> Stream.of(names).anyMatch(name -> Rooms.matches(name, Rooms.of(type)));
+  }
+
+  /** The files among these that use a type, a method or a field with such a name. */
+  private static Set<String> using(Pattern name, Predicate<JavaClass> among) {
+    Map<String, Boolean> known = new HashMap<>();
+    Predicate<String> matches = use -> known.computeIfAbsent(use, name.asMatchPredicate()::test);
+    return Rooms.PRODUCT.stream()
+        .filter(among)
+        .filter(type -> Rooms.uses(type).stream().anyMatch(matches))
+        .map(Rooms::file)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 }
