@@ -43,6 +43,7 @@ import io.skep.leader.Duties;
 import io.skep.model.Release;
 import io.skep.node.DataDirectory;
 import io.skep.node.StartupException;
+import io.skep.state.ViewListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -233,7 +234,7 @@ public final class Daemon implements AutoCloseable {
             scaling.getDuration("interval"),
             new Registries(new RegistryLookup(engineProxy)));
     return new Duties.Outside(
-        metrics::decided, tracing.map(traces -> traces::changed), Optional.of(sources));
+        metrics::decided, tracing.map(ViewListener.class::cast), Optional.of(sources));
   }
 
   /** The routes that this daemon answers for clients, each as {@code METHOD /path}. */
