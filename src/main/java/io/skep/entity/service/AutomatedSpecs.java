@@ -13,7 +13,6 @@ import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -56,18 +55,10 @@ public final class AutomatedSpecs {
    */
   public static @Nullable ServiceSpec fallback(Service service) {
     ServiceSpec previous = service.previousSpec();
-    if (isRebalanced(service)) {
+    if (service.automation().rebalanced()) {
       return withoutRebalance(service.spec());
     }
     return previous == null ? null : restored(service, previous);
-  }
-
-  /** Whether the service was rebalanced after the last change of its application. */
-  static boolean isRebalanced(Service service) {
-    ServiceSpec previous = service.previousSpec();
-    Optional<String> mark = service.spec().label(RebalanceLabel.LABEL);
-    return mark.isPresent()
-        && (previous == null || !mark.equals(previous.label(RebalanceLabel.LABEL)));
   }
 
   /** Returns the spec that takes effect with an update; the present one if it asks for no other. */

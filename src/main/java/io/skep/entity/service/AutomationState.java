@@ -21,15 +21,18 @@ import org.jspecify.annotations.Nullable;
  * @param servedUntil all runs that were due up to this time have begun; null without a schedule
  * @param declaredReplicas the replicas that a user has last asked for, be they within the bounds or
  *     not; null if the user named none, or without autoscaling
+ * @param rebalanced whether it was rebalanced after the last change of its application
  * @param rolledBackDigests the digests of the last images that were taken back, the oldest first
  */
 public record AutomationState(
     @Nullable Automatic automatic,
     @Nullable Instant servedUntil,
     @Nullable Long declaredReplicas,
+    boolean rebalanced,
     List<String> rolledBackDigests) {
   /** That of a service without automation and rollbacks. */
-  public static final AutomationState NONE = new AutomationState(null, null, null, List.of());
+  public static final AutomationState NONE =
+      new AutomationState(null, null, null, false, List.of());
 
   private static final int MOST_DIGESTS = 16;
 
@@ -45,6 +48,7 @@ public record AutomationState(
         null,
         NONE.served(spec, meta),
         ifScaled(spec, declared == null ? spec.replicas().orElse(null) : declared.replicas()),
+        false,
         List.of());
   }
 
@@ -55,6 +59,8 @@ public record AutomationState(
         mark,
         due == null ? served(event.spec(), meta) : later(due, meta.time()),
         ifScaled(event.spec(), declared(before, event, meta)),
+        !event.changesApplication()
+            && (rebalanced || (mark != null && mark.kind() == Automatic.Kind.REBALANCE)),
         rolledBackDigests);
   }
 
@@ -71,13 +77,15 @@ public record AutomationState(
         ifScaled(
             event.spec(),
             Autoscaling.isAsked(before) ? declaredReplicas : event.spec().replicas().orElse(null)),
+        false,
         digests.subList(Math.max(0, digests.size() - MOST_DIGESTS), digests.size()));
   }
 
   AutomationState declaring(@Nullable Replicated declared) {
     return declared == null
         ? this
-        : new AutomationState(automatic, servedUntil, declared.replicas(), rolledBackDigests);
+        : new AutomationState(
+            automatic, servedUntil, declared.replicas(), rebalanced, rolledBackDigests);
   }
 
   /** Each revision of a job is a run, which also serves the runs that were due by then. */

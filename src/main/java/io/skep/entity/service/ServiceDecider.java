@@ -181,7 +181,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
       return Decision.nothing();
     }
     return Decision.accept(
-        AutomatedSpecs.isRebalanced(state)
+        state.automation().rebalanced()
             ? new ServiceRolledBack(
                 spec,
                 state.previousSpec(),

@@ -174,6 +174,11 @@ final class AutomatedServiceTest {
     life.tell(new FallBackService(3, BACK));
     assertThat(now().spec()).isEqualTo(TRACKED.withImage("app:2"));
     assertThat(now().previousSpec()).isEqualTo(TRACKED);
+
+    life.tell(edit(RebalanceLabel.set(TRACKED, 3, List.of(1L))));
+    assertThat(after(new FallBackService(5, BACK)).spec().image())
+        .as("an update that brings an old label back is no rebalance")
+        .isEqualTo("app:2");
   }
 
   private Service after(ServiceCommand command) {
