@@ -140,6 +140,7 @@
       <groupId>com.github.docker-java</groupId>
       <artifactId>docker-java-core</artifactId>
       <version>${docker.java.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.github.docker-java</groupId>
