@@ -61,7 +61,7 @@ final class ServiceRevisionsTest {
     }
 
     private void add(Recorded<?> event) {
-      long number = stored.size() + 1;
+      long number = stored.size() + 1L;
       stored.put(number, StoredEvent.of(number, 1, now(), "service|s", number, event));
       view = view.apply(new LoggedEvent(number, "service|s", event));
       state = new ServiceDecider("s").apply(state, (ServiceEvent) event.event(), event.meta());
