@@ -1,5 +1,7 @@
 package io.skep.bench;
 
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.entity.service.Automatic.Kind;
@@ -75,6 +77,11 @@ public final class RevisionsBench {
       try (LocalDaemon daemon =
               new LocalDaemon(data, "skep.entity.idle = " + IDLE.toMillis() + "ms");
           UnixHttp api = new UnixHttp(URI.create(daemon.host()))) {
+        // The daemon answers once its view has the new events.
+        await()
+            .atMost(Duration.ofMinutes(30))
+            .ignoreExceptions()
+            .until(() -> !daemon.get("/services").isEmpty());
         new RevisionsBench(api, revisions).run(samples);
       }
     } finally {
