@@ -94,8 +94,27 @@ public final class ServiceRevisions {
           .flatMap(Step::of)
           .map(step -> step.place(revision));
     }
-    Optional<Place> early = revision <= EARLY ? early(revision) : Optional.empty();
+    Optional<Place> early = revision <= EARLY ? early(revision) : marked(revision);
     return early.or(() -> new RevisionCursor(events, newest).find(revision));
+  }
+
+  /** Aims at a revision within a series: one with a mark tells how much further it is at least. */
+  private Optional<Place> marked(long revision) {
+    long number = revision;
+    while (number <= newest.sequenceNr()) {
+      Optional<Place> there =
+          events
+              .between(number, number)
+              .findFirst()
+              .flatMap(Step::of)
+              .filter(step -> step.mark().automatic() != null)
+              .map(step -> step.place(revision));
+      if (there.isEmpty() || there.get().revision() >= revision) {
+        return there.filter(place -> place.revision() == revision);
+      }
+      number += revision - there.get().revision();
+    }
+    return Optional.empty();
   }
 
   /** Counts forwards, but not through what the retention has removed. */

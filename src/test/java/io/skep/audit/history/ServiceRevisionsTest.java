@@ -180,6 +180,18 @@ final class ServiceRevisionsTest {
   }
 
   @Test
+  void aRunIsFoundWithoutReadingTheUpdatesAfterIt() {
+    Events events = new Events();
+    events.life.update().complete().automatically(RUN, 1_000);
+    for (int update = 0; update < 200; update++) {
+      events.life.update().complete();
+    }
+
+    assertThat(events.revisions().get(500).orElseThrow().index()).isEqualTo(501);
+    assertThat(events.read).isLessThan(20);
+  }
+
+  @Test
   void runsWithoutAMarkAreFoldedAFewThousandOnAPage() {
     Events events = new Events();
     events.life.unmarked(RUN, 5_000).automatically(RUN, 10);
