@@ -149,7 +149,9 @@ final class LongServiceTest {
   }
 
   private void requireThinned(LocalDaemon daemon, JsonNode web) {
-    assertThat(daemon.get("/services/web")).isEqualTo(web);
+    JsonNode now = daemon.get("/services/web"); // Its update status may have changed since.
+    assertThat(now.path("Spec")).isEqualTo(web.path("Spec"));
+    assertThat(now.path("PreviousSpec")).isNotEmpty().isEqualTo(web.path("PreviousSpec"));
     assertThat(kept(daemon, "web")).containsExactly("1", "301", "302", "602");
     requireFolded(daemon);
     long horizon = daemon.get("/skep/v1/retention").findValue("index").asLong();
