@@ -163,7 +163,6 @@ final class RoomsTest {
             "audit.proof.ExportVerifier",
             "audit.undo.SpecMerge",
             "audit.undo.Specs",
-            "audit.undo.UndoPlan",
             "model.json.SpecJson",
             "model.spec.validation.UnknownKey");
     assertThat(using(Pattern.compile(".*\\.(DockerMapper|SpecJson)\\.tree\\(.*"), type -> true))
