@@ -101,9 +101,9 @@ public record Autoscaling(
   }
 
   private static Optional<SpecFault> expected(ServiceSpec spec, String key, String expected) {
-    String value = text(spec, key).map(SpecFaults::quoted).orElse("missing");
+    String value = text(spec, key).map(text -> ": " + SpecFaults.quoted(text)).orElse(": missing");
     return Optional.of(
-        SpecFault.unreadable(PREFIX + key + ": " + value + " (expected: " + expected + ")"));
+        SpecFault.unreadable(PREFIX + key + value + " (expected: " + expected + ")"));
   }
 
   private static Autoscaling read(ServiceSpec spec) {
