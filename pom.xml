@@ -631,7 +631,7 @@
                 <!-- processing: complains of every annotation that no processor claims.
                      serial: no Java serialization here, so serialVersionUID means nothing.
                      classfile: speaks of annotations inside the libraries' own class files.
-                     path: the manifest of cron-utils names a jar that is not beside it. -->
+                     path: the manifest of cron-utils, a test library, names a jar that it lacks. -->
                 <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
                 <arg>-Werror</arg>
                 <!-- The second JIT compiler takes more time from javac than it saves. -->
