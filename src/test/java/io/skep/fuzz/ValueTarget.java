@@ -60,11 +60,16 @@ final class ValueTarget implements FuzzTarget {
             readsAgain(text, Ipv4Block::parse, Ipv4Block::toString),
             readsAgain(text, UnlockKey::parse, UnlockKey::text),
             readsAgain(text, each -> JoinToken.parse(each).map(JoinToken::text), each -> each),
-            readsAgain(text, refusing(Rule::parse), Rule::toString),
+            readsAgain(text, refusing(each -> meaning(Rule.parse(each))), Rule::toString),
             readsAgain(text, refusing(TilePath::parse), TilePath::toString),
             readsAgain(text, ValueTarget::time, Instant::toString),
             refusing(each -> GenericResources.parse(List.of(each))).apply(text).isPresent());
     return accepted.contains(true);
+  }
+
+  /** Leaves out how the author has written a rule. */
+  private static Rule meaning(Rule rule) {
+    return new Rule("", rule.verbs(), rule.kinds(), rule.labels());
   }
 
   private static <T> boolean readsAgain(

@@ -282,7 +282,7 @@ public final class NetworkRoutes {
           if (name.isBlank()) {
             throw new ApiException(500, "invalid name: " + name);
           }
-          if (sent.isLocalOverlay()) {
+          if (sent.asksForLocalOverlay()) {
             throw new ApiException(403, "cannot downgrade network scope for overlay networks");
           }
           ErrorResponses.require(NetworkSpecs.invalid(spec));

@@ -63,7 +63,7 @@ public record NetworkRequest(
   }
 
   /** Whether it asks for an overlay network that only exists on one node. */
-  public boolean isLocalOverlay() {
+  public boolean asksForLocalOverlay() {
     return "overlay".equals(driver) && "local".equals(scope);
   }
 

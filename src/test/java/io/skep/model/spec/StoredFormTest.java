@@ -61,7 +61,10 @@ final class StoredFormTest {
               .map(name -> name.substring(0, name.length() - ".class".length()))
               .sorted()
               .toList();
-      return names.stream().<Class<?>>map(StoredFormTest::named).filter(Class::isRecord);
+      return names.stream()
+          .<Class<?>>map(StoredFormTest::named)
+          .filter(Class::isRecord)
+          .filter(type -> type != Autoscaling.class); // It is read from labels.
     }
   }
 
