@@ -39,8 +39,8 @@ public final class SpecDrift {
   }
 
   /**
-   * Whether the task is outdated. It is not if the specs are equal, or differ only in constraints
-   * that the task's node still meets.
+   * Whether the task is outdated. It is not if the specs are equal, or differ only in their
+   * placement while the task's node meets the new constraints.
    */
   public static boolean isOn(SwarmView view, Service service, Task task) {
     if (task.revision() == service.revision()) {
@@ -59,7 +59,7 @@ public final class SpecDrift {
     if (wanted.equals(task.spec())) {
       return false;
     }
-    return !withoutConstraints(wanted).equals(withoutConstraints(task.spec()))
+    return !wanted.withPlacement(null).equals(task.spec().withPlacement(null))
         || !nodeMeets(view, task.nodeId(), wanted.placement());
   }
 
@@ -67,14 +67,6 @@ public final class SpecDrift {
       SwarmView view, @Nullable NodeId id, @Nullable Placement placement) {
     Node node = id == null ? null : view.node(id).map(Versioned::value).orElse(null);
     return id != null && node != null && Eligibility.meets(id, node, placement);
-  }
-
-  private static TaskSpec withoutConstraints(TaskSpec spec) {
-    Placement p = spec.placement();
-    Placement free =
-        p == null ? null : new Placement(null, p.preferences(), p.maxReplicas(), p.platforms());
-    Placement none = free == null || free.equals(new Placement(null, null, 0, null)) ? null : free;
-    return spec.withPlacement(none);
   }
 
   private static boolean sameEndpoint(@Nullable EndpointSpec a, @Nullable EndpointSpec b) {

@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The API uses the same definition of up-to-date tasks as updates do, since clients wait for these
@@ -40,6 +42,24 @@ final class UpToDateTest extends ApiBench {
 
     update("[\"node.role==worker\"]");
     assertThat(upToDate()).isEmpty();
+  }
+
+  /** Docker Swarm 28 keeps the tasks too. The CLI sends platforms only if it resolves the image. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'Platforms':[{'OS':'linux'}]",
+        "'MaxReplicas':3",
+        "'Preferences':[{'Spread':{'SpreadDescriptor':'node.labels.zone'}}]"
+      })
+  void theRestOfThePlacementReplacesNoTask(String field) throws IOException {
+    post("/services/create", "[]");
+    world.settle();
+    List<String> before = upToDate();
+
+    update("[]," + field.replace('\'', '"'));
+    world.settle();
+    assertThat(upToDate()).hasSize(1).isEqualTo(before);
   }
 
   private void update(String constraints) throws IOException {
