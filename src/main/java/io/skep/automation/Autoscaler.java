@@ -150,8 +150,9 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
       watch.troubles.clear();
       return List.of();
     }
+    List<Step<LoadQuestion>> pause = watch.troubles.followPause(service);
     if (watch.executing != null || !service.hasSettled() || time.compareTo(watch.nextLook) < 0) {
-      return List.of();
+      return pause;
     }
     if (scaling.within(replicas) != replicas) {
       watch.nextLook = time.plus(interval);

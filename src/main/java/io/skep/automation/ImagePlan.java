@@ -30,12 +30,18 @@ public final class ImagePlan {
     return service.spec().runsToCompletion() && JobRuns.isUnderWay(view, id, now, Limits.DEFAULT);
   }
 
+  /** Whether the service lacks a digest because it was rolled back from it. */
+  static boolean holdsBack(Service service, String digest) {
+    return !service.spec().image().endsWith("@" + digest)
+        && service.automation().rolledBackDigests().contains(digest);
+  }
+
   /** Returns the update to a digest; empty if the service has it, or was rolled back from it. */
   public static Optional<Step.Change<DigestQuestion>> of(
       SwarmView view, ServiceId id, Service service, String digest) {
     return tag(service.spec())
         .filter(tag -> !service.spec().image().endsWith("@" + digest))
-        .filter(tag -> !service.automation().rolledBackDigests().contains(digest))
+        .filter(tag -> !holdsBack(service, digest))
         .map(
             tag ->
                 Step.Change.to(

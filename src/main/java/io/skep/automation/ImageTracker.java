@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * clock that jumps changes none.
  */
 public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAnswer> {
+  private static final String HELD_BACK = " was rolled back, and is not tried again";
+
   private final Decrypter secrets;
   private final Lookups lookups = new Lookups();
   private final Map<ServiceId, Watch> watches =
@@ -125,6 +127,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
       Lookups.Key key = watch.key;
       if (key != null) {
         used.add(key);
+        steps.addAll(watch.troubles.followPause(service));
         if (isDue(watch) && service.hasSettled()) {
           lookups
               .result(key)
@@ -149,6 +152,7 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
     }
     if (watch.spec == null || !watch.spec.image().equals(spec.image())) {
       watch.usedUp = lookups.asked();
+      watch.troubles.clearIfItEndsWith(HELD_BACK);
     }
     Lookups.Key before = watch.key;
     watch.spec = spec;
@@ -191,7 +195,12 @@ public final class ImageTracker implements ControlLoop<DigestQuestion, DigestAns
     Optional<Step.Change<DigestQuestion>> change =
         digest == null ? Optional.empty() : ImagePlan.of(view, id, service, digest);
     if (change.isEmpty()) {
-      return conclude(watch, result, Optional.empty());
+      return conclude(
+          watch,
+          result,
+          Optional.ofNullable(digest)
+              .filter(found -> ImagePlan.holdsBack(service, found))
+              .map(found -> "its digest " + found + HELD_BACK));
     }
     if (ImagePlan.interrupts(view, id, service, timeOfDay)) {
       return List.of();

@@ -1,6 +1,7 @@
 package io.skep.automation;
 
 import io.skep.entity.CommandResult;
+import io.skep.entity.service.Service;
 import io.skep.model.ObjectRejection;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,9 @@ final class Troubles {
   private static final int MOST_REPORTS = 8;
 
   private static final int LONGEST = 2_000;
+
+  private static final String PAUSED =
+      "it waits, because an update is paused; update the service or roll it back";
 
   private final String service;
   private final Set<String> reported = new HashSet<>();
@@ -42,6 +46,21 @@ final class Troubles {
     return reported.size() < MOST_REPORTS && reported.add(brief)
         ? List.of(new Step.Report<>(present))
         : List.of();
+  }
+
+  /** Makes a paused update the present trouble for as long as it lasts. */
+  <Q> List<Step<Q>> followPause(Service now) {
+    if (now.hasPaused() && !now.hasSettled()) {
+      return raise(PAUSED);
+    }
+    clearIfItEndsWith(PAUSED);
+    return List.of();
+  }
+
+  void clearIfItEndsWith(String text) {
+    if (present != null && present.text().endsWith(text)) {
+      clear();
+    }
   }
 
   void clear() {

@@ -141,6 +141,15 @@ final class AutoscalerTest {
     bench.send("web", new ServiceCommand.SetUpdateStatus(bench.service("web").revision(), paused));
     bench.seconds(20);
     assertThat(bench.asked).isEmpty();
+    assertThat(bench.reports)
+        .isEqualTo(bench.loop.troubles())
+        .singleElement()
+        .asString()
+        .contains("paused");
+
+    bench.update(spec(3, "1h"));
+    bench.seconds(1);
+    assertThat(bench.loop.troubles()).isEmpty();
   }
 
   @Test

@@ -41,10 +41,32 @@ final class ImageTrackerTest {
     bench.failOver();
     bench.seconds(20);
     assertThat(image("web")).isEqualTo(APP + "@" + digest(1));
+    assertThat(bench.loop.troubles()).singleElement().asString().contains(digest(2), "rolled back");
+    assertThat(bench.reports).as("one of each leader").hasSize(2);
 
     serve(3);
     bench.seconds(5);
     assertThat(image("web")).isEqualTo(APP + "@" + digest(3));
+    assertThat(bench.loop.troubles()).isEmpty();
+  }
+
+  @Test
+  void aPausedUpdateIsATroubleWhileItLasts() {
+    bench.create(spec("web", APP + "@" + digest(1), "1h"));
+    serve(2);
+    bench.seconds(1);
+    var paused = new UpdateStatus(UpdateState.PAUSED.toString(), bench.now, null, "");
+    bench.send("web", new ServiceCommand.SetUpdateStatus(2, paused));
+    bench.seconds(20);
+    assertThat(bench.reports)
+        .isEqualTo(bench.loop.troubles())
+        .singleElement()
+        .asString()
+        .contains("paused");
+
+    bench.update(spec("web", APP + "@" + digest(2), "2h"));
+    bench.seconds(1);
+    assertThat(bench.loop.troubles()).isEmpty();
   }
 
   @Test
