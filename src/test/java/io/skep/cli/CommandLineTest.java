@@ -161,6 +161,17 @@ final class CommandLineTest {
   }
 
   @Test
+  void aRollbackDoesNotReturnToAnUpdateThatHasFailed() {
+    answers.put(
+        "/skep/v1/services/web/revisions",
+        new Answer(
+            200,
+            "{\"revisions\":[{\"revision\":3,\"sameAs\":1,\"principal\":\"system:orchestrator\"}]}"));
+    assertThat(run("rollback", "web").err()).contains("already rolled back, by revision 3");
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
   void diffShowsEachObjectThatDiffers() {
     answers.put(
         "/skep/v1/diff",

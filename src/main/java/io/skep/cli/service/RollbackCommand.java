@@ -1,5 +1,7 @@
 package io.skep.cli.service;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
@@ -8,7 +10,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Paths;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,7 +63,7 @@ public final class RollbackCommand implements Callable<Integer> {
 
   /** Returns the last revision that has changed the application. */
   private static long lastChange(RevisionPages pages) {
-    AtomicLong last = new AtomicLong();
+    AtomicReference<JsonNode> last = new AtomicReference<>(MissingNode.getInstance());
     Long next = null;
     do {
       next =
@@ -71,13 +73,19 @@ public final class RollbackCommand implements Callable<Integer> {
               true,
               line -> {
                 if (line.path("changesApplication").asBoolean(true)) {
-                  last.set(line.path("revision").asLong());
+                  last.set(line);
                 }
               });
-    } while (last.get() == 0 && next != null);
-    if (last.get() < 2) {
+    } while (last.get().isMissingNode() && next != null);
+    long number = last.get().path("revision").asLong();
+    if (number < 2) {
       throw new CommandFailed("the service has no earlier revision of its application");
     }
-    return last.get();
+    if (last.get().has("sameAs") && last.get().path("principal").asText().startsWith("system:")) {
+      throw new CommandFailed(
+          "the last update has failed and is already rolled back, by revision %s (expected: --revision N; 'skep revisions' lists them)"
+              .formatted(number));
+    }
+    return number;
   }
 }
