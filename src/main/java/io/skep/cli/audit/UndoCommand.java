@@ -112,7 +112,9 @@ public final class UndoCommand implements Callable<Integer> {
       throw new CommandFailed("nothing was done, because of conflicts");
     }
     if (plan.path("steps").isEmpty()) {
-      out.println("nothing to do: it has been taken back already");
+      out.println(
+          "nothing to do: it has been taken back already, or it was a run, a scaling or a rebalance,"
+              + " which cannot be undone");
     } else if (yes) {
       run(apiClient, plan.path("steps"));
       out.println("done");
