@@ -16,7 +16,7 @@ import java.util.Locale;
 final class RevisionJson {
   private RevisionJson() {}
 
-  static ObjectNode of(Line line) {
+  static ObjectNode of(Line line, long newest) {
     Revision revision = line.revision();
     Revision before = line.before();
     ObjectNode json = Json.object();
@@ -40,6 +40,9 @@ final class RevisionJson {
     }
     if (revision.outcome() != null) {
       json.set("updateStatus", DockerMapper.tree(revision.outcome()));
+    }
+    if (revision.isSuperseded(newest)) {
+      json.put("superseded", true);
     }
     JsonNode spec = DockerMapper.tree(revision.spec());
     json.set("spec", spec);

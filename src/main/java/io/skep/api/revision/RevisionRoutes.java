@@ -86,7 +86,10 @@ public final class RevisionRoutes {
     ObjectNode json = Json.object().put("id", id.value()).put("name", name);
     page.next().ifPresent(next -> json.put("next", next));
     return new HistoryLists(reader)
-        .within(json, "revisions", page.lines().map(RevisionJson::of).iterator());
+        .within(
+            json,
+            "revisions",
+            page.lines().map(line -> RevisionJson.of(line, revisions.newest())).iterator());
   }
 
   private static ServiceRevisions revisions(SwarmHistory history, SwarmView view, ServiceId id) {

@@ -4,6 +4,7 @@ import io.skep.entity.service.Automatic;
 import io.skep.model.Meta;
 import io.skep.model.Sealed;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,12 @@ public record Revision(
     return before == null
         ? SpecDiff.image(EventJson.tree(spec))
         : SpecDiff.words(EventJson.tree(before.spec()), EventJson.tree(spec));
+  }
+
+  /** Whether a later revision has taken over while this one was being rolled out. */
+  public boolean isSuperseded(long newest) {
+    UpdateState rolling = sameAs == null ? UpdateState.UPDATING : UpdateState.ROLLBACK_STARTED;
+    return number < newest && outcome != null && rolling.is(outcome.state());
   }
 
   Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth) {

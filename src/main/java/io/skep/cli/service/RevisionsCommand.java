@@ -115,6 +115,9 @@ public final class RevisionsCommand implements Callable<Integer> {
 
   /** How the rollout of the revision went. */
   private static String rollout(JsonNode revision) {
+    if (revision.path("superseded").asBoolean()) {
+      return "superseded";
+    }
     String state = revision.at("/updateStatus/State").asText("-");
     boolean ended = !revision.has("sameAs") && state.equals("rollback_started");
     return ended ? "rolled back" : state.replace('_', ' ');

@@ -51,7 +51,7 @@ export function view() {
       <div class="line">
         <b>${each.folded && `${each.folded.firstRevision}–`}${each.revision}</b
         ><span class="grow">${each.changed}</span
-        ><span class="dim wide">${each.updateStatus?.State}</span>
+        ><span class="dim wide">${each.superseded ? "superseded" : each.updateStatus?.State}</span>
       </div>
       <div class="dim">${span(each)}, ${each.principal.replace(/@\w{25}$/, "")}</div>
     </div>`;
