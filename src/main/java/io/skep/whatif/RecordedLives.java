@@ -1,5 +1,6 @@
 package io.skep.whatif;
 
+import io.skep.entity.task.SchedulingRound;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.entity.task.TaskEvent.TaskCreated;
@@ -42,10 +43,12 @@ final class RecordedLives implements TrialSwarm.Listener {
   private final Map<TaskId, ServiceId> services = new HashMap<>();
   private final Map<ServiceId, Map<Phase, List<Duration>>> lengths = new HashMap<>();
   private final Map<Phase, List<Duration>> allLengths = new EnumMap<>(Phase.class);
+  private final LogTimes times;
   private @Nullable LoggedEvent event;
 
   /** Starts to record with the tasks of this view. */
-  RecordedLives(SwarmView view, Instant start) {
+  RecordedLives(SwarmView view, Instant start, LogTimes times) {
+    this.times = times;
     view.tasks().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .forEach(
@@ -77,7 +80,9 @@ final class RecordedLives implements TrialSwarm.Listener {
       }
     }
     if (next.recorded().event() instanceof TaskEvent decision) {
-      life(new TaskId(next.id())).decided(decision, next.recorded().meta().time());
+      SchedulingRound round = decision instanceof TaskEvent.TaskAssigned to ? to.round() : null;
+      life(new TaskId(next.id()))
+          .decided(decision, round == null ? next.recorded().meta().time() : times.of(round));
     }
     phases.follow(after, next);
   }
@@ -181,6 +186,11 @@ final class RecordedLives implements TrialSwarm.Listener {
   TaskLife expected(Slot slot) {
     TaskLife before = last.get(slot);
     return before == null ? typical.getOrDefault(slot.service(), new TaskLife()) : before;
+  }
+
+  /** Returns how a typical task of the service ended by itself; empty if most did not. */
+  Optional<Span> typicalEnd(ServiceId service) {
+    return Optional.ofNullable(typical.get(service)).flatMap(TaskLife::ownEnd);
   }
 
   /** Returns how long this phase usually takes for the service, or else for all services. */

@@ -16,7 +16,8 @@ record Recording(List<Input> outside, RecordedLives lives, Course course) {
   /** Reads the events. */
   static Recording of(RecordedTime time, Names names, Pace pace) {
     List<Input> outside = new ArrayList<>();
-    RecordedLives lives = new RecordedLives(time.view(), time.start());
+    LogTimes times = new LogTimes(time.view().index(), time.start());
+    RecordedLives lives = new RecordedLives(time.view(), time.start(), times);
     Course course = new Course(time.view(), time.start(), names);
     SwarmView before = time.view();
     while (time.events().hasNext()) {
@@ -24,9 +25,10 @@ record Recording(List<Input> outside, RecordedLives lives, Course course) {
       SwarmView after = before.apply(event);
       pace.event(event.recorded().meta().time());
       pace.reached(event.recorded().meta().time());
-      lives.happened(before, after, event);
+      LoggedEvent ordered = times.next(event);
+      lives.happened(before, after, ordered);
       course.happened(before, after, event);
-      Input.of(before, event).ifPresent(outside::add);
+      Input.of(before, ordered).ifPresent(outside::add);
       before = after;
     }
     lives.end(time.end());

@@ -22,8 +22,10 @@ import io.skep.whatif.TaskLife.Span;
 import io.skep.whatif.TaskPhases.Entered;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +71,8 @@ final class ReplayedAgents {
   void follow(SwarmView after, LoggedEvent event) {
     if (event.recorded().event() instanceof TaskCreated task) {
       Slot slot = Slots.of(task);
-      followers.put(new TaskId(event.id()), new Follower(next(slot)));
-      created.merge(slot, 1, Integer::sum);
+      followers.put(new TaskId(event.id()), new Follower(next(task)));
+      created.put(slot, number(task) + 1);
     }
     phases.follow(after, event);
   }
@@ -82,7 +84,7 @@ final class ReplayedAgents {
   Instant due(PlannedCommand command) {
     return command instanceof PlannedCommand.ToTask to
         ? switch (to.command()) {
-          case TaskCommand.CreateTask create -> soon(next(Slots.of(create.task())).created());
+          case TaskCommand.CreateTask create -> soon(next(create.task()).created());
           case TaskCommand.DesireTaskState desire -> soon(life(to.id()).desired(desire.desired()));
           default -> time.instant();
         }
@@ -101,8 +103,32 @@ final class ReplayedAgents {
         : now;
   }
 
-  private TaskLife next(Slot slot) {
-    return lives.created(slot, created.getOrDefault(slot, 0)).orElseGet(() -> lives.expected(slot));
+  private TaskLife next(TaskCreated task) {
+    Slot slot = Slots.of(task);
+    return lives.created(slot, number(task)).orElseGet(() -> lives.expected(slot));
+  }
+
+  /**
+   * Returns which recorded task of its slot a new one follows: the next, unless the record has made
+   * tasks of older revisions just before its own.
+   */
+  private int number(TaskCreated task) {
+    Slot slot = Slots.of(task);
+    int next = created.getOrDefault(slot, 0);
+    for (int number = next; ; number++) {
+      TaskLife life = lives.created(slot, number).orElse(null);
+      Instant at = life == null ? null : life.created();
+      if (life == null || at == null || !isInStep(at, time.instant())) {
+        return next;
+      }
+      if (life.revision() == task.revision()) {
+        return number;
+      }
+    }
+  }
+
+  private static boolean isInStep(Instant recorded, Instant replayed) {
+    return Duration.between(recorded, replayed).abs().compareTo(IN_STEP) <= 0;
   }
 
   private TaskLife life(TaskId id) {
@@ -116,7 +142,8 @@ final class ReplayedAgents {
       return;
     }
     int before = task.times.merge(entered.phase(), 1, Integer::sum) - 1;
-    Span span = task.life.span(entered.phase(), before).orElse(null);
+    Span recorded = task.life.span(entered.phase(), before).orElse(null);
+    Span span = entered.phase() == Phase.RUNNING ? withEnd(id, entered, recorded) : recorded;
     TaskStatus end = span == null ? null : span.end();
     due(id, entered, span)
         .ifPresent(
@@ -130,10 +157,41 @@ final class ReplayedAgents {
                     }));
   }
 
+  /**
+   * A job ends even if the recorded task was stopped first: like a typical one that was not, but
+   * later than that stop. It would hold up its schedule for ever otherwise.
+   */
+  private @Nullable Span withEnd(TaskId id, Entered entered, @Nullable Span recorded) {
+    if (recorded != null && recorded.whole()) {
+      return recorded;
+    }
+    Duration least =
+        recorded == null ? Duration.ZERO : recorded.length().plus(IN_STEP.multipliedBy(2));
+    return swarm
+        .view()
+        .task(id)
+        .map(task -> task.value().serviceId())
+        .filter(
+            service ->
+                swarm
+                    .view()
+                    .service(service)
+                    .filter(job -> job.value().spec().runsToCompletion())
+                    .isPresent())
+        .flatMap(lives::typicalEnd)
+        .map(
+            end ->
+                new Span(
+                    entered.at(),
+                    entered.at().plus(Collections.max(List.of(least, end.length()))),
+                    true,
+                    end.end()))
+        .orElse(recorded);
+  }
+
   /** Returns when the phase ends; empty if the task runs on. */
   private Optional<Instant> due(TaskId id, Entered entered, @Nullable Span span) {
-    boolean inStep =
-        span != null && Duration.between(span.from(), entered.at()).abs().compareTo(IN_STEP) <= 0;
+    boolean inStep = span != null && isInStep(span.from(), entered.at());
     if (span != null && span.whole()) {
       return Optional.of(inStep ? span.until() : entered.at().plus(span.length()));
     }

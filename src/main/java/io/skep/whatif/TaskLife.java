@@ -40,11 +40,15 @@ final class TaskLife {
   private final Map<TaskState, Instant> desired = new EnumMap<>(TaskState.class);
   private @Nullable Instant created;
   private @Nullable Instant scheduled;
+  private long revision;
 
   /** Records when the managers decided something about the task. */
   void decided(TaskEvent event, Instant now) {
     switch (event) {
-      case TaskEvent.TaskCreated first -> created = now;
+      case TaskEvent.TaskCreated first -> {
+        created = now;
+        revision = first.revision();
+      }
       case TaskEvent.TaskAssigned placed -> scheduled = scheduled == null ? now : scheduled;
       case TaskEvent.TaskDesired next -> desired.put(next.desired(), now);
       case TaskEvent.TaskStatusChanged other -> {
@@ -54,6 +58,11 @@ final class TaskLife {
       }
       case TaskEvent.TaskRemoved last -> {}
     }
+  }
+
+  /** Returns the revision of its service; 0 if it was created before the start. */
+  long revision() {
+    return revision;
   }
 
   /** Returns when the task was created; null if that was before the start. */

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.automation.Rebalancing;
 import io.skep.entity.service.ServiceCommand;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.Effort;
 import io.skep.state.LoggedEvent;
 import io.skep.testdata.Seeds;
@@ -20,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -116,6 +121,58 @@ final class WhatIfAutomationTest {
     assertThat(ask(job, job(Timetable.EVERY_30_SECONDS)).would().placements()).isEqualTo(3);
     assertThat(ask(job, StackFile.labeled(job(Timetable.HOURLY), Map.of())).would().placements())
         .isEqualTo(1);
+  }
+
+  @Test
+  void aRunThatAnUpdateHasStoppedEndsWithoutThatUpdateToo() {
+    begin(3);
+    ServiceSpec spec = job(Timetable.EVERY_10_SECONDS);
+    ServiceId job = create(spec);
+    swarm.run(Duration.ofSeconds(15));
+    while (swarm.view().tasks().values().stream()
+        .noneMatch(task -> task.value().state() == TaskState.RUNNING)) {
+      swarm.run(Duration.ofMillis(10));
+    }
+    long revision = swarm.view().services().get(job).value().revision();
+    swarm
+        .users()
+        .service(
+            job,
+            new ServiceCommand.UpdateService(spec.withLabel("a", "b"), revision),
+            swarm.user());
+    swarm.run(Duration.ofSeconds(45));
+
+    assertThat(ask(job, spec).would().placements()).isEqualTo(7);
+  }
+
+  /** An event has the time of its command. On a busy leader, commands overtake each other. */
+  @Test
+  void theOrderOfTheLogCountsAndNotThatOfItsTimes() {
+    begin(3);
+    join("n2");
+    join("n3");
+    create(job(Timetable.EVERY_10_SECONDS));
+    grow(create(web(CPU, AUTOSCALED)));
+    var random = Seeds.generator(1);
+    List<LoggedEvent> log =
+        swarm.log().log().stream()
+            .map(
+                event ->
+                    event.kind() == EntityKind.TASK ? earlier(event, random.nextInt(300)) : event)
+            .toList();
+
+    RecordedTime time = WhatIfTest.after(log, start, swarm.clock().instant());
+    Report report = WhatIf.answer(time, Changes.NONE, Limits.DEFAULT, percent -> {});
+
+    assertThat(report.fidelity()).isEqualTo(ask(Changes.NONE).fidelity());
+    assertThat(report.fidelity().same()).isEqualTo(report.fidelity().placements()).isGreaterThan(9);
+  }
+
+  private static LoggedEvent earlier(LoggedEvent event, int millis) {
+    Meta meta = event.recorded().meta();
+    Meta other = new Meta(meta.time().minusMillis(millis), meta.principal(), meta.cause());
+    return new LoggedEvent(
+        event.index(), event.persistenceId(), new Recorded<>(other, event.recorded().event()));
   }
 
   @ParameterizedTest
