@@ -3,6 +3,8 @@ package io.skep.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
@@ -52,6 +54,24 @@ final class WhatIfRoutesTest extends ApiBench {
         .contains("\"would\":{\"nodes\":3,\"placements\":5,")
         .contains("\"node\":\"new-2\"");
     assertThat(index()).isEqualTo(end);
+  }
+
+  @Test
+  void aJobIsTakenAsInspectShowsItFromBeforeTheSwarmBegan() throws IOException {
+    String job = SPEC.formatted(1).replace("Replicated\":{\"Replicas\":1", "ReplicatedJob\":{");
+    assertThat(post("/services/create", job).status()).isEqualTo(201);
+    world.settle();
+    JsonNode shown =
+        new JsonMapper()
+            .readTree(client.get("/services/web?insertDefaults=true").body())
+            .path("Spec");
+    assertThat(shown.has("UpdateConfig")).isTrue();
+    String body = "{\"from\":\"2001-01-01T00:00:00Z\",\"specs\":{\"web\":%s}}";
+    assertThat(post("/skep/v1/what-if", body.formatted(shown)).body()).contains("\"report\":");
+
+    shown.withObject("/UpdateConfig").put("Parallelism", 2);
+    assertThat(post("/skep/v1/what-if", body.formatted(shown)).body())
+        .contains("spec of web: ", "Jobs may not have an update config");
   }
 
   @ParameterizedTest

@@ -2,13 +2,11 @@ package io.skep.api.service;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
-import io.skep.api.http.ApiVersion;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
@@ -146,8 +144,7 @@ public final class ServiceChanges {
    * @param view has the networks that the spec names
    */
   public static ServiceSpec updated(
-      SwarmView view, Found<ServiceId, Service> before, JsonNode json, ApiVersion version) {
-    ServiceSpec sent = DockerMapper.serviceSpec(json, version);
+      SwarmView view, Found<ServiceId, Service> before, ServiceSpec sent) {
     requireUnmoved(sent);
     requireReadable(sent);
     ServiceSpec spec = checked(view, sent, before);
@@ -160,7 +157,8 @@ public final class ServiceChanges {
     return AutomatedSpecs.updated(service, update);
   }
 
-  private static Source source(ServiceSpec sent) {
+  /** Returns where the client has a spec from. */
+  public static Source source(ServiceSpec sent) {
     return ServiceSpecs.wasRead(sent) ? Source.EDITED : Source.DECLARED;
   }
 

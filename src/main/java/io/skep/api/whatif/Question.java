@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.AsOf;
+import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
@@ -15,6 +16,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.validation.InsertedDefaults;
 import io.skep.state.SwarmView;
 import io.skep.whatif.Changes;
 import io.skep.whatif.Changes.NewNodes;
@@ -59,7 +61,16 @@ record Question(JsonNode json) {
     Map<ServiceId, ServiceSpec> specs = new HashMap<>();
     for (Map.Entry<String, JsonNode> spec : json.path("specs").properties()) {
       Found<ServiceId, Service> service = either(start, now, spec.getKey(), ObjectLookup::service);
-      specs.put(service.id(), ServiceChanges.updated(now, service, spec.getValue(), version));
+      try {
+        ServiceSpec sent = DockerMapper.serviceSpec(spec.getValue(), version);
+        ServiceSpec present = now.service(service.id()).orElse(service.entry()).value().spec();
+        specs.put(
+            service.id(),
+            ServiceChanges.updated(now, service, InsertedDefaults.removed(sent, present)));
+      } catch (ApiException refused) {
+        throw new ApiException(
+            refused.status(), "spec of " + service.value().name() + ": " + refused.words());
+      }
     }
     ErrorResponses.require(LimitRules.against(limits, now, specs));
     return new Changes(without, added(limits.most(Limit.WHAT_IF_NODES)), specs);

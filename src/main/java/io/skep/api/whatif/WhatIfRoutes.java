@@ -43,8 +43,16 @@ public final class WhatIfRoutes {
 
   private CompletionStage<ApiResponse> answer(ApiRequest request) {
     Question question = new Question(request.json());
-    ActiveSwarm swarm = gate.manager();
     AsOf from = question.from();
+    var cluster = gate.manager().view().current().cluster();
+    long founded = cluster == null || from instanceof AsOf.Event ? 0 : cluster.createdIndex();
+    return gate.index(from, request)
+        .thenCompose(
+            index -> answer(request, question, index < founded ? new AsOf.Event(founded) : from));
+  }
+
+  private CompletionStage<ApiResponse> answer(ApiRequest request, Question question, AsOf from) {
+    ActiveSwarm swarm = gate.manager();
     Optional<AsOf> to = question.to();
     SwarmView now = swarm.view().current();
     return gate.view(from, request)
