@@ -8,7 +8,9 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Deploys stack files as Docker's client does, and checks that an unchanged one has no effect. */
@@ -20,6 +22,8 @@ final class Deployments {
 
   /** The services that only automation has changed since their last deploy. */
   private final Map<ServiceId, ServiceSpec> untouched = new HashMap<>();
+
+  private final Set<ServiceId> inOldFormat = new HashSet<>();
 
   Deployments(SimulatedSwarm swarm, Surroundings surroundings, Consumer<Situation> reached) {
     this.swarm = swarm;
@@ -59,7 +63,12 @@ final class Deployments {
             && (!spec.image().contains("@") || spec.image().equals(before.spec().image()));
     int events = swarm.log().size();
     boolean done = give(id, new UpdateService(spec, before.revision(), null));
-    if (unchanged && ChangeLaws.isAutomated(spec)) {
+    // Format 2 cannot store what only notes a file's replicas, so the first deploy after it does.
+    boolean notes =
+        inOldFormat.contains(id)
+            && swarm.view().format() > 2
+            && service(id).revision() == before.revision();
+    if (unchanged && ChangeLaws.isAutomated(spec) && !(done && notes)) {
       Laws.hold(
           "deploying an unchanged stack changes nothing",
           done && swarm.log().size() == events,
@@ -92,6 +101,7 @@ final class Deployments {
     ServiceSpec spec = service(id).spec();
     files.put(id, file);
     untouched.put(id, spec);
+    var _ = swarm.view().format() > 2 ? inOldFormat.remove(id) : inOldFormat.add(id);
     Long named = file.replicas();
     if (named != null && ChangeLaws.isAutoscaled(spec) && ChangeLaws.within(spec, named) != named) {
       reached.accept(Situation.REPLICAS_ASKED_BEYOND_LIMITS);
