@@ -279,7 +279,7 @@ final class RequestActions {
     detail =
         SpecDiff.of(sent.old() == null ? Json.object() : DockerMapper.tree(sent.old()), after)
             .toString();
-    outcome = after.toString();
+    outcome = DockerMapper.tree(sent.asked()).toString();
   }
 
   /** All that decides what the request does, but not the version of the object that it has seen. */

@@ -7,8 +7,13 @@ import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.revision.RevisionRoutes;
+import io.skep.api.service.ServiceChanges;
 import io.skep.api.service.ServiceNetworks;
+import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.state.SwarmView;
@@ -25,12 +30,14 @@ import org.jspecify.annotations.Nullable;
  * @param spec what the service would have
  * @param body the spec as it was sent, but with the ids of its networks; null for a rollback
  * @param credentialOwners the specs whose stored credentials may go with the new one
+ * @param keepsReplicas whether it leaves the replicas to the autoscaler
  */
 record ServiceRequest(
     @Nullable ServiceSpec old,
     ServiceSpec spec,
     @Nullable ServiceSpec body,
-    List<ServiceSpec> credentialOwners) {
+    List<ServiceSpec> credentialOwners,
+    boolean keepsReplicas) {
   /** Reads a request as its handler does; the id is null for a new service. */
   static ServiceRequest read(
       IncomingRequest request,
@@ -47,11 +54,10 @@ record ServiceRequest(
                   String.valueOf(id),
                   RevisionRoutes.number(request.query().text("revision")))
               .spec();
-      return new ServiceRequest(old.spec(), earlier, null, List.of());
+      return back(old, earlier);
     }
     if (old != null && request.query().text("rollback").equals("previous")) {
-      return new ServiceRequest(
-          old.spec(), Objects.requireNonNullElse(old.previousSpec(), old.spec()), null, List.of());
+      return back(old, Objects.requireNonNullElse(old.previousSpec(), old.spec()));
     }
     ServiceSpec sent =
         DockerMapper.serviceSpec(
@@ -59,9 +65,33 @@ record ServiceRequest(
     ErrorResponses.require(ServiceSpecs.unreadable(sent));
     ServiceSpec body = ServiceNetworks.resolved(view, sent);
     ServiceSpec stored = ServiceSpecs.stored(body, "");
-    return old == null
-        ? new ServiceRequest(null, stored, body, List.of())
-        : new ServiceRequest(old.spec(), stored, body, credentialOwners(request, old));
+    if (old == null) {
+      return new ServiceRequest(null, stored, body, List.of(), false);
+    }
+    var update =
+        new UpdateService(
+            ServiceSpecs.asked(sent, stored), old.revision(), null, ServiceChanges.source(sent));
+    boolean keeps =
+        AutomatedSpecs.staysAutoscaled(old, stored)
+            && AutomatedSpecs.askedReplicas(old, update) == null;
+    ServiceSpec spec = keeps ? AutomatedSpecs.restored(old, stored) : stored;
+    return new ServiceRequest(old.spec(), spec, body, credentialOwners(request, old), keeps);
+  }
+
+  private static ServiceRequest back(Service old, ServiceSpec earlier) {
+    return new ServiceRequest(
+        old.spec(),
+        AutomatedSpecs.restored(old, earlier),
+        null,
+        List.of(),
+        AutomatedSpecs.staysAutoscaled(old, earlier));
+  }
+
+  /** Returns what an approval is for, which a scaling in between does not change. */
+  ServiceSpec asked() {
+    return keepsReplicas
+        ? spec.withMode(new ServiceMode(new Replicated(null), null, null, null))
+        : spec;
   }
 
   private static List<ServiceSpec> credentialOwners(IncomingRequest request, Service old) {

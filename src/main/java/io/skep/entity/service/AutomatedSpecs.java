@@ -30,6 +30,11 @@ public final class AutomatedSpecs {
     return Schedule.isAsked(spec) || Autoscaling.isAsked(spec) || ImageTracking.isAsked(spec);
   }
 
+  /** Whether the service is autoscaled, and would be with this spec too. */
+  public static boolean staysAutoscaled(Service service, ServiceSpec next) {
+    return Autoscaling.isAsked(service.spec()) && Autoscaling.of(next).isPresent();
+  }
+
   /** Whether the update is a deploy, which cannot know the mark of a rebalance that goes well. */
   static boolean meetsRebalance(Service service, UpdateService update) {
     return update.source() == Source.DECLARED

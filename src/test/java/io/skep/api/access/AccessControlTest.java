@@ -269,6 +269,31 @@ final class AccessControlTest {
   }
 
   @Test
+  void anApprovalOutlastsAScalingButIsNotForOtherReplicas() {
+    String spec =
+        "{'Name':'scaled','Labels':{'io.skep.autoscale.max':'9','io.skep.autoscale.cpu':'50','team':'s'},"
+            + "'Mode':{'Replicated':{'Replicas':%d}},'TaskTemplate':{'Runtime':'container',"
+            + "'Placement':{'Constraints':['node.id==none']},'ContainerSpec':{'Image':'a:%d'}}}";
+    root.post("/services/create", spec.formatted(2, 1));
+    String protect = "protect update:service:team=s";
+    try {
+      access(protect);
+      access(
+          "approve "
+              + update("admin", "scaled", spec.formatted(2, 2))
+                  .replaceAll("(?s).*approve (\\w+).*", "$1"));
+      access("protect");
+      assertThat(update("admin", "scaled", spec.formatted(3, 1))).startsWith("200");
+      access(protect);
+      assertThat(update("admin", "scaled", spec.formatted(9, 2))).contains("second person");
+      assertThat(update("admin", "scaled", spec.formatted(3, 2))).startsWith("200");
+    } finally {
+      access("protect");
+      root.skep("api", "DELETE", "/services/scaled").orThrow();
+    }
+  }
+
+  @Test
   @Timeout(120)
   void aRevokedTokenLosesItsStreams() throws IOException {
     JsonNode issued = LocalDaemon.json(access("token viewer --json"));
