@@ -11,7 +11,6 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.audit.stats.Period;
 import io.skep.audit.stats.ServiceWeek;
-import io.skep.state.Horizon;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,20 +79,13 @@ public final class StatsRoutes {
       return CompletableFuture.supplyAsync(
           () -> {
             request.requireClient();
-            return read(
-                source.readFor(request), Period.of(complete(source, since), until, now), service);
+            Period kept = Period.of(since, until, now).after(source.view().current().horizon());
+            return read(source.readFor(request), kept, service);
           },
           READER);
     } catch (RejectedExecutionException busy) {
       throw new ApiException(503, WAITING + " other requests for statistics are waiting");
     }
-  }
-
-  /** Leaves out weeks that began before the horizon of the history. */
-  private static Instant complete(Audit source, Instant since) {
-    Horizon horizon = source.view().current().horizon();
-    Instant first = horizon.time().plus(Duration.ofDays(7));
-    return horizon.index() > 0 && first.isAfter(since) ? first : since;
   }
 
   private static ApiResponse read(Audit source, Period period, Optional<String> service) {

@@ -2,6 +2,7 @@ package io.skep.audit.stats;
 
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.EventTimes;
+import io.skep.state.Horizon;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.time.DayOfWeek;
@@ -14,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whole weeks, of which the last may not be over.
+ * Whole weeks, of which the last may not be over, and the first may be known only in part.
  *
- * @param start a Monday, 00:00 UTC
+ * @param start a Monday, 00:00 UTC, or the horizon of the history
  * @param end the first moment that does not count any more
  */
 public record Period(Instant start, Instant end) {
@@ -35,6 +36,11 @@ public record Period(Instant start, Instant end) {
     return new Period(monday(since), end.isAfter(now) ? now : end);
   }
 
+  /** Returns the part whose events are kept. */
+  public Period after(Horizon horizon) {
+    return horizon.time().isAfter(start) ? new Period(horizon.time(), end) : this;
+  }
+
   /** Returns the start of the week of this time. */
   static Instant monday(Instant time) {
     return LocalDate.ofInstant(time, ZoneOffset.UTC)
@@ -51,7 +57,8 @@ public record Period(Instant start, Instant end) {
    */
   public List<ServiceWeek> read(EventHistory history, LiveView view, Optional<String> service) {
     long last = view.current().index();
-    long first = lastUntil(history, last, start.minus(APART));
+    long first =
+        Math.max(view.current().horizon().index(), lastUntil(history, last, start.minus(APART)));
     SwarmView before = history.before(view, first + 1);
     ServiceStatistics statistics = new ServiceStatistics(before, this, service);
     history.forEach(

@@ -71,6 +71,12 @@ public final class StatsCommand implements Callable<Integer> {
         ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
       JsonNode answer = apiClient.get(path());
       PrintWriter out = spec.commandLine().getOut();
+      String from = answer.path("from").asText();
+      if (!apiClientOptions.json && !from.isEmpty() && !from.endsWith("T00:00:00Z")) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println("The retention has removed the history before " + Moment.whole(from) + ".");
+        err.flush();
+      }
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());
       } else if (answer.path("weeks").isEmpty()) {
