@@ -107,6 +107,29 @@ final class LongServiceTest {
 
   @Test
   @Tag("exhaustive")
+  void theNextRunIsShownWhenTheLastOneIsBeforeTheHorizon() throws IOException {
+    try (LocalDaemon daemon = daemon(RETENTION)) {
+      daemon.post(
+          "/services/create",
+          "{'Name':'rare','Labels':{'io.skep.cron':'0 0 29 2 *'},'Mode':{'ReplicatedJob':{}},"
+              + "'TaskTemplate':{'ContainerSpec':{'Image':'a:1'}}}");
+      String path = "/skep/v1/tasks/rare/explain";
+      await()
+          .atMost(LocalDaemon.SOON)
+          .ignoreExceptions()
+          .until(() -> daemon.get("/tasks").findValue("NodeID") != null);
+      daemon.skep("api", "DELETE", "/services/web").orThrow();
+      await()
+          .atMost(Duration.ofMinutes(3))
+          .pollInterval(Duration.ofSeconds(1))
+          .until(() -> !daemon.get(path).has("decision"));
+      assertThat(daemon.skep("explain", "rare").orThrow())
+          .contains("Next run: 20", "The nodes now");
+    }
+  }
+
+  @Test
+  @Tag("exhaustive")
   @Tag("cassandra")
   void theRetentionReachesThemInCassandra() throws IOException {
     try (TestKeyspace keyspace = new TestKeyspace()) {
@@ -160,6 +183,9 @@ final class LongServiceTest {
         .contains("revision 400 of service web", "the retention has removed");
     assertThat(daemon.get("/skep/v1/history/service/web")).isNotEmpty();
     daemon.skep("why", "web").orThrow();
+    Ran stats = daemon.skep("stats");
+    assertThat(stats.out()).contains("web");
+    assertThat(stats.err()).contains("The retention has removed the history before");
   }
 
   private static void requireFolded(LocalDaemon daemon) {

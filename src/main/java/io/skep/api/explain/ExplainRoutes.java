@@ -91,7 +91,11 @@ public final class ExplainRoutes {
     json.set("networks", new NetworkReasons(view).ofTask(task));
     view.service(task.serviceId())
         .ifPresent(entry -> schedule(json, entry.value(), request.receivedAt()));
-    Optional<LoggedEvent> assigned = assigned(swarm, found.id());
+    Optional<LoggedEvent> assigned =
+        assigned(swarm, found.id())
+            // The next run of a job needs no history, however long ago the last one was.
+            .filter(
+                event -> !json.has("schedule") || decidedAfter(event) >= view.horizon().index());
     if (assigned.isEmpty()) {
       json.put("source", "present");
       List<Verdict> now = Scheduler.of(view).explain(task, request.receivedAt());
