@@ -115,6 +115,10 @@ public final class RevisionsCommand implements Callable<Integer> {
 
   /** How the rollout of the revision went. */
   private static String rollout(JsonNode revision) {
+    JsonNode mode = revision.at("/spec/Mode");
+    if (mode.has("ReplicatedJob") || mode.has("GlobalJob")) {
+      return "-"; // A job has no rollout, though its rollback is "started" for good.
+    }
     if (revision.path("superseded").asBoolean()) {
       return "superseded";
     }
