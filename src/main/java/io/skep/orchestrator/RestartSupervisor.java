@@ -7,6 +7,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.state.RestartHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +156,7 @@ final class RestartSupervisor {
 
   /**
    * Returns the task that must stop first: the replaced one, or during an update any older one;
-   * null if there is none.
+   * null if there is none. One that is not told to stop yet comes first, as no wait ends for it.
    */
   private @Nullable SlotTask blocker(SlotTasks slot, SlotTask task, boolean startFirst) {
     return slot.before(task).stream()
@@ -163,7 +164,7 @@ final class RestartSupervisor {
             other ->
                 task.isMadeByUpdate() ? !startFirst : other.id().equals(task.task().replaces()))
         .filter(other -> other.isWanted() || !service.hasStopped(other))
-        .findFirst()
+        .max(Comparator.comparing(SlotTask::isWanted))
         .orElse(null);
   }
 

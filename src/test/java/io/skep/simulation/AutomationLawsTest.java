@@ -1,6 +1,7 @@
 package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.skep.testdata.Seeds;
 import java.util.EnumMap;
@@ -41,6 +42,13 @@ final class AutomationLawsTest {
     simulate(100, () -> reached.size() == Situation.values().length);
 
     assertThat(reached).containsOnlyKeys(Situation.values());
+  }
+
+  /** A leader ends between a new task and the stop of its predecessor, and an hour passes. */
+  @Test
+  void aTaskWaitsForAnOlderOneThatIsNotToldToStop() {
+    assertThatNoException()
+        .isThrownBy(new AutomatedStory(Seeds.generator(775), Simulate.STEPS)::run);
   }
 
   /** Goes on until it has seen enough, since any change of the code changes what a seed tells. */
