@@ -139,6 +139,7 @@ final class RolloutLaws {
         config.monitor() == 0 ? Duration.ofSeconds(5) : Duration.ofNanos(config.monitor());
     return (task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED)
         && task.desired() != TaskState.REMOVE
+        && !"interrupted".equals(task.status().message())
         && task.endedAt() != null
         && (task.runningAt() == null || !task.endedAt().isAfter(task.runningAt().plus(monitor)));
   }
