@@ -115,7 +115,7 @@ record AutomationDefect(String law, Mutation mutation) {
             "a rolled-back digest is not retried",
             "automation/ImagePlan",
             "rolledBackDigests().contains(digest)",
-            "rolledBackDigests().contains(tag)"));
+            "rolledBackDigests().contains(service.name())"));
   }
 
   private static AutomationDefect takenBack(String name, String kind) {

@@ -55,8 +55,9 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "the reaper skips jobs",
             "orchestrator/TaskReaper",
-            "forgetOldest(slot, service, limit, draft);",
-            "if (!service.spec().runsToCompletion()) forgetOldest(slot, service, limit, draft);"),
+            "forgetRemoved(slot, draft);",
+            "if (service != null && service.spec().runsToCompletion()) continue;"
+                + " forgetRemoved(slot, draft);"),
         of(
             "the updater waits without limit for RUNNING",
             "orchestrator/UpdateTimeout",
