@@ -364,9 +364,15 @@ final class NetworksTest {
     awaitAllServers(2, "web");
     // Within a second after a change, a daemon may not have left the last names yet.
     List<String> names =
-        addresses(2, "web", "tasks.web").stream().map(a -> a.split(" ")[1]).toList();
+        await()
+            .atMost(LIMIT)
+            .until(() -> addresses(2, "web", "tasks.web"), all -> all.size() == HOST_COUNT)
+            .stream()
+            .map(a -> a.split(" ")[1])
+            .toList();
     List<String> left = List.of("cat", "/run/skep-names.json");
     await()
+        .during(Duration.ofSeconds(3)) // An address alone does not show that its names are there.
         .atMost(LIMIT)
         .until(
             () ->
