@@ -83,7 +83,7 @@ final class EventManifests {
   }
 
   /** The journal writes down terms in a form of its own. */
-  private static Stream<Map.Entry<Class<?>, Manifest>> ofKind(EntityKind kind) {
+  static Stream<Map.Entry<Class<?>, Manifest>> ofKind(EntityKind kind) {
     return switch (kind) {
       case SWARM ->
           Stream.of(

@@ -1,7 +1,11 @@
 package io.skep.journal;
 
 import io.skep.model.EmptiedEvent;
+import io.skep.model.EntityKind;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The names of events, as they are stored. They never change. */
@@ -27,6 +31,16 @@ public final class EventNames {
     return event instanceof TermOpened || event instanceof EmptiedEvent
         ? 1
         : EventManifests.of(event.getClass()).version();
+  }
+
+  /** Returns the types of the events that objects of this kind have, by their names. */
+  public static SortedMap<String, Class<?>> ofKind(EntityKind kind) {
+    SortedMap<String, Class<?>> types = new TreeMap<>(Map.of(EMPTIED, EmptiedEvent.class));
+    EventManifests.ofKind(kind).forEach(each -> types.put(each.getValue().name(), each.getKey()));
+    if (kind == EntityKind.TERM) {
+      types.put(TERM_OPENED, TermOpened.class);
+    }
+    return types;
   }
 
   /** Returns all names. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.api.openapi.OpenApi;
 import io.skep.leader.DutyStatus;
 import java.util.List;
 import java.util.Optional;

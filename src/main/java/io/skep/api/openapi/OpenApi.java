@@ -1,4 +1,4 @@
-package io.skep.api.health;
+package io.skep.api.openapi;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -6,10 +6,11 @@ import java.io.UncheckedIOException;
 import org.apache.pekko.util.ByteString;
 
 /** The OpenAPI description of the native API, a resource next to this class. */
-final class OpenApi {
+public final class OpenApi {
   private OpenApi() {}
 
-  static ByteString document() {
+  /** Returns the document as JSON. */
+  public static ByteString document() {
     try (InputStream in = OpenApi.class.getResourceAsStream("/io/skep/api/openapi.json")) {
       if (in == null) {
         throw new IllegalStateException("openapi.json is not in the jar");
