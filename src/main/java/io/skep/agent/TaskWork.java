@@ -9,6 +9,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.TaskId;
+import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.ContainerSpec;
@@ -255,7 +256,9 @@ final class TaskWork {
   private StepResult gone(AssignedTask task, String message) {
     files.delete(task);
     return StepResult.of(
-        taskStatuses.failed(message, "No such container: " + task.name(), Optional.empty()));
+        taskStatuses
+            .failed(message, "No such container: " + task.name(), Optional.empty())
+            .endedBy(Ending.of(Ending.Kind.REMOVED)));
   }
 
   /**
@@ -269,20 +272,24 @@ final class TaskWork {
     }
     long code = found.map(ContainerView::exitCode).orElse(0L);
     String words = code == 0 ? UNHEALTHY : TaskStatuses.exit(code, UNHEALTHY);
-    return StepResult.of(taskStatuses.failed(message, words, found));
+    return StepResult.of(
+        taskStatuses.failed(message, words, found).endedBy(Ending.of(Ending.Kind.UNHEALTHY)));
   }
 
   /** A container that was stopped from outside has failed, whatever its exit code is. */
   private TaskStatus ended(ContainerView container, String message) {
-    if (engine.wasInterrupted(container.id())) {
-      return taskStatuses.interrupted(container);
+    Ending ending = engine.ending(container.id()).orElse(null);
+    if (ending != null && ending.cameFromOutside()) {
+      return taskStatuses.interrupted(container).endedBy(ending);
     }
     return container.exitCode() == 0
         ? taskStatuses.complete(container)
-        : taskStatuses.failed(
-            message,
-            TaskStatuses.exit(container.exitCode(), container.error()),
-            Optional.of(container));
+        : taskStatuses
+            .failed(
+                message,
+                TaskStatuses.exit(container.exitCode(), container.error()),
+                Optional.of(container))
+            .endedBy(ending);
   }
 
   /** Stops the container, if there is one. */

@@ -15,6 +15,7 @@ import io.skep.agent.memory.Call;
 import io.skep.agent.memory.Call.Operation;
 import io.skep.agent.memory.Fault;
 import io.skep.agent.memory.Program;
+import io.skep.model.spec.Ending;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
@@ -133,6 +134,8 @@ final class AgentRecoveryTest extends AgentBench {
       engine.remove(task.name());
       assertThat(testDispatcher.until(task, FAILED).err())
           .isEqualTo("No such container: " + task.name());
+      assertThat(testDispatcher.until(task, FAILED).ending())
+          .isEqualTo(Ending.of(Ending.Kind.REMOVED));
     }
   }
 

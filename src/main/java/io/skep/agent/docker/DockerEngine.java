@@ -22,6 +22,7 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.routes.HostRoutes;
+import io.skep.model.spec.Ending;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.NodeDescription;
@@ -54,7 +55,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final ContainerNetworking networks;
   private final GatewayEndpoints gateways;
   private final NetworkedContainers networked;
-  private final Interruptions interruptions;
+  private final Endings endings;
   private final HostRoutes routes = new HostRoutes();
 
   /** Kept until the events end, as only a restart of the engine changes it. */
@@ -77,7 +78,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     this.resources = List.copyOf(resources);
     this.local = "unix".equals(address.getScheme());
     api = new EngineApi(address);
-    interruptions = new Interruptions(api);
+    endings = new Endings(api);
     EngineNetworks engines = new EngineNetworks(api);
     made = new MadeNetworks(engines);
     gateways = new GatewayEndpoints(api, engines, made);
@@ -282,8 +283,10 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public boolean wasInterrupted(String container) {
-    return api.find(path(container, "/json")).filter(interruptions::ended).isPresent();
+  public Optional<Ending> ending(String container) {
+    return api.find(path(container, "/json"))
+        .map(endings::of)
+        .orElseGet(() -> Optional.of(Ending.of(Ending.Kind.REMOVED)));
   }
 
   @Override

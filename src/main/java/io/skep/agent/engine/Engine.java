@@ -1,5 +1,6 @@
 package io.skep.agent.engine;
 
+import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.NodeDescription;
 import java.time.Duration;
 import java.util.List;
@@ -50,10 +51,10 @@ public interface Engine {
   Optional<ContainerView> inspect(String container);
 
   /**
-   * Whether a container that has ended was stopped from outside: by a user, or because its engine
-   * or host stopped. The exit code does not show this.
+   * What has ended a container, such as a user, the kernel or the end of its engine; empty if its
+   * program ended by itself. The exit code does not show this.
    */
-  boolean wasInterrupted(String container);
+  Optional<Ending> ending(String container);
 
   /**
    * Asks a container to stop, and kills it after the grace period. Returns when it has ended; does

@@ -14,6 +14,7 @@ import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.memory.Call.Operation;
+import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.NodeDescription;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -180,9 +181,8 @@ public final class InMemoryEngine implements Engine {
   }
 
   @Override
-  public boolean wasInterrupted(String container) {
-    return call(
-        Operation.INSPECT, container, () -> find(container).stream().anyMatch(c -> c.interrupted));
+  public Optional<Ending> ending(String container) {
+    return call(Operation.INSPECT, container, () -> find(container).map(each -> each.ending));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.ContainerView.Health;
 import io.skep.agent.engine.ContainerView.Phase;
+import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class MemoryContainer {
   final Program program;
   Phase phase = Phase.CREATED;
   Health health;
-  boolean interrupted;
+  @Nullable Ending ending;
   private @Nullable Instant startedAt;
   private final List<Line> lines = new ArrayList<>();
   private long exitCode;
@@ -68,10 +69,10 @@ final class MemoryContainer {
     exitCode = code;
   }
 
-  /** Stops the container from outside. */
+  /** Stops the container with its engine. */
   void interrupt(long code) {
     end(code);
-    interrupted = true;
+    ending = Ending.of(Ending.Kind.ENGINE_STOPPED);
   }
 
   /** Applies what is due by now, and returns Docker's names of the resulting events. */

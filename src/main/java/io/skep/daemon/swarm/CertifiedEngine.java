@@ -11,6 +11,7 @@ import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.ca.Credentials;
 import io.skep.model.Release;
+import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
 import java.time.Duration;
@@ -132,8 +133,8 @@ final class CertifiedEngine implements Engine {
   }
 
   @Override
-  public boolean wasInterrupted(String container) {
-    return engine.wasInterrupted(container);
+  public Optional<Ending> ending(String container) {
+    return engine.ending(container);
   }
 
   @Override

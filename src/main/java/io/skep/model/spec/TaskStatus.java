@@ -5,7 +5,12 @@ import io.skep.model.json.DockerJson;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The last observed status of a task. */
+/**
+ * The last observed status of a task.
+ *
+ * @param ending what has ended the container of a failed task; null if its program ended by itself,
+ *     or if the agent is of a release that does not tell. Docker's API does not show it.
+ */
 @DockerJson
 public record TaskStatus(
     @Nullable Instant timestamp,
@@ -13,7 +18,8 @@ public record TaskStatus(
     @Nullable String message,
     @Nullable String err,
     @Nullable ContainerStatus containerStatus,
-    @JsonInclude @Nullable PortStatus portStatus) {
+    @JsonInclude @Nullable PortStatus portStatus,
+    @Nullable Ending ending) {
   /**
    * The message of a task whose container was stopped from outside: by hand, or together with its
    * engine or host. Such a task has neither completed nor failed by itself.
@@ -32,4 +38,20 @@ public record TaskStatus(
    */
   public static final String NEEDS_ROOM =
       "waiting for the previous task to make room beside its data";
+
+  /** A status without an ending. */
+  public TaskStatus(
+      @Nullable Instant timestamp,
+      @Nullable TaskState state,
+      @Nullable String message,
+      @Nullable String err,
+      @Nullable ContainerStatus containerStatus,
+      @Nullable PortStatus portStatus) {
+    this(timestamp, state, message, err, containerStatus, portStatus, null);
+  }
+
+  /** Returns this status with what has ended the container. */
+  public TaskStatus endedBy(@Nullable Ending what) {
+    return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, what);
+  }
 }

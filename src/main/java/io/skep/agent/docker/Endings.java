@@ -1,0 +1,119 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.agent.engine.EngineException;
+import io.skep.model.spec.Ending;
+import io.skep.model.spec.Ending.Kind;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds out what has ended a container. The engine does not record this, and the exit code does not
+ * show it: a program that handles SIGTERM may exit with 0, and any program may exit with 137.
+ *
+ * <p>An engine recreates its network {@code bridge} at each start, after it has dealt with the
+ * containers of its previous run. So a container that ended before the network was created was
+ * stopped along with the engine. Stops by a user are found in the engine's events, of which it
+ * keeps the last 256. If neither source has an answer, the container counts as having ended by
+ * itself.
+ */
+final class Endings {
+  private static final int SIGKILL = 9;
+  private static final Set<Integer> DEADLY = Set.of(2, 3, SIGKILL, 15);
+
+  /** The exit code of a process that a signal has ended is this number plus the signal's. */
+  private static final int SIGNALLED = 128;
+
+  /** The other signals that images name as their stop signal, with Linux's numbers. */
+  private static final Map<String, Integer> SIGNALS =
+      Map.of("HUP", 1, "USR1", 10, "USR2", 12, "WINCH", 28, "PWR", 30, "RTMIN+3", 37);
+
+  private final EngineApi api;
+
+  Endings(EngineApi api) {
+    this.api = api;
+  }
+
+  /**
+   * Returns what has ended this container; empty if its program ended by itself.
+   *
+   * @param container a response of {@code /containers/{id}/json}
+   */
+  Optional<Ending> of(JsonNode container) {
+    Instant ended = Instant.parse(container.at("/State/FinishedAt").asText());
+    if (engineStarted().filter(ended::isBefore).isPresent()) {
+      return Optional.of(Ending.of(Kind.ENGINE_STOPPED));
+    }
+    List<JsonNode> events = events(container);
+    return byClient(container, events).or(() -> byKernel(container, events));
+  }
+
+  /** The event {@code stop} follows the container's end, so it may not be there yet. */
+  private static Optional<Ending> byClient(JsonNode container, List<JsonNode> events) {
+    int stopSignal = number(container.at("/Config/StopSignal").asText());
+    int code = container.at("/State/ExitCode").asInt();
+    for (JsonNode event : events) {
+      int sent = event.at("/Actor/Attributes/signal").asInt(-1);
+      if (sent != SIGKILL && sent > 0 && (DEADLY.contains(sent) || sent == stopSignal)) {
+        return Optional.of(new Ending(Kind.STOPPED, sent, null));
+      }
+      if (sent == SIGKILL || (sent > 0 && code == SIGNALLED + sent)) {
+        return Optional.of(new Ending(Kind.KILLED, sent, null));
+      }
+    }
+    return has(events, "stop") ? Optional.of(Ending.of(Kind.STOPPED)) : Optional.empty();
+  }
+
+  /** The engine may learn of the kill only after the exit, and then does not set the flag. */
+  private static Optional<Ending> byKernel(JsonNode container, List<JsonNode> events) {
+    boolean killed = container.at("/State/OOMKilled").asBoolean() || has(events, "oom");
+    long limit = container.at("/HostConfig/Memory").asLong();
+    return killed && container.at("/State/ExitCode").asInt() != 0
+        ? Optional.of(new Ending(Kind.OUT_OF_MEMORY, null, limit > 0 ? limit : null))
+        : Optional.empty();
+  }
+
+  private static boolean has(List<JsonNode> events, String action) {
+    return events.stream().anyMatch(event -> action.equals(event.path("Action").asText()));
+  }
+
+  private static int number(String signal) {
+    return signal.matches("\\d{1,2}")
+        ? Integer.parseInt(signal)
+        : SIGNALS.getOrDefault(signal.toUpperCase(Locale.ROOT).replaceFirst("^SIG", ""), 0);
+  }
+
+  private List<JsonNode> events(JsonNode container) {
+    QueryString queryString =
+        QueryString.NONE
+            .and("since", Instant.parse(container.at("/State/StartedAt").asText()))
+            .and("until", Instant.now())
+            .and(
+                "filters",
+                "{\"container\":[\""
+                    + container.path("Id").asText()
+                    + "\"],\"event\":[\"kill\",\"stop\",\"oom\"]}");
+    try (Response response = api.stream(Method.GET, "/events", queryString, Map.of());
+        MappingIterator<JsonNode> events = EngineApi.values(response)) {
+      return events.readAll();
+    } catch (JsonProcessingException e) {
+      throw EngineException.unavailable("engine: an event that is no JSON", e);
+    } catch (IOException e) {
+      throw api.broken(e);
+    }
+  }
+
+  private Optional<Instant> engineStarted() {
+    return api.find("/networks/bridge")
+        .map(bridge -> Instant.parse(bridge.path("Created").asText()));
+  }
+}
