@@ -13,7 +13,7 @@ record Route(String method, String path, String scope, String rule) {
         .lines()
         .filter(line -> !line.isBlank() && !line.startsWith("#"))
         .map(line -> line.split(" +"))
-        .map(cells -> new Route(cells[0], cells[1], cells[2], cells.length > 3 ? cells[3] : ""))
+        .map(cells -> new Route(cells[0], cells[1], cells[2], cells.length > 4 ? cells[3] : ""))
         .toList();
   }
 

@@ -8,6 +8,7 @@ import io.skep.access.Rule;
 import io.skep.access.Verb;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.RoutePattern;
+import io.skep.api.record.Recording;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,11 +20,17 @@ import java.util.Objects;
 import java.util.Set;
 
 /** What a route needs: a row of {@code routes.txt}. */
-record RouteRule(String method, RoutePattern path, Scope scope, List<Verb> verbs, Kind kind) {
+record RouteRule(
+    String method,
+    RoutePattern path,
+    Scope scope,
+    List<Verb> verbs,
+    Kind kind,
+    Recording recording) {
   static final List<RouteRule> ALL = read();
 
   /** For all paths without a row. */
-  static final RouteRule OTHERWISE = parse("* /{path*} all privileged:host");
+  static final RouteRule OTHERWISE = parse("* /{path*} all privileged:host request");
 
   /** To which objects the verbs must apply. */
   enum Scope {
@@ -111,7 +118,7 @@ record RouteRule(String method, RoutePattern path, Scope scope, List<Verb> verbs
   private static RouteRule parse(String line) {
     String[] cells = line.split(" +");
     Rule needs =
-        cells.length > 3
+        cells.length > 4
             ? Rule.parse(cells[3])
             : new Rule("", Set.of(), Set.of(Kind.ACCESS), Map.of());
     return new RouteRule(
@@ -119,6 +126,7 @@ record RouteRule(String method, RoutePattern path, Scope scope, List<Verb> verbs
         RoutePattern.of(cells[1]),
         Scope.valueOf(cells[2].toUpperCase(Locale.ROOT)),
         needs.verbs().stream().sorted().toList(),
-        needs.kinds().iterator().next());
+        needs.kinds().iterator().next(),
+        Recording.parse(cells[cells.length - 1]));
   }
 }
