@@ -11,31 +11,39 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * A public key in the text form of C2SP {@code signed-note}: {@code NAME+ID+KEY}.
  *
  * @param name whose key it is
  * @param type how the key signs
- * @param key the 32 bytes of an Ed25519 key
+ * @param key the bytes of the key, without its X.509 frame
  */
 public record VerifierKey(String name, Type type, byte[] key) {
-  private static final int KEY_BYTES = 32;
-
-  /** What precedes the key in its X.509 form. */
-  private static final byte[] X509 = HexFormat.of().parseHex("302a300506032b6570032100");
+  private static final String ED25519_FRAME = "302a300506032b6570032100";
 
   /** How a key signs a note. */
   public enum Type {
     /** It signs the text. */
-    ED25519(1),
+    ED25519(1, "Ed25519", 32, ED25519_FRAME),
     /** It signs the text and the time, as witnesses do: C2SP {@code tlog-cosignature}. */
-    COSIGNATURE(4);
+    COSIGNATURE(4, "Ed25519", 32, ED25519_FRAME),
+    /** It signs the tree, the time and its own name; also C2SP {@code tlog-cosignature}. */
+    ML_DSA_COSIGNATURE(6, "ML-DSA-44", 1312, "30820532300b06096086480165030403110382052100");
 
     private final byte number;
+    private final String algorithm;
+    private final int keyBytes;
 
-    Type(int number) {
+    /** What precedes the key in its X.509 form, in hexadecimal digits. */
+    private final String frame;
+
+    Type(int number, String algorithm, int keyBytes, String frame) {
       this.number = (byte) number;
+      this.algorithm = algorithm;
+      this.keyBytes = keyBytes;
+      this.frame = frame;
     }
   }
 
@@ -44,16 +52,24 @@ public record VerifierKey(String name, Type type, byte[] key) {
     if (name.isEmpty() || name.chars().anyMatch(each -> each == '+' || each <= ' ')) {
       throw new IllegalArgumentException("key name: '" + name + "' (expected: no space and no +)");
     }
-    if (key.length != KEY_BYTES) {
+    if (key.length != type.keyBytes) {
       throw new IllegalArgumentException(
-          "key: " + key.length + " bytes (expected: " + KEY_BYTES + ", Ed25519)");
+          "key: "
+              + key.length
+              + " bytes (expected: "
+              + type.keyBytes
+              + ", "
+              + type.algorithm
+              + ")");
     }
   }
 
   static VerifierKey of(String name, PublicKey key) {
     byte[] encoded = key.getEncoded();
     return new VerifierKey(
-        name, Type.ED25519, Arrays.copyOfRange(encoded, X509.length, encoded.length));
+        name,
+        Type.ED25519,
+        Arrays.copyOfRange(encoded, encoded.length - Type.ED25519.keyBytes, encoded.length));
   }
 
   /**
@@ -76,7 +92,9 @@ public record VerifierKey(String name, Type type, byte[] key) {
       }
     }
     throw new IllegalArgumentException(
-        "key: " + text + " (expected: NAME+ID+KEY of an Ed25519 key, as in C2SP signed-note)");
+        "key: "
+            + text
+            + " (expected: NAME+ID+KEY of an Ed25519 or ML-DSA-44 key, as in C2SP signed-note)");
   }
 
   /** Tells the keys of one name apart. */
@@ -90,25 +108,27 @@ public record VerifierKey(String name, Type type, byte[] key) {
   /** Whether this key has made the signature of a text. */
   boolean verifies(String text, byte[] signature) {
     ByteBuffer in = ByteBuffer.wrap(signature);
-    String signed = text;
-    if (type == Type.COSIGNATURE) {
-      if (in.remaining() < Long.BYTES) {
-        return false;
-      }
-      signed = "cosignature/v1\ntime " + in.getLong() + "\n" + text;
+    if (type != Type.ED25519 && in.remaining() < Long.BYTES) {
+      return false;
     }
-    byte[] rest = new byte[in.remaining()];
-    in.get(rest);
     try {
-      Signature verifier = Signature.getInstance("Ed25519");
+      byte[] signed =
+          switch (type) {
+            case ED25519 -> text.getBytes(StandardCharsets.UTF_8);
+            case COSIGNATURE -> Cosigned.text(in.getLong(), text);
+            case ML_DSA_COSIGNATURE ->
+                Cosigned.tree(name, in.getLong(), Checkpoint.of(new SignedNote(text, List.of())));
+          };
+      byte[] frame = HexFormat.of().parseHex(type.frame);
+      Signature verifier = Signature.getInstance(type.algorithm);
       verifier.initVerify(
-          KeyFactory.getInstance("Ed25519")
+          KeyFactory.getInstance(type.algorithm)
               .generatePublic(
                   new X509EncodedKeySpec(
-                      ByteBuffer.allocate(X509.length + KEY_BYTES).put(X509).put(key).array())));
-      verifier.update(signed.getBytes(StandardCharsets.UTF_8));
-      return verifier.verify(rest);
-    } catch (GeneralSecurityException malformed) {
+                      ByteBuffer.allocate(frame.length + key.length).put(frame).put(key).array())));
+      verifier.update(signed);
+      return verifier.verify(Arrays.copyOfRange(signature, in.position(), signature.length));
+    } catch (GeneralSecurityException | IllegalArgumentException malformed) {
       return false;
     }
   }
@@ -125,7 +145,7 @@ public record VerifierKey(String name, Type type, byte[] key) {
 
   @Override
   public String toString() {
-    byte[] typed = ByteBuffer.allocate(1 + KEY_BYTES).put(type.number).put(key).array();
+    byte[] typed = ByteBuffer.allocate(1 + key.length).put(type.number).put(key).array();
     return name
         + "+"
         + HexFormat.of().toHexDigits(id())
