@@ -3,21 +3,26 @@ package io.skep.model.spec.validation;
 import io.skep.model.Immutable;
 import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
+import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds labels of a service that are meant for Skep but do not do what their author expects. They
+ * Finds labels of a service that are meant for Skep but do not do what their author expects. Most
  * only cause warnings, since Docker accepts any label.
  */
 public final class OwnLabels {
@@ -25,6 +30,8 @@ public final class OwnLabels {
   private static final String MASQUERADE = "io.skep.mesh.masquerade";
   private static final String CPU = "io.skep.autoscale.cpu";
   private static final String MEMORY = "io.skep.autoscale.memory";
+
+  private static final List<String> OPTIONS = List.of(Autoscaling.PREFIX, Schedule.LABEL + ".");
 
   private static final List<String> ALSO_ON_CONTAINERS =
       List.of(DataPolicy.LABEL, SocketLabels.SOCKET, SocketLabels.ROLE);
@@ -68,6 +75,28 @@ public final class OwnLabels {
         .filter(key -> !ofService.containsKey(key))
         .forEach(key -> unknown(key).or(() -> misplaced(key)).ifPresent(warnings::add));
     return warnings;
+  }
+
+  /**
+   * Refuses an unknown option of autoscaling or of a schedule, which would run with the option's
+   * default. One that the service has already stays, as an earlier release may have accepted it.
+   */
+  static Optional<SpecFault> fault(@Nullable ServiceSpec before, ServiceSpec spec) {
+    return Immutable.sortedOrEmpty(spec.labels()).keySet().stream()
+        .filter(key -> !isKnown(key) && (before == null || before.label(key).isEmpty()))
+        .flatMap(
+            key ->
+                OPTIONS.stream().filter(key::startsWith).map(prefix -> unknownOption(key, prefix)))
+        .findFirst();
+  }
+
+  private static SpecFault unknownOption(String key, String prefix) {
+    List<String> options = KNOWN.stream().filter(each -> each.startsWith(prefix)).sorted().toList();
+    return SpecFault.unreadable(
+        "label %s is unknown (expected: %s)"
+            .formatted(
+                SpecFaults.quoted(key),
+                Spelling.meant(key, options).orElse(String.join(", ", options))));
   }
 
   private static boolean isKnown(String key) {

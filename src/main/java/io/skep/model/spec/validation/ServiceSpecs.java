@@ -59,7 +59,9 @@ public final class ServiceSpecs {
    */
   public static Optional<SpecFault> invalid(@Nullable ServiceSpec before, ServiceSpec spec) {
     boolean stays = before != null && Schedule.isSame(before, spec);
-    return ServiceChecks.check(spec).or(() -> stays ? Optional.empty() : Schedule.fault(spec));
+    return OwnLabels.fault(before, spec)
+        .or(() -> ServiceChecks.check(spec))
+        .or(() -> stays ? Optional.empty() : Schedule.fault(spec));
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.testdata.Specs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,23 @@ final class OwnLabelsTest {
         .singleElement()
         .asString()
         .contains(key, words);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "io.skep.autoscale.mni, (expected: io.skep.autoscale.min)",
+    "io.skep.autoscale.replicas, 'io.skep.autoscale.max, io.skep.autoscale.memory'",
+    "io.skep.cron.tz, (expected: io.skep.cron.timezone)"
+  })
+  void anUnknownOptionIsRefusedUnlessTheServiceHasItAlready(String key, String words) {
+    ServiceSpec right =
+        Specs.service("web", 1)
+            .withLabel("io.skep.autoscale.max", "4")
+            .withLabel("io.skep.autoscale.cpu", "50");
+    ServiceSpec wrong = right.withLabel(key, "2");
+    assertThat(ServiceSpecs.invalid(wrong).orElseThrow().message()).contains(key, words);
+    assertThat(ServiceSpecs.invalid(right, wrong)).isPresent();
+    assertThat(ServiceSpecs.invalid(wrong, wrong.withLabel("team", "a"))).isEmpty();
   }
 
   @Test
