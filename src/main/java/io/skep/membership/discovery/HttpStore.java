@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /** A key in a store with an HTTP API. */
-record HttpStore(URI server, String key) {
+record HttpStore(URI server, String key, StoreTls tls) {
   private static final Duration CONNECT = Duration.ofSeconds(3);
   private static final Duration PATIENCE = Duration.ofSeconds(6);
 
@@ -21,7 +21,10 @@ record HttpStore(URI server, String key) {
     if (uri.getHost() == null || uri.getUserInfo() != null || uri.getRawPath().length() < 2) {
       throw new IllegalArgumentException(kind + "/" + where + " (expected: HOST:PORT/KEY)");
     }
-    return new HttpStore(uri, uri.getRawPath().substring(1));
+    return new HttpStore(
+        uri,
+        uri.getRawPath().substring(1),
+        kind.startsWith("etcd") ? StoreTls.ETCD : StoreTls.CONSUL);
   }
 
   /**
@@ -34,7 +37,7 @@ record HttpStore(URI server, String key) {
     try {
       response =
           WebCalls.once(
-              WebCalls.builder()
+              tls.secured(WebCalls.builder(), System.getenv())
                   .connectTimeout(CONNECT)
                   .followRedirects(HttpClient.Redirect.NORMAL),
               request(method, path, authorization, body),
