@@ -1,11 +1,13 @@
 package io.skep.ca;
 
+import io.skep.protocol.web.HostTrust;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /** TLS contexts from PEM texts, for the servers and clients of the API. */
@@ -32,15 +34,23 @@ public final class PemContext {
       KeyManagerFactory keys =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       keys.init(own, new char[0]);
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(roots.isEmpty() ? null : trusting(roots));
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+      context.init(
+          keys.getKeyManagers(),
+          roots.isEmpty() ? new TrustManager[] {HostTrust.shared()} : managers(roots),
+          null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
       throw new PkiException("TLS: " + e.getMessage(), e);
     }
+  }
+
+  private static TrustManager[] managers(String roots)
+      throws GeneralSecurityException, IOException {
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(trusting(roots));
+    return trust.getTrustManagers();
   }
 
   private static KeyStore trusting(String roots) throws GeneralSecurityException, IOException {

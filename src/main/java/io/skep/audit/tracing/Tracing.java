@@ -17,6 +17,7 @@ import io.skep.model.Meta;
 import io.skep.model.Release;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
+import io.skep.protocol.web.HostTrust;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
@@ -59,7 +60,10 @@ public final class Tracing implements ViewListener, AutoCloseable {
                       .build())
               .addSpanProcessor(
                   BatchSpanProcessor.builder(
-                          OtlpHttpSpanExporter.builder().setEndpoint(endpoint).build())
+                          OtlpHttpSpanExporter.builder()
+                              .setEndpoint(endpoint)
+                              .setSslContext(HostTrust.shared().context(), HostTrust.shared())
+                              .build())
                       .setScheduleDelay(Duration.ofSeconds(1))
                       .build())
               .build();

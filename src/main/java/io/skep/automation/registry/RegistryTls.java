@@ -4,15 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.skep.ca.Pem;
 import io.skep.ca.PkiException;
+import io.skep.protocol.web.HostAuthorities;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,16 +30,6 @@ import javax.net.ssl.X509TrustManager;
  *     certificates in {@code NAME.cert} and {@code NAME.key}
  */
 record RegistryTls(Path directory) {
-  /** Where Debian, Red Hat, SUSE and Alpine keep the authorities of the system. */
-  private static final List<Path> BUNDLES =
-      Stream.of(
-              "/etc/ssl/certs/ca-certificates.crt",
-              "/etc/pki/tls/certs/ca-bundle.crt",
-              "/etc/ssl/ca-bundle.pem",
-              "/etc/ssl/cert.pem")
-          .map(Path::of)
-          .toList();
-
   /** Returns the context for a registry; an insecure one may show any certificate. */
   SSLContext context(URI registry, boolean insecure) throws IOException {
     Path own = directory.resolve(registry.getRawAuthority());
@@ -83,11 +72,9 @@ record RegistryTls(Path directory) {
   /** Those of the JDK serve if the system has none. */
   private static List<? extends Certificate> ofSystem()
       throws IOException, GeneralSecurityException {
-    Path bundle = BUNDLES.stream().filter(Files::isReadable).findFirst().orElse(null);
-    if (bundle != null) {
-      try (InputStream in = Files.newInputStream(bundle)) {
-        return List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
-      }
+    HostAuthorities host = HostAuthorities.find(System.getenv()).orElse(null);
+    if (host != null) {
+      return host.read();
     }
     TrustManagerFactory usual =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

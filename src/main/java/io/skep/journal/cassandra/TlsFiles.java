@@ -1,6 +1,7 @@
 package io.skep.journal.cassandra;
 
 import com.typesafe.config.Config;
+import io.skep.protocol.web.HostTrust;
 import io.skep.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,13 +22,14 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The PEM files for TLS connections to Cassandra.
  *
  * @param trust the CA certificates that Cassandra's certificate must be signed by; if empty, those
- *     of the JDK
+ *     of the host
  * @param client this manager's certificate and key, if Cassandra requires client authentication
  * @param checkHost whether the host name must match the certificate
  */
@@ -73,7 +75,9 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
       var context = SSLContext.getInstance("TLS");
       context.init(
           client.isPresent() ? keys(client.get()).getKeyManagers() : null,
-          trust.isPresent() ? trusted(trust.get()).getTrustManagers() : null,
+          trust.isPresent()
+              ? trusted(trust.get()).getTrustManagers()
+              : new TrustManager[] {HostTrust.shared()},
           null);
       return context;
     } catch (GeneralSecurityException e) {

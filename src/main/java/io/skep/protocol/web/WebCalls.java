@@ -27,9 +27,15 @@ public final class WebCalls {
 
   private WebCalls() {}
 
-  /** Returns the builder of a client that speaks HTTP/1.1 and follows no redirects. */
+  /**
+   * Returns the builder of a client that speaks HTTP/1.1, trusts the host's CAs and follows no
+   * redirects.
+   */
   public static HttpClient.Builder builder() {
-    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(CONNECT)
+        .sslContext(HostTrust.shared().context());
   }
 
   /**

@@ -1,0 +1,76 @@
+package io.skep.protocol.web;
+
+import io.skep.text.TextFile;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The file in which the host keeps the certificates of the CAs that it trusts.
+ *
+ * @param file in PEM format
+ */
+public record HostAuthorities(Path file) {
+  /** Where Debian, Red Hat, SUSE and Alpine keep the file. */
+  private static final List<String> USUAL =
+      List.of(
+          "/etc/ssl/certs/ca-certificates.crt",
+          "/etc/pki/tls/certs/ca-bundle.crt",
+          "/etc/ssl/ca-bundle.pem",
+          "/etc/ssl/cert.pem");
+
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("-----BEGIN CERTIFICATE-----[\\w\\s+/=]+-----END CERTIFICATE-----");
+
+  /** Returns the file that {@code SSL_CERT_FILE} names, as for OpenSSL and Go, or the usual one. */
+  public static Optional<HostAuthorities> find(Map<String, String> environment) {
+    String named = environment.getOrDefault("SSL_CERT_FILE", "");
+    return (named.isBlank()
+            ? USUAL.stream().map(Path::of).filter(Files::isReadable)
+            : Stream.of(Path.of(named)))
+        .findFirst()
+        .map(HostAuthorities::new);
+  }
+
+  /**
+   * Reads the certificates. One that Java cannot read is left out, so that it does not take all
+   * others with it.
+   *
+   * @throws IOException if the file cannot be read, or has none
+   */
+  public List<X509Certificate> read() throws IOException {
+    List<X509Certificate> all = new ArrayList<>();
+    Matcher found = CERTIFICATE.matcher(TextFile.readAscii(file));
+    while (found.find()) {
+      parse(found.group()).ifPresent(all::add);
+    }
+    if (all.isEmpty()) {
+      throw new IOException(file + " has no certificate (expected: those of CAs, in PEM format)");
+    }
+    return all;
+  }
+
+  private static Optional<X509Certificate> parse(String pem) {
+    try {
+      return Optional.of(
+          (X509Certificate)
+              CertificateFactory.getInstance("X.509")
+                  .generateCertificate(
+                      new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII))));
+    } catch (CertificateException unreadable) {
+      return Optional.empty();
+    }
+  }
+}

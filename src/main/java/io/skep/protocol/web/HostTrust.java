@@ -1,0 +1,169 @@
+package io.skep.protocol.web;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.PKIXReason;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Trusts the servers that the host's CAs or those of the Java runtime vouch for. The host's file is
+ * read at the first handshake and again whenever it has changed, so {@code update-ca-certificates}
+ * needs no restart. Thread-safe.
+ */
+public final class HostTrust extends X509ExtendedTrustManager {
+  private static final class Shared {
+    /** Whoever names a trust store for Java wants that one alone. */
+    static final HostTrust TRUST =
+        new HostTrust(System.getenv(), System.getProperty("javax.net.ssl.trustStore") != null);
+  }
+
+  private interface Check {
+    void with(X509ExtendedTrustManager trust) throws CertificateException;
+  }
+
+  private record Loaded(String version, X509ExtendedTrustManager trust) {}
+
+  private final Map<String, String> environment;
+  private final boolean runtimeAlone;
+  private volatile @Nullable Loaded loaded;
+
+  HostTrust(Map<String, String> environment, boolean runtimeAlone) {
+    this.environment = environment;
+    this.runtimeAlone = runtimeAlone;
+  }
+
+  /** Returns the one of this process. */
+  public static HostTrust shared() {
+    return Shared.TRUST;
+  }
+
+  /** Returns a context for clients without a certificate of their own. */
+  public SSLContext context() {
+    try {
+      // Java's own context has the client certificate of javax.net.ssl.keyStore.
+      if (runtimeAlone || System.getProperty("javax.net.ssl.keyStore") != null) {
+        return SSLContext.getDefault();
+      }
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[] {this}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java runtime cannot set up TLS: " + e.getMessage(), e);
+    }
+  }
+
+  private Optional<HostAuthorities> host() {
+    return runtimeAlone ? Optional.empty() : HostAuthorities.find(environment);
+  }
+
+  private X509ExtendedTrustManager current() throws CertificateException {
+    HostAuthorities host = host().orElse(null);
+    try {
+      String version =
+          host == null
+              ? ""
+              : host + " " + Files.getLastModifiedTime(host.file()) + " " + Files.size(host.file());
+      Loaded known = loaded;
+      if (known == null || !known.version().equals(version)) {
+        List<X509Certificate> roots = new ArrayList<>(List.of(trusting(null).getAcceptedIssuers()));
+        roots.addAll(host == null ? List.of() : host.read());
+        known = new Loaded(version, trusting(store(roots)));
+        loaded = known;
+      }
+      return known.trust();
+    } catch (IOException | GeneralSecurityException e) {
+      throw new CertificateException("the host's CAs cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  private static KeyStore store(List<X509Certificate> roots)
+      throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    for (X509Certificate root : roots) {
+      store.setCertificateEntry("root" + store.size(), root);
+    }
+    return store;
+  }
+
+  private static X509ExtendedTrustManager trusting(@Nullable KeyStore store)
+      throws GeneralSecurityException {
+    TrustManagerFactory factory =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(store);
+    return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+  }
+
+  private void check(X509Certificate[] chain, Check check) throws CertificateException {
+    try {
+      check.with(current());
+    } catch (CertificateException e) {
+      if (e.getCause() instanceof CertPathBuilderException
+          || (e.getCause() instanceof CertPathValidatorException path
+              && path.getReason() == PKIXReason.NO_TRUST_ANCHOR)) {
+        throw new CertificateException(
+            "the server's certificate is signed by %s, which is not trusted (expected: that CA in %s)"
+                .formatted(
+                    chain[chain.length - 1].getIssuerX500Principal(),
+                    host().map(host -> host.file().toString()).orElse("Java's trust store")),
+            e);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
+      throws CertificateException {
+    check(chain, trust -> trust.checkServerTrusted(chain, kind, engine));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket)
+      throws CertificateException {
+    check(chain, trust -> trust.checkServerTrusted(chain, kind, socket));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
+    check(chain, trust -> trust.checkServerTrusted(chain, kind));
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
+      throws CertificateException {
+    checkClientTrusted(chain, kind);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String kind, Socket socket)
+      throws CertificateException {
+    checkClientTrusted(chain, kind);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {
+    throw new CertificateException("the host's CAs vouch only for servers");
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return new X509Certificate[0];
+  }
+}
