@@ -7,12 +7,16 @@ import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
+import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.GeneralException;
 import com.nimbusds.oauth2.sdk.ResponseType;
 import com.nimbusds.oauth2.sdk.Scope;
 import com.nimbusds.oauth2.sdk.TokenRequest;
 import com.nimbusds.oauth2.sdk.TokenResponse;
+import com.nimbusds.oauth2.sdk.auth.ClientAuthentication;
+import com.nimbusds.oauth2.sdk.auth.ClientAuthenticationMethod;
 import com.nimbusds.oauth2.sdk.auth.ClientSecretBasic;
+import com.nimbusds.oauth2.sdk.auth.ClientSecretPost;
 import com.nimbusds.oauth2.sdk.auth.Secret;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.id.ClientID;
@@ -37,7 +41,6 @@ import io.skep.api.access.Sessions;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
-import io.skep.model.Principal;
 import io.skep.text.TextFile;
 import java.io.IOException;
 import java.net.URI;
@@ -47,12 +50,15 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Signs a browser in by the authorization code flow with PKCE. The verifier is in a cookie, and its
  * digest is state and nonce, so the daemon remembers nothing of those who never return. Blocks.
  */
 final class OpenIdConnect {
+  private static final Logger LOG = LoggerFactory.getLogger(OpenIdConnect.class);
   private static final String COOKIE = "skep-sign-in=";
   private static final Pattern VERIFIER = Pattern.compile(COOKIE + "([\\w-]{43})");
   private static final ProviderCalls CALLS = new ProviderCalls();
@@ -94,8 +100,7 @@ final class OpenIdConnect {
   ApiResponse login() {
     CodeVerifier verifier = new CodeVerifier();
     URI to =
-        new AuthenticationRequest.Builder(
-                ResponseType.CODE, Scope.parse(settings.getString("scopes")), client, callback)
+        new AuthenticationRequest.Builder(ResponseType.CODE, scopes(), client, callback)
             .endpointURI(provider.getAuthorizationEndpointURI())
             .state(new State(digest(verifier)))
             .nonce(new Nonce(digest(verifier)))
@@ -103,6 +108,15 @@ final class OpenIdConnect {
             .build()
             .toURI();
     return UiRoutes.redirect(to.toString()).with("Set-Cookie", cookie(verifier.getValue(), 600));
+  }
+
+  /** Entra sends its tenant and the user's principal name only for the scope {@code profile}. */
+  private Scope scopes() {
+    Scope scopes = Scope.parse(settings.getString("scopes"));
+    if (provider.getCustomParameter("cloud_instance_name") != null) {
+      scopes.add("profile");
+    }
+    return scopes;
   }
 
   ApiResponse callback(ApiRequest request, Sessions sessions) {
@@ -120,19 +134,17 @@ final class OpenIdConnect {
             .query()
             .value("code")
             .filter(text -> !text.isBlank())
-            .orElseThrow(() -> refused(request.query().text("error")));
+            .orElseThrow(
+                () ->
+                    refused(
+                        words(
+                            request.query().text("error"),
+                            request.query().text("error_description"))));
     try {
       OIDCTokens tokens = redeem(code, verifier);
       IDTokenClaimsSet identity = validate(tokens.getIDToken(), verifier);
-      ClaimsSet claims =
-          identity.getClaim(settings.getString("name-claim")) == null
-                  && provider.getUserInfoEndpointURI() != null
-              ? userInfo(tokens, identity)
-              : identity;
-      List<String> groups =
-          Objects.requireNonNullElse(
-              claims.getStringListClaim(settings.getString("groups-claim")), List.of());
-      return UiRoutes.redirect("/ui/#link=" + sessions.link(user(claims), groups))
+      ProviderUser user = describe(tokens, identity);
+      return UiRoutes.redirect("/ui/#link=" + sessions.link(user.principal(), groups(user)))
           .with("Set-Cookie", cookie("", 0));
     } catch (IOException | GeneralException | BadJOSEException | JOSEException e) {
       throw refused(e.getMessage());
@@ -149,16 +161,28 @@ final class OpenIdConnect {
                 ? new TokenRequest.Builder(provider.getTokenEndpointURI(), client, grant)
                 : new TokenRequest.Builder(
                     provider.getTokenEndpointURI(),
-                    new ClientSecretBasic(
-                        client, new Secret(TextFile.read(Path.of(secret)).strip())),
+                    authentication(new Secret(TextFile.read(Path.of(secret)).strip())),
                     grant))
             .build()
             .toHTTPRequest();
     TokenResponse response = OIDCTokenResponseParser.parse(CALLS.send(request));
     if (!response.indicatesSuccess()) {
-      throw refused(response.toErrorResponse().getErrorObject().getCode());
+      ErrorObject error = response.toErrorResponse().getErrorObject();
+      throw refused(
+          words(
+              Objects.requireNonNullElse(error.getCode(), "status " + error.getHTTPStatusCode()),
+              error.getDescription()));
     }
     return response.toSuccessResponse().getTokens().toOIDCTokens();
+  }
+
+  private ClientAuthentication authentication(Secret secret) {
+    List<ClientAuthenticationMethod> offered =
+        Objects.requireNonNullElse(provider.getTokenEndpointAuthMethods(), List.of());
+    return offered.contains(ClientAuthenticationMethod.CLIENT_SECRET_POST)
+            && !offered.contains(ClientAuthenticationMethod.CLIENT_SECRET_BASIC)
+        ? new ClientSecretPost(client, secret)
+        : new ClientSecretBasic(client, secret);
   }
 
   private IDTokenClaimsSet validate(JWT token, CodeVerifier verifier)
@@ -176,7 +200,35 @@ final class OpenIdConnect {
         .validate(token, new Nonce(digest(verifier)));
   }
 
-  /** Providers may leave the claims out of the ID token (OpenID Connect Core, section 5.4). */
+  /** Providers may leave claims out of the ID token (OpenID Connect Core, section 5.4). */
+  private ProviderUser describe(OIDCTokens tokens, IDTokenClaimsSet identity)
+      throws IOException, GeneralException {
+    ProviderUser user = new ProviderUser(settings, List.of(identity.toJSONObject()));
+    if (user.isComplete() || provider.getUserInfoEndpointURI() == null) {
+      return user;
+    }
+    try {
+      return new ProviderUser(
+          settings, List.of(identity.toJSONObject(), userInfo(tokens, identity).toJSONObject()));
+    } catch (IOException | GeneralException e) {
+      if (!user.isNamed()) {
+        throw e;
+      }
+      LOG.warn("a user signs in with the ID token alone, as UserInfo failed: {}", e.getMessage());
+      return user;
+    }
+  }
+
+  private static List<String> groups(ProviderUser user) {
+    if (user.hasTooManyGroups()) {
+      LOG.warn(
+          "{} signs in without groups, as they are too many for the provider's token"
+              + " (expected: only the groups that are assigned to the application)",
+          user.principal());
+    }
+    return user.groups();
+  }
+
   private ClaimsSet userInfo(OIDCTokens tokens, IDTokenClaimsSet identity)
       throws IOException, GeneralException {
     UserInfo info =
@@ -186,23 +238,13 @@ final class OpenIdConnect {
                         .toHTTPRequest()))
             .getUserInfo();
     if (info == null || !info.getSubject().equals(identity.getSubject())) {
-      throw refused("the provider does not describe the user of the ID token");
+      throw new GeneralException("the provider does not describe the user of the ID token");
     }
     return info;
   }
 
-  private Principal user(ClaimsSet claims) {
-    String claim = settings.getString("name-claim");
-    Principal user =
-        new Principal("oidc", Objects.requireNonNullElse(claims.getStringClaim(claim), ""));
-    // A name must not look like that of another user behind a manager.
-    if (!user.name().matches("\\p{Graph}{1,255}") || !user.subject().equals(user.toString())) {
-      throw refused("the provider gives no usable " + claim + "; see skep.oidc.name-claim");
-    }
-    if (claim.equals("email") && !Objects.equals(claims.getBooleanClaim("email_verified"), true)) {
-      throw refused("the provider has not verified " + user.name());
-    }
-    return user;
+  private static String words(String code, @Nullable String description) {
+    return description == null || description.isBlank() ? code : code + ": " + description;
   }
 
   private static String digest(CodeVerifier verifier) {
@@ -213,7 +255,7 @@ final class OpenIdConnect {
     return COOKIE + value + "; Path=/ui/oidc; Secure; HttpOnly; SameSite=Lax; Max-Age=" + seconds;
   }
 
-  private static ApiException refused(@Nullable String why) {
+  static ApiException refused(@Nullable String why) {
     return new ApiException(401, "the sign-in failed: " + why);
   }
 }

@@ -41,7 +41,7 @@ final class OpenIdConnectTest {
     provider.answer(
         "/.well-known/openid-configuration",
         ("{'issuer':'@','authorization_endpoint':'@/auth','token_endpoint':'@/token',"
-                + "'jwks_uri':'@/keys','subject_types_supported':['public']}")
+                + "'userinfo_endpoint':'@/me','jwks_uri':'@/keys','subject_types_supported':['public']}")
             .replace("@", provider.url()));
     try (http;
         JsonServer _ = provider;
@@ -69,21 +69,30 @@ final class OpenIdConnectTest {
               Map.of("email_verified", false))) {
         assertThat(signIn(key, wrong).statusCode()).as(wrong.toString()).isEqualTo(401);
       }
-      String link = header(signIn(key, Map.of()), "Location").split("=")[1];
-      String bearer =
-          "Bearer "
-              + LocalDaemon.json(
-                      send(to("/ui/session")
-                              .POST(
-                                  HttpRequest.BodyPublishers.ofString(
-                                      "{\"link\":\"" + link + "\"}")))
-                          .body())
-                  .path("token")
-                  .asText();
+      String bearer = bearer(signIn(key, Map.of()));
       assertThat(send(to("/nodes").header("Authorization", bearer)).statusCode()).isEqualTo(200);
       assertThat(send(to("/nodes/x").DELETE().header("Authorization", bearer)).body())
           .contains("oidc:carol@example.org lacks delete:node");
+
+      // GitLab has the groups only in UserInfo. Those of another user do not count.
+      for (String subject : List.of("1", "2")) {
+        provider.answer("/me", "{'sub':'" + subject + "','groups':['ops']}");
+        String token = bearer(signIn(key, Map.of("groups", List.of())));
+        assertThat(send(to("/nodes").header("Authorization", token)).statusCode())
+            .isEqualTo(subject.equals("1") ? 200 : 403);
+      }
     }
+  }
+
+  private String bearer(HttpResponse<String> signedIn) {
+    String link = header(signedIn, "Location").split("=")[1];
+    return "Bearer "
+        + LocalDaemon.json(
+                send(to("/ui/session")
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"link\":\"" + link + "\"}")))
+                    .body())
+            .path("token")
+            .asText();
   }
 
   private HttpResponse<String> signIn(ECKey key, Map<String, ?> changed) throws JOSEException {
@@ -113,7 +122,7 @@ final class OpenIdConnectTest {
         "/token",
         "{'token_type':'Bearer','access_token':'a','id_token':'" + token.serialize() + "'}");
     return send(
-        to("/ui/oidc/callback?code=c&state=" + asked.text("state"))
+        to("/ui/oidc/callback?session_state=1&iss=x&code=c&state=" + asked.text("state"))
             .header("Cookie", header(login, "Set-Cookie").split(";")[0]));
   }
 
