@@ -1,0 +1,180 @@
+package io.skep.model.display;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds credentials in a text by their form. Every pattern starts at the beginning of a word and
+ * repeats only single characters, so that a long text takes neither quadratic time nor the stack.
+ */
+final class CredentialForms {
+  /** A value in quotes, or up to the end of the word. */
+  private static final String WORD = "(?:\"([^\"]*+)\"?|'([^']*+)'?|([^\\s\"']++))";
+
+  private static final String NAME = "(?<![\\w.-])([\\w.-]{1,200}+)";
+
+  /** Each group of these that takes part in a match is a credential. */
+  private static final List<Pattern> FORMS =
+      List.of(
+          Pattern.compile(
+              "(?s)-----BEGIN [A-Z0-9 ]{0,30}PRIVATE KEY[A-Z ]{0,10}-----(.*?)(?:-----END|\\z)"),
+          Pattern.compile(
+              "(?i)\\b(?:authorization[\"']?\\s{0,3}[:=]\\s{0,3}[\"']?(?:basic|bearer|token|digest)"
+                  + "|bearer(?= [^\\s\"']{8})(?! token\\b)) ++([^\\s\"',]++)"),
+          // htpasswd, crypt and Argon2; Compose files double the dollar signs
+          Pattern.compile(
+              "(?<!\\$)(\\$\\$?(?:apr1|2[abxy]?|[156y])\\$[\\w$./=]{6,}+"
+                  + "|\\$\\$?argon2\\w{0,2}\\$[\\w$+/=,]++|\\{S?SHA}[\\w+/=]++)"),
+          Pattern.compile(
+              "(?<![\\w-])((?:gh[pousr]_|github_pat_|glpat-|dckr_pat_|xox[abprs]-|[sr]k_live_"
+                  + "|whsec_|hvs\\.|SWMTKN-|SWMKEY-|AGE-SECRET-KEY-)[\\w+/=-]{12,}+"
+                  + "|(?:sk-|skep_(?![a-z_]++\\b))[\\w-]{32,}+|eyJ[\\w-]{8,}+\\.[\\w-]++\\.[\\w-]*+)"),
+          Pattern.compile(
+              "(?:hooks\\.slack\\.com/\\w++|discord(?:app)?\\.com/api/webhooks"
+                  + "|webhook\\.office\\.com|hc-ping\\.com)/([^\\s\"']++)"
+                  + "|api\\.telegram\\.org/bot([^\\s\"'/]++)"),
+          // the DSNs of Go's MySQL driver and of Oracle
+          Pattern.compile(
+              "(?<![^\\s\"'=])[\\w.-]++:(\\S{1,200}?)@(?:tcp|unix)\\("
+                  + "|jdbc:oracle:\\w++:\\w++/([^\\s@]++)@"),
+          Pattern.compile(
+              "(?i)\\b(?:identified by|password)\\s++'([^']++)'|<password>([^<]++)"
+                  + "|(?<![^\\s\"'])(?:requirepass|masterauth) ++([^\\s\"']++)"),
+          Pattern.compile(
+              "\\bcurl (?:[^;|&\\n]{0,300}? )??(?:-[a-zA-Z]{0,8}u|--user|--proxy-user)"
+                  + "[ =]?[^\\s:]{1,200}+:([^\\s\"']++)"),
+          option("mysql\\w*+|mariadb[\\w-]*+", "-p"),
+          option("(?:redis|valkey|keydb)-cli", "-a ++"),
+          option("sshpass|mongo\\w*+|login|cqlsh", "-p ++"),
+          option("sqlcmd|mosquitto_[ps]ub", "-P ++"),
+          option("ldap(?:search|add|modify|whoami)", "-w ++"));
+
+  /** The first group of these is a name, and the others are what may be its value. */
+  private static final Pattern ASSIGNMENT = Pattern.compile(NAME + " ?=(?!=)");
+
+  private static final Pattern OPTION =
+      Pattern.compile("(?<![^\\s\"'])(--?[\\w.-]{2,200}+) ++(?!-)" + WORD);
+  private static final Pattern FIELD =
+      Pattern.compile(NAME + "\\\\?[\"']\\s{0,3}:\\s{0,3}\\\\?[\"']([^\"']*+)");
+
+  /** A header or a line of YAML; not {@code invalid token: expired}, which is a sentence. */
+  private static final Pattern HEADER =
+      Pattern.compile("(?m)(?:^ {0,40}+|[\"'{]|^--header=)([\\w.-]{1,200}+): ?+([^\\r\\n\"']++)");
+
+  private static final Pattern VALUE = Pattern.compile(" ?" + WORD);
+  private static final Pattern PARAMETER = Pattern.compile("([^\\s\"'&]*+)");
+  private static final Pattern SETTING = Pattern.compile("(?:\\{([^}]*+)|([^;\"'\\r\\n]++))");
+  private static final Pattern AUTHORITY = Pattern.compile("://((?:(?!://)[^\\s\"<>]){1,1000}+)");
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("(?:\\[[^]]*+]|[^:/?#@]*+)(?::\\d++)?[/?#,]");
+
+  /** What stands for a credential without being one, and values of switches. */
+  private static final Pattern REFERENCE =
+      Pattern.compile(
+          "(?s)(?i:true|false|yes|no|on|off|none|null)?|/run/secrets/[\\w./-]++"
+              + "|\\$\\$?(?:\\{\\w++}|\\(.*|[A-Z_][A-Z0-9_]*+)");
+
+  private static final int LONGEST_USER = 19;
+
+  private final String text;
+  private final BitSet found = new BitSet();
+
+  private CredentialForms(String text) {
+    this.text = text;
+  }
+
+  private static Pattern option(String programs, String option) {
+    return Pattern.compile("\\b(?:" + programs + ") (?:[^;|&\\n]{0,300}? )??" + option + WORD);
+  }
+
+  /** Returns the positions of the characters that belong to a credential. */
+  static BitSet in(String text) {
+    CredentialForms forms = new CredentialForms(text);
+    for (Pattern form : FORMS) {
+      for (Matcher match = form.matcher(text); match.find(); ) {
+        forms.mark(match, 1);
+      }
+    }
+    for (Pattern form : List.of(OPTION, FIELD, HEADER)) {
+      for (Matcher match = form.matcher(text); match.find(); ) {
+        if (forms.isNamed(match) && !text.startsWith("//", match.end(1) + 1)) {
+          forms.mark(match, 2);
+        }
+      }
+    }
+    forms.assignments();
+    forms.users();
+    return forms.found;
+  }
+
+  /** Whether a value tells nothing, although its name is that of a credential. */
+  static boolean isReference(String value) {
+    return REFERENCE.matcher(value).matches();
+  }
+
+  /** A mere {@code key} is a credential only in a query or as an option. */
+  private boolean isNamed(Matcher match) {
+    String name = match.group(1);
+    return CredentialNames.isCredential(name)
+        && (!name.toLowerCase(Locale.ROOT).equals("key") || follows(match, "?&"));
+  }
+
+  private boolean follows(Matcher match, String characters) {
+    return match.start() > 0 && characters.indexOf(text.charAt(match.start() - 1)) >= 0;
+  }
+
+  /** Where a value ends depends on what it is part of: a query, a connection string, a command. */
+  private void assignments() {
+    Matcher name = ASSIGNMENT.matcher(text);
+    for (int from = 0; name.find(from); ) {
+      from = name.end();
+      if (isNamed(name)) {
+        boolean isQuoted = text.startsWith("\"", from) || text.startsWith("'", from);
+        Pattern form =
+            isQuoted
+                ? VALUE
+                : follows(name, "?&") ? PARAMETER : follows(name, ";") ? SETTING : VALUE;
+        Matcher value = form.matcher(text).region(from, text.length());
+        if (value.lookingAt()) {
+          mark(value, 1);
+          from = value.end();
+        }
+      }
+    }
+  }
+
+  /** People do not encode the passwords in URLs, so one ends at the last {@code @}. */
+  private void users() {
+    for (Matcher url = AUTHORITY.matcher(text); url.find(); ) {
+      String rest = url.group(1);
+      int query = rest.indexOf('?', Math.max(0, rest.indexOf('@')));
+      int at = rest.lastIndexOf('@', query < 0 ? rest.length() : query);
+      int colon = rest.indexOf(':');
+      if (at < 0 || HOST_AND_PORT.matcher(rest).lookingAt()) {
+        continue;
+      }
+      if (colon >= 0 && colon < at) {
+        mark(url.start(1) + colon + 1, url.start(1) + at);
+      } else if (at > LONGEST_USER) {
+        mark(url.start(1), url.start(1) + at); // A token in place of the user.
+      }
+    }
+  }
+
+  private void mark(Matcher match, int firstGroup) {
+    for (int group = firstGroup; group <= match.groupCount(); group++) {
+      if (match.start(group) >= 0) {
+        mark(match.start(group), match.end(group));
+      }
+    }
+  }
+
+  private void mark(int start, int end) {
+    if (!isReference(text.substring(start, end))) {
+      found.set(start, end);
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.skep.model.display;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Tells by the name of a variable, label or option whether its value is a credential. */
+final class CredentialNames {
+  private static final Pattern BETWEEN_WORDS = Pattern.compile("[^A-Za-z]+|(?<=[a-z])(?=[A-Z])");
+
+  /** Words that name a credential wherever they stand. */
+  private static final Pattern ANYWHERE =
+      Pattern.compile(
+          ".*(passw(or)?d|passwort|passphrase|passcode|credential|secret(?!ar)|token(?!i[sz])).*"
+              + "|.*(pass|pwd|key)|(api|access|app|private)?keys|pw|dsn|psk|salt|pepper|creds?");
+
+  /** Words that do so only at the end: {@code REDIS_AUTH}, but not {@code AUTH_BACKEND}. */
+  private static final Set<String> AT_THE_END =
+      words(
+          "auth basicauth authorization bearer cookie jwt pat pin sig signature hmac rootpw bindpw");
+
+  private static final Set<String> LOOK_ALIKES =
+      words(
+          "bypass compass surpass encompass overpass multipass monkey donkey turkey hockey jockey"
+              + " whiskey hotkey valkey pubkey publickey sitekey oldpwd passhostheader");
+
+  /** After a word that names a credential, these name something about it. */
+  private static final Set<String> ABOUT =
+      words(
+          "file files path dir directory location name names id ids arn ref url uri endpoint host"
+              + " port domain issuer audience user username type algorithm alg format encoding"
+              + " header prefix suffix field length len size bits count limit min max ttl timeout"
+              + " lifetime lifespan expiry expiration expires age interval rotation days hours"
+              + " minutes seconds ms enabled disabled required policy mode method provider backend"
+              + " driver engine version rounds cost");
+
+  /** Before a word, these give it another sense: {@code SORT_KEY}, {@code PROXY_PASS}. */
+  private static final Set<String> OTHER_KEYS =
+      words(
+          "public pub publishable site sort partition foreign cache routing shard lookup row"
+              + " idempotency object");
+
+  private static final Set<String> OTHER_PASSES = words("fastcgi uwsgi first second single multi");
+
+  private CredentialNames() {}
+
+  private static Set<String> words(String text) {
+    return Set.of(text.split(" "));
+  }
+
+  static boolean isCredential(String name) {
+    // In Traefik's labels, the middle parts are names that users give to routers and services.
+    String own = name.startsWith("traefik.") ? name.substring(name.lastIndexOf('.') + 1) : name;
+    List<String> words =
+        BETWEEN_WORDS
+            .splitAsStream(own)
+            .filter(word -> !word.isEmpty())
+            .map(word -> word.toLowerCase(Locale.ROOT))
+            .toList();
+    if (words.isEmpty()) {
+      return false;
+    }
+    if (String.join(" ", words).endsWith("secret id")) {
+      return true; // Vault's name for a password.
+    }
+    String last = words.getLast();
+    if (ABOUT.contains(last) || last.endsWith("file") || last.endsWith("path")) {
+      return false;
+    }
+    for (int i = 0; i < words.size(); i++) {
+      if (namesCredential(i == 0 ? "" : words.get(i - 1), words.get(i))) {
+        return true;
+      }
+    }
+    return AT_THE_END.contains(last);
+  }
+
+  private static boolean namesCredential(String before, String word) {
+    return switch (word) {
+      case "key", "keys" -> !OTHER_KEYS.contains(before);
+      case "pass" -> !OTHER_PASSES.contains(before);
+      case "tokens" -> !Set.of("max", "min", "num", "input", "output", "new").contains(before);
+      default -> !LOOK_ALIKES.contains(word) && ANYWHERE.matcher(word).matches();
+    };
+  }
+
+  /** Whether the path of a URL under this name is what authorizes a request. */
+  static boolean isWebhook(String name) {
+    return name.toLowerCase(Locale.ROOT).contains("webhook");
+  }
+}
