@@ -5,6 +5,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.Terminal;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
@@ -48,11 +49,15 @@ final class ApiCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    PrintWriter out = spec.commandLine().getOut();
     try (ApiClient apiClient =
             ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv());
         Response response = apiClient.send(method(), path, data);
         Reader body = new InputStreamReader(response.getBody(), StandardCharsets.UTF_8)) {
+      // In JSON an escape means the same. Anything else, such as logs, is left as it is for a pipe.
+      boolean isJson =
+          String.valueOf(response.getHeader("Content-Type")).matches(".*(json|event-stream).*");
+      PrintWriter out = spec.commandLine().getOut();
+      out = isJson || Terminal.isAttached() ? out : Terminal.raw(out);
       char[] part = new char[8192];
       for (int read = body.read(part); read >= 0; read = body.read(part)) {
         out.write(part, 0, read);

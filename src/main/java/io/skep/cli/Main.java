@@ -19,6 +19,7 @@ import io.skep.cli.doctor.DoctorCommand;
 import io.skep.cli.doctor.HealthCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
 import io.skep.cli.network.NetCommand;
+import io.skep.cli.output.Terminal;
 import io.skep.cli.service.ExplainCommand;
 import io.skep.cli.service.MoveCommand;
 import io.skep.cli.service.PlanCommand;
@@ -30,6 +31,7 @@ import io.skep.cli.subscription.SubscriptionCommand;
 import io.skep.cli.swarm.TokenCommand;
 import io.skep.cli.swarm.UpgradeCommand;
 import io.skep.cli.whatif.WhatIfCommand;
+import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
@@ -133,7 +135,7 @@ public final class Main {
       parsed.commandSpec().commandLine().usage(System.out);
       return 0;
     }
-    return new CommandLine.RunLast().execute(parsed);
+    return Terminal.run(parsed);
   }
 
   private static int failed(Exception e, CommandLine command, CommandLine.ParseResult parsed)
@@ -163,7 +165,7 @@ public final class Main {
 
   private static int say(CommandLine command, String words) {
     PrintWriter err = command.getErr();
-    err.println("skep: " + words);
+    err.println("skep: " + PlainText.line(words));
     err.flush();
     return FAILED;
   }

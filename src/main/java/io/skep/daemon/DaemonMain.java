@@ -1,5 +1,6 @@
 package io.skep.daemon;
 
+import io.skep.cli.output.Terminal;
 import io.skep.node.StartupException;
 import picocli.CommandLine;
 
@@ -27,12 +28,12 @@ public final class DaemonMain {
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
           if (failure instanceof StartupException refused) {
-            command.getErr().println("skep: " + refused.getMessage());
+            ("skep: " + refused.getMessage()).lines().forEach(command.getErr()::println);
             return 1;
           }
           throw failure;
         });
-    return line;
+    return line.setExecutionStrategy(Terminal::run);
   }
 
   @CommandLine.Command(

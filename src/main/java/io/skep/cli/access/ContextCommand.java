@@ -57,11 +57,9 @@ public final class ContextCommand implements Callable<Integer> {
         spec,
         ApiClient.JSON.createObjectNode().put("context", NAME).put("host", host.toString()),
         out ->
-            out.println(
-                joined
-                    + "docker now uses "
-                    + host
-                    + ", unless DOCKER_HOST or DOCKER_CONTEXT is set"));
+            out.append(joined)
+                .println(
+                    "docker now uses " + host + ", unless DOCKER_HOST or DOCKER_CONTEXT is set"));
     return 0;
   }
 

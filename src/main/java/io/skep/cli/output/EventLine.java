@@ -10,11 +10,11 @@ public final class EventLine {
   public static String of(JsonNode event) {
     JsonNode told = event.path("told");
     return String.format(
-            "%7s  %s  %-16s  %-28s  %s",
+            "%7s  %s  %s  %s  %s",
             event.path("index").asText(),
             Moment.whole(event.path("time").asText()),
-            told.path("by").asText(),
-            told.path("subject").asText(),
+            Columns.padded(told.path("by").asText(), 16),
+            Columns.padded(told.path("subject").asText(), 28),
             told.path("what").asText())
         .stripTrailing();
   }

@@ -1,6 +1,5 @@
 package io.skep.cli.output;
 
-import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Locale;
 
@@ -14,11 +13,9 @@ public final class ProgressLine implements AutoCloseable {
   private long last = System.nanoTime();
 
   /** Creates a line that is shown only if the process runs on a terminal. */
-  @SuppressWarnings("SystemConsoleNull") // JDK 25 has no console again if output is redirected.
   public ProgressLine(PrintWriter err) {
-    Console console = System.console();
-    this.err = err;
-    this.isShown = console != null && console.isTerminal();
+    this.err = Terminal.raw(err);
+    this.isShown = Terminal.isAttached();
   }
 
   /**

@@ -5,6 +5,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Paths;
+import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -44,6 +45,7 @@ public final class SubscriptionCommand {
   @Command(name = "ls", description = "List subscriptions.")
   static final class Ls implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+    @Mixin private final RevealOption reveal = new RevealOption();
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Override
@@ -61,7 +63,7 @@ public final class SubscriptionCommand {
                 each.path("name").asText(),
                 each.path("cursor").asText(),
                 Integer.toString(each.path("undelivered").size()),
-                each.path("webhook").path("url").asText("-"),
+                reveal.masking().webhook(each.path("webhook").path("url").asText("-")),
                 each.has("stopped") ? "stopped: " + each.path("stopped").asText() : "active");
           }
           table.print(out);
@@ -88,7 +90,7 @@ public final class SubscriptionCommand {
     public Integer call() {
       try (ApiClient apiClient =
           ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-        print(spec, apiClient.get(path(name)).toPrettyString());
+        apiClient.print(path(name), spec.commandLine().getOut());
         return 0;
       }
     }
