@@ -24,8 +24,8 @@ final class UiCommand implements Runnable {
       names = "--port",
       paramLabel = "PORT",
       description =
-          "the port to listen on, such as one forwarded by ssh -L; the daemon keeps the"
-              + " first port that it opened (default: any free port)")
+          "the port to listen on, such as one forwarded by ssh -L; it stays open until the"
+              + " daemon stops (default: any free port)")
   int port;
 
   @Override

@@ -1,5 +1,6 @@
 package io.skep.api.ui;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import io.skep.api.access.Sessions;
 import io.skep.api.gate.Gate;
@@ -12,19 +13,24 @@ import io.skep.api.http.ListenAddress;
 import io.skep.api.http.Router;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /ui}, and the ways to sign in. A session is a bearer token, not a cookie, which browsers
  * would also send to all other ports of the host.
  */
 public final class UiRoutes {
-  private @Nullable ListenAddress loopback;
+  private static final int MOST_PORTS = 16;
+  private static final int LAST_PORT = 65_535;
+
+  /** The loopback ports that were opened, by number. They stay open until the daemon stops. */
+  private final SequencedMap<Integer, ListenAddress> opened = new LinkedHashMap<>();
 
   /** Opens a port whose clients need a token. */
   public interface Ports {
@@ -86,14 +92,7 @@ public final class UiRoutes {
 
   private synchronized ApiResponse link(ApiRequest request) {
     gate.manager();
-    int port = request.json().path("port").asInt();
-    try {
-      if (loopback == null) {
-        loopback = ports.open(new ListenAddress.Tcp(InetAddress.getLoopbackAddress(), port));
-      }
-    } catch (IOException | IllegalArgumentException e) {
-      throw new ApiException(400, String.valueOf(e.getMessage()));
-    }
+    ListenAddress loopback = loopback(request.json().path("port"));
     return ApiResponse.json(
         201,
         Map.of(
@@ -101,5 +100,31 @@ public final class UiRoutes {
             loopback.toString().replace("tcp:", "http:")
                 + "/ui/#link="
                 + sessions.link(request.principal(), List.of())));
+  }
+
+  /** Returns the port that was asked for; for none or 0, any. */
+  private ListenAddress loopback(JsonNode asked) {
+    int port = asked.isMissingNode() || asked.isNull() ? 0 : asked.asInt(-1);
+    if (port < 0 || port > LAST_PORT) {
+      throw new ApiException(400, "port: " + asked + " (expected: 1 to 65535, or 0 for any)");
+    }
+    ListenAddress known =
+        port == 0 && !opened.isEmpty() ? opened.firstEntry().getValue() : opened.get(port);
+    if (known != null) {
+      return known;
+    }
+    if (opened.size() >= MOST_PORTS) {
+      throw new ApiException(
+          400,
+          "port: " + port + " (expected: one of those that are open, " + opened.keySet() + ")");
+    }
+    try {
+      ListenAddress address =
+          ports.open(new ListenAddress.Tcp(InetAddress.getLoopbackAddress(), port));
+      opened.put(address instanceof ListenAddress.Tcp tcp ? tcp.port() : port, address);
+      return address;
+    } catch (IOException | IllegalArgumentException e) {
+      throw new ApiException(400, String.valueOf(e.getMessage()));
+    }
   }
 }
