@@ -11,6 +11,7 @@ import io.skep.api.backup.BackupRoute;
 import io.skep.api.event.LoggedSwarmEvents;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.exec.TaskStatistics;
+import io.skep.api.health.ClientSight;
 import io.skep.api.health.DoctorRoute;
 import io.skep.api.health.Health;
 import io.skep.api.health.HealthRoutes;
@@ -274,11 +275,16 @@ public final class Daemon implements AutoCloseable {
         ids::translating,
         creation -> sockets.passingOn(attachable.attaching(creation)));
     SwarmApi.addTo(routes, engineProxy, host, keyMemory);
+    ClientSight sight =
+        new ClientSight(
+            () -> host.manager().map(swarm -> swarm.view().current()),
+            clients.identities()::rights);
     new HealthRoutes(
             health,
             metrics,
             new Warnings(options.settings(), host)::all,
-            () -> manager(host).map(own -> own.system().duties()).orElse(List.of()))
+            () -> manager(host).map(own -> own.system().duties()).orElse(List.of()),
+            sight)
         .addTo(routes);
     Executor readers = Executors.newVirtualThreadPerTaskExecutor();
     NativeRoutes.add(routes, host, keyMemory, readers);
@@ -288,7 +294,7 @@ public final class Daemon implements AutoCloseable {
         new Doctor(
             options.settings().warnings(), options.dataDir(), options.engine().toString(), readers);
     new DoctorRoute(
-            doctor, health, host, host::membership, engineProxy, options.settings()::changed)
+            doctor, health, host, host::membership, engineProxy, options.settings()::changed, sight)
         .addTo(routes);
     clients.addTo(routes, readers);
     new BackupRoute(host, () -> manager(host).map(SwarmManager::backups), readers).addTo(routes);

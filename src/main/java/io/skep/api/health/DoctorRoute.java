@@ -3,6 +3,7 @@ package io.skep.api.health;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Json;
@@ -11,13 +12,17 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.diagnosis.doctor.Check;
 import io.skep.diagnosis.doctor.Doctor;
 import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.model.Release;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /**
@@ -31,7 +36,10 @@ public record DoctorRoute(
     SwarmLifecycle lifecycle,
     Supplier<Optional<? extends ExaminedNode>> node,
     EngineProxy engine,
-    Supplier<Map<String, String>> settings) {
+    Supplier<Map<String, String>> settings,
+    ClientSight sight) {
+  /** How many services are named. */
+  private static final int NAMED = 10;
 
   private record Report(
       String version, boolean manager, Map<String, String> settings, List<Check> checks) {}
@@ -40,13 +48,20 @@ public record DoctorRoute(
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/doctor",
-        request -> health.parts().thenApplyAsync(this::report, doctor.threads()));
+        request ->
+            health.parts().thenApplyAsync(parts -> report(request, parts), doctor.threads()));
   }
 
-  private ApiResponse report(Map<String, String> parts) {
+  private ApiResponse report(ApiRequest request, Map<String, String> parts) {
     try {
       String membership = lifecycle.state().toString().toLowerCase(Locale.ROOT);
-      List<Check> checks = doctor.examine(parts, membership, this::describe, node.get());
+      List<Check> checks = new ArrayList<>();
+      for (Check each : doctor.examine(parts, membership, this::describe, node.get())) {
+        checks.add(
+            new Check(
+                each.check(), each.status(), sight.shown(request, each.check(), each.detail())));
+      }
+      checks.addAll(services(sight.troubled(request)));
       return ApiResponse.json(
           200,
           new Report(
@@ -55,6 +70,22 @@ public record DoctorRoute(
       Thread.currentThread().interrupt();
       throw new ApiException(503, "this daemon is stopping");
     }
+  }
+
+  /** A service's fault is none of this node, so it is a warning. */
+  private static List<Check> services(SortedMap<String, HealthVerdict> troubled) {
+    return troubled.entrySet().stream()
+        .sorted(Comparator.comparing(each -> each.getValue().state()))
+        .limit(NAMED)
+        .map(
+            each ->
+                new Check(
+                    "services",
+                    "warning",
+                    "%s is %s: %s. Run \"skep why %1$s\"."
+                        .formatted(
+                            each.getKey(), each.getValue().state(), each.getValue().reason())))
+        .toList();
   }
 
   private Doctor.EngineState describe() throws IOException {

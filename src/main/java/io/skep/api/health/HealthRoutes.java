@@ -17,12 +17,13 @@ import java.util.function.Supplier;
 public final class HealthRoutes {
   private final Health health;
   private final Metrics metrics;
+  private final ClientSight sight;
   private final Supplier<List<DutyStatus>> duties;
   private final Supplier<List<String>> warnings;
 
   /** Serves the health and the metrics of a daemon that has no warnings. */
   public HealthRoutes(Health health, Metrics metrics) {
-    this(health, metrics, List::of, List::of);
+    this(health, metrics, List::of, List::of, ClientSight.NO_SWARM);
   }
 
   /**
@@ -35,7 +36,9 @@ public final class HealthRoutes {
       Health health,
       Metrics metrics,
       Supplier<List<String>> warnings,
-      Supplier<List<DutyStatus>> duties) {
+      Supplier<List<DutyStatus>> duties,
+      ClientSight sight) {
+    this.sight = sight;
     this.duties = duties;
     this.warnings = warnings;
     this.health = health;
@@ -59,6 +62,7 @@ public final class HealthRoutes {
         .parts()
         .thenApply(
             parts -> {
+              parts.replaceAll((part, words) -> sight.shown(request, part, words));
               List<String> wrong =
                   parts.values().stream().filter(words -> !words.equals(Health.OK)).toList();
               ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -69,9 +73,25 @@ public final class HealthRoutes {
               ObjectNode each = json.putObject("parts");
               parts.forEach(each::put);
               warnings.get().forEach(warning -> json.withArrayProperty("warnings").add(warning));
-              duties.get().forEach(duty -> json.withArrayProperty("duties").addPOJO(duty));
+              duties
+                  .get()
+                  .forEach(duty -> json.withArrayProperty("duties").addPOJO(shown(request, duty)));
+              sight
+                  .troubled(request)
+                  .forEach(
+                      (name, verdict) ->
+                          json.withArrayProperty("services")
+                              .addObject()
+                              .put("name", name)
+                              .set("health", Verdicts.json(verdict)));
               return ApiResponse.json(wrong.isEmpty() ? 200 : 503, json);
             });
+  }
+
+  private DutyStatus shown(ApiRequest request, DutyStatus duty) {
+    return sight.seesAllServices(request)
+        ? duty
+        : new DutyStatus(duty.name(), duty.state(), duty.failures(), null);
   }
 
   private static CompletionStage<ApiResponse> openApi(ApiRequest request) {

@@ -4,6 +4,8 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.skep.api.service.ServiceStatus;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.TaskId;
@@ -38,6 +40,25 @@ final class TaskMetrics {
         .labelNames("service", "state")
         .callback(sample -> source.managing().ifPresent(it -> services(it.view(), sample)))
         .register(registry);
+    GaugeWithCallback.builder()
+        .name("skep_service_health")
+        .help(
+            "1 for the state of each service, else 0: failing, degraded, changing, healthy or idle")
+        .labelNames("service", "state")
+        .callback(sample -> source.managing().ifPresent(it -> verdicts(it.view(), sample)))
+        .register(registry);
+  }
+
+  private static void verdicts(SwarmView view, GaugeWithCallback.Callback sample) {
+    Instant now = Instant.now();
+    view.services()
+        .forEach(
+            (id, entry) -> {
+              HealthVerdict.State found = ServiceHealth.of(view, id, now).verdict().state();
+              for (HealthVerdict.State state : HealthVerdict.State.values()) {
+                sample.call(state == found ? 1 : 0, entry.value().name(), state.toString());
+              }
+            });
   }
 
   private static Histogram histogram(PrometheusRegistry registry, String name, String help) {

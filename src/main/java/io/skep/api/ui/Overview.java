@@ -5,29 +5,26 @@ import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
-import io.skep.api.exec.TaskContainer;
+import io.skep.api.health.Verdicts;
 import io.skep.api.http.Json;
-import io.skep.api.resource.ObjectLookup;
-import io.skep.automation.CronPlanner;
-import io.skep.entity.node.ManagerStatus;
-import io.skep.entity.node.Node;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
-import io.skep.model.NodeId;
-import io.skep.model.spec.ResourceRequirements;
-import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.UpdateStatus;
-import io.skep.model.spec.node.NodeDescription;
-import io.skep.model.spec.node.Resources;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.scheduler.NodeReservations;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.StringJoiner;
-import java.util.function.Function;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,90 +32,144 @@ import org.jspecify.annotations.Nullable;
  * Services, tasks and nodes as small rows, by their ids. Rows of objects that have not changed are
  * those of the overview before, so each is encoded once for all browsers.
  *
- * @param since the index of the overview before
- * @param changed the ids of the rows that differ from it
+ * @param number one more than that of the overview before, which may be of the same view
+ * @param changed the ids of the rows that differ from that one
+ * @param judged the services, by their ids
  */
-record Overview(SwarmView view, Map<String, Row> rows, long since, List<String> changed) {
-  static final Overview EMPTY = new Overview(SwarmView.empty(), Map.of(), 0, List.of());
+record Overview(
+    SwarmView view,
+    long number,
+    Map<String, Row> rows,
+    List<String> changed,
+    Map<String, Judged> judged) {
+  static final Overview EMPTY = new Overview(SwarmView.empty(), 0, Map.of(), List.of(), Map.of());
 
   /**
    * A row.
    *
-   * @param index that of the object's last event
    * @param read what a client needs to see it
    */
-  record Row(long index, Action read, String json) {}
+  record Row(Basis basis, Action read, String json) {}
 
-  /** Returns the overview of a later view. */
-  Overview next(SwarmView now) {
+  /**
+   * Tells whether anything has changed that a row is made from.
+   *
+   * @param index that of the last event of any of these objects
+   * @param tasks how many there are, as a removed one leaves no index
+   * @param nodes the same
+   */
+  record Basis(long index, int tasks, int nodes) {
+    Basis with(SwarmView view, Set<TaskId> ids) {
+      long last = index;
+      for (TaskId id : ids) {
+        last = Math.max(last, view.task(id).orElseThrow().index());
+      }
+      return new Basis(last, ids.size(), nodes);
+    }
+  }
+
+  record Judged(Basis basis, Service service, ServiceHealth health, Row row) {}
+
+  /** Returns the overview of the same view or a later one. */
+  Overview next(SwarmView now, Instant time) {
     Map<String, Row> next = HashMap.newHashMap(rows.size());
+    Map<String, Judged> services = HashMap.newHashMap(judged.size());
     now.nodes()
         .forEach(
             (id, node) ->
                 put(
                     next,
                     id.value(),
-                    node,
+                    new Basis(node.index(), 0, 0).with(now, now.tasksOn(id)),
                     read(Kind.NODE, node.value().spec().labels()),
-                    Overview::node));
+                    () -> OverviewRows.node(node.value(), NodeReservations.of(now, id))));
+    long ofNodes = now.nodes().values().stream().mapToLong(Versioned::index).max().orElse(0);
     now.services()
         .forEach(
             (id, service) -> {
-              Action read = read(Kind.SERVICE, service.value().spec().labels());
-              put(next, id.value(), service, read, Overview::service);
-              now.tasksOf(id)
-                  .forEach(
-                      task ->
-                          now.task(task)
-                              .ifPresent(
-                                  entry ->
-                                      put(
-                                          next,
-                                          task.value(),
-                                          entry,
-                                          read,
-                                          each -> task(now, each))));
+              Basis basis =
+                  new Basis(Math.max(service.index(), ofNodes), 0, now.nodes().size())
+                      .with(now, now.tasksOf(id));
+              Judged each = judge(now, id, basis, time);
+              services.put(id.value(), each);
+              next.put(id.value(), each.row());
+              for (TaskId taskId : now.tasksOf(id)) {
+                Versioned<Task> task = now.task(taskId).orElseThrow();
+                put(
+                    next,
+                    taskId.value(),
+                    new Basis(task.index(), 0, 0),
+                    each.row().read(),
+                    () -> OverviewRows.task(now, task.value()));
+              }
             });
-    return new Overview(now, next, view.index(), differing(rows, next));
+    return new Overview(now, number + 1, next, differing(rows, next), services);
   }
 
-  private static Action read(Kind kind, @Nullable Map<String, String> labels) {
+  private Judged judge(SwarmView now, ServiceId id, Basis basis, Instant time) {
+    Judged old = judged.get(id.value());
+    if (old != null && old.basis().equals(basis) && time.isBefore(old.health().until())) {
+      return old;
+    }
+    Service service = now.service(id).orElseThrow().value();
+    ServiceHealth health = ServiceHealth.of(now, id, time);
+    String json = OverviewRows.service(service, health).put("id", id.value()).toString();
+    return new Judged(
+        basis, service, health, new Row(basis, read(Kind.SERVICE, service.spec().labels()), json));
+  }
+
+  /** When a verdict may change without an event; {@link Instant#MAX} if never. */
+  Instant until() {
+    return judged.values().stream()
+        .map(each -> each.health().until())
+        .min(Instant::compareTo)
+        .orElse(Instant.MAX);
+  }
+
+  static Action read(Kind kind, @Nullable Map<String, String> labels) {
     return new Action(Verb.READ, kind, labels == null ? Map.of() : labels);
   }
 
-  private <T> void put(
-      Map<String, Row> next,
-      String id,
-      Versioned<T> entry,
-      Action read,
-      Function<T, ObjectNode> encode) {
+  private void put(
+      Map<String, Row> next, String id, Basis basis, Action read, Supplier<ObjectNode> encode) {
     Row old = rows.get(id);
     next.put(
         id,
-        old != null && old.index() == entry.index() && old.read().equals(read)
+        old != null && old.basis().equals(basis) && old.read().equals(read)
             ? old
-            : new Row(entry.index(), read, encode.apply(entry.value()).put("id", id).toString()));
+            : new Row(basis, read, encode.get().put("id", id).toString()));
   }
 
   private static List<String> differing(Map<String, Row> old, Map<String, Row> next) {
     return Stream.concat(
             next.entrySet().stream()
-                .filter(each -> !Objects.equals(each.getValue(), old.get(each.getKey())))
+                .filter(each -> differs(each.getValue(), old.get(each.getKey())))
                 .map(Map.Entry::getKey),
             old.keySet().stream().filter(id -> !next.containsKey(id)))
         .toList();
   }
 
+  private static boolean differs(Row row, @Nullable Row old) {
+    return old == null || !old.json().equals(row.json()) || !old.read().equals(row.read());
+  }
+
   /**
    * Returns what a client lacks that has an earlier overview, as JSON: null for rows that are gone.
+   *
+   * @param now the manager's time; null to leave it out
    */
-  String after(Overview known, Rights rights) {
+  String after(Overview known, Rights rights, @Nullable Instant now) {
+    ObjectNode stacks = stacks(rights);
     StringJoiner json =
         new StringJoiner(
             ",",
-            "{\"index\":%d,\"whole\":%b,\"rows\":{".formatted(view.index(), known.rows.isEmpty()),
-            "}}");
-    for (String id : known.view.index() == since ? changed : differing(known.rows, rows)) {
+            "{\"index\":" + view.index() + ",\"whole\":" + known.rows.isEmpty() + ",\"rows\":{",
+            "}"
+                + (known.rows.isEmpty() || !stacks.equals(known.stacks(rights))
+                    ? ",\"stacks\":" + stacks
+                    : "")
+                + (now == null ? "}" : ",\"now\":" + now.toEpochMilli() + "}"));
+    for (String id : known.number == number - 1 ? changed : differing(known.rows, rows)) {
       Row row = rows.get(id);
       Row old = known.rows.get(id);
       if (row != null && rights.allow(row.read())) {
@@ -130,64 +181,26 @@ record Overview(SwarmView view, Map<String, Row> rows, long since, List<String> 
     return json.toString();
   }
 
-  private static ObjectNode node(Node node) {
-    NodeDescription said = node.description();
-    ManagerStatus manages = node.managerStatus();
-    return sized("node", said == null ? null : said.resources())
-        .put("name", ObjectLookup.hostname(node))
-        .put("role", manages != null && manages.leader() ? "leader" : node.spec().role())
-        .put("availability", node.spec().availability())
-        .put("state", node.status().state())
-        .put("message", node.status().message());
-  }
-
-  private static ObjectNode service(Service service) {
-    ServiceSpec spec = service.spec();
-    UpdateStatus update = service.updateStatus();
-    ObjectNode row =
-        Json.object()
-            .put("kind", "service")
-            .put("name", service.name())
-            .put("image", spec.image())
-            .put("revision", service.revision())
-            .put("job", spec.runsToCompletion());
-    spec.replicas().ifPresent(replicas -> row.put("replicas", replicas));
-    CronPlanner.nextRun(service, service.updatedAt())
-        .ifPresent(due -> row.put("nextRun", due.toEpochMilli()));
-    return update == null
-        ? row
-        : row.put("update", update.state()).put("message", update.message());
-  }
-
-  private static ObjectNode task(SwarmView view, Task task) {
-    Optional<NodeId> node = Optional.ofNullable(task.nodeId());
-    String host =
-        node.flatMap(view::node).map(each -> ObjectLookup.hostname(each.value())).orElse("");
-    ResourceRequirements resources = task.spec().resources();
-    ObjectNode row =
-        sized("task", resources == null ? null : resources.reservations())
-            .put(
-                "name",
-                task.serviceName() + "." + (task.slot() > 0 ? Long.toString(task.slot()) : host))
-            .put("service", task.serviceId().value())
-            .put("node", node.map(NodeId::value).orElse(""))
-            .put("host", host)
-            .put("image", task.spec().image().replaceFirst("@.*", ""))
-            .put("state", task.state().toString())
-            .put("wanted", task.isRunnable())
-            .put("error", task.status().err())
-            .put(
-                "time",
-                Objects.requireNonNullElse(task.endedAt(), task.updatedAt()).toEpochMilli());
-    TaskContainer.idOf(task)
-        .ifPresent(id -> row.put("container", id.substring(0, Math.min(12, id.length()))));
-    return row;
-  }
-
-  private static ObjectNode sized(String kind, @Nullable Resources resources) {
-    ObjectNode row = Json.object().put("kind", kind);
-    return resources == null
-        ? row
-        : row.put("cpus", resources.nanoCpus() / 1e9).put("memory", resources.memoryBytes());
+  /** A stack is judged by the services that the client may read. */
+  private ObjectNode stacks(Rights rights) {
+    Map<String, SortedMap<String, HealthVerdict>> stacks = new TreeMap<>();
+    for (Judged each : judged.values()) {
+      each.service()
+          .spec()
+          .label(OverviewRows.STACK)
+          .filter(_ -> rights.allow(each.row().read()))
+          .ifPresent(
+              stack ->
+                  stacks
+                      .computeIfAbsent(stack, _ -> new TreeMap<>())
+                      .put(each.service().name(), each.health().verdict()));
+    }
+    ObjectNode json = Json.object();
+    stacks.forEach(
+        (name, services) ->
+            json.putObject(name)
+                .put("services", services.size())
+                .set("health", Verdicts.json(HealthVerdict.ofStack(services))));
+    return json;
   }
 }

@@ -15,6 +15,7 @@ import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,10 +67,7 @@ public final class OverviewRoute {
               request,
               () ->
                   ByteLists.one(
-                      Overview.EMPTY
-                          .next(view.get())
-                          .after(Overview.EMPTY, rights)
-                          .getBytes(StandardCharsets.UTF_8)));
+                      whole(request, view.get(), rights).getBytes(StandardCharsets.UTF_8)));
     }
     ActiveSwarm swarm = gate.manager();
     Feed changes = feed(swarm.view());
@@ -79,14 +77,15 @@ public final class OverviewRoute {
             new Sent(Overview.EMPTY, rights),
             sent ->
                 changes
-                    .from(Math.max(first, sent.overview().view().index() + 1))
+                    .after(sent.overview(), first)
                     .thenApply(
                         next -> {
                           Rights now = identities.rights(request.principal());
                           String json =
                               next.after(
                                   now.equals(sent.rights()) ? sent.overview() : Overview.EMPTY,
-                                  now);
+                                  now,
+                                  Instant.now());
                           return Optional.of(Pair.create(new Sent(next, now), message(json)));
                         }));
     return CompletableFuture.completedFuture(
@@ -100,6 +99,24 @@ public final class OverviewRoute {
                         Json.object()
                             .put("stale", swarm.leader().stale().orElse(""))
                             .toString()))));
+  }
+
+  private String whole(ApiRequest request, SwarmView view, Rights rights) {
+    return Overview.EMPTY.next(view, time(request, view)).after(Overview.EMPTY, rights, null);
+  }
+
+  /** Returns the time that the client asks about, at which the view is judged. */
+  private Instant time(ApiRequest request, SwarmView view) {
+    AsOf moment = AsOf.of(request.query(), request.headers()).orElse(null);
+    if (moment instanceof AsOf.Time(Instant time)) {
+      return time;
+    }
+    return moment == null
+        ? request.receivedAt()
+        : gate.manager().history().after(view.index() - 1, 1).stream()
+            .map(event -> event.recorded().meta().time())
+            .findFirst()
+            .orElse(request.receivedAt());
   }
 
   private static ByteString message(String json) {
@@ -124,9 +141,11 @@ public final class OverviewRoute {
       this.live = live;
     }
 
-    /** Returns an overview that includes the event with this index. */
-    synchronized CompletionStage<Overview> from(long index) {
-      if (latest.view().index() >= index) {
+    /** Returns an overview after the known one, which includes the event with this index. */
+    synchronized CompletionStage<Overview> after(Overview known, long index) {
+      if (latest.number() > known.number()
+          && latest.view().index() >= index
+          && Instant.now().isBefore(latest.until())) {
         return CompletableFuture.completedFuture(latest);
       }
       if (pending == null) {
@@ -135,16 +154,33 @@ public final class OverviewRoute {
                 notBefore - System.nanoTime(), TimeUnit.NANOSECONDS, threads);
         Overview before = latest;
         pending =
-            CompletableFuture.supplyAsync(() -> index, rested)
-                .thenCompose(live::reached)
+            CompletableFuture.supplyAsync(() -> before, rested)
+                .thenCompose(this::outdated)
                 .thenApplyAsync(reached -> advance(before), threads);
       }
-      return pending.thenCompose(next -> from(index));
+      return pending.thenCompose(
+          next ->
+              next.view().index() >= index
+                  ? CompletableFuture.completedFuture(next)
+                  : after(known, index));
+    }
+
+    /** Completes at the next event, or when a verdict may have changed by time alone. */
+    private CompletionStage<SwarmView> outdated(Overview overview) {
+      CompletableFuture<SwarmView> next =
+          live.reached(overview.view().index() + 1).toCompletableFuture().copy();
+      Instant until = overview.until();
+      return until.equals(Instant.MAX)
+          ? next
+          : next.completeOnTimeout(
+              overview.view(),
+              Duration.between(Instant.now(), until).toMillis() + 1,
+              TimeUnit.MILLISECONDS);
     }
 
     private Overview advance(Overview before) {
       long begun = System.nanoTime();
-      Overview next = before.next(live.current());
+      Overview next = before.next(live.current(), Instant.now());
       long end = System.nanoTime();
       synchronized (this) {
         latest = next;

@@ -4,10 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code skep health}: shows whether this node works; the exit code is 1 if it does not. */
@@ -16,7 +20,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Check the components that this node needs, and show how to fix unhealthy ones.",
       "On the leader, it also lists the duties of the leader.",
-      "The exit code is 1 if a component is unhealthy."
+      "On a manager, it also lists the services that are failing or degraded.",
+      "The exit code is 1 if a component is unhealthy. With SERVICE or --services, it shows only services, and the exit code is 1 if one is failing or degraded."
     })
 public final class HealthCommand implements Callable<Integer> {
   private static final String OK = "ok";
@@ -25,10 +30,21 @@ public final class HealthCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
+  @Parameters(paramLabel = "SERVICE", description = "the names or IDs of services to judge")
+  List<String> services = new ArrayList<>();
+
+  @Option(names = "--services", description = "judge all services")
+  boolean allServices;
+
   @Override
   public Integer call() {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      if (allServices || !services.isEmpty()) {
+        ServiceVerdicts verdicts = ServiceVerdicts.of(apiClient, services);
+        apiClientOptions.print(spec, verdicts.services(), verdicts::print);
+        return verdicts.haveTrouble() ? 1 : 0;
+      }
       JsonNode health = apiClient.get("/skep/v1/health", "parts");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
@@ -39,11 +55,20 @@ public final class HealthCommand implements Callable<Integer> {
             .properties()
             .forEach(part -> out.printf("%-12s %s%n", part.getKey(), part.getValue().asText()));
         health.path("duties").forEach(duty -> out.printf("%-12s %s%n", "duty", line(duty)));
+        health.path("services").forEach(each -> out.printf("%-12s %s%n", "service", verdict(each)));
         health.path("warnings").forEach(each -> out.printf("%-12s %s%n", "warning", each.asText()));
       }
       out.flush();
       return health.path("status").asText().equals(OK) ? 0 : 1;
     }
+  }
+
+  private static String verdict(JsonNode service) {
+    return "%s is %s: %s"
+        .formatted(
+            service.path("name").asText(),
+            service.at("/health/state").asText(),
+            service.at("/health/reason").asText().replace('\n', ' '));
   }
 
   private static String line(JsonNode duty) {

@@ -1,0 +1,45 @@
+package io.skep.api.health;
+
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.http.ApiRequest;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.model.Principal;
+import io.skep.state.SwarmView;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What the client of a health check may learn about services.
+ *
+ * @param view empty unless this node is a manager
+ */
+public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal, Rights> rights) {
+  static final ClientSight NO_SWARM = new ClientSight(Optional::empty, _ -> Rights.ALL);
+
+  /** The parts of the health check whose words may name any service. */
+  private static final Set<String> NAMING = Set.of("duties", "limits");
+
+  SortedMap<String, HealthVerdict> troubled(ApiRequest request) {
+    return view.get()
+        .map(now -> Verdicts.troubled(now, rights.apply(request.principal()), request.receivedAt()))
+        .orElseGet(TreeMap::new);
+  }
+
+  boolean seesAllServices(ApiRequest request) {
+    return rights.apply(request.principal()).allow(new Action(Verb.READ, Kind.SERVICE));
+  }
+
+  /** Returns the words of a part or check, or a substitute if they may name a hidden service. */
+  String shown(ApiRequest request, String part, String words) {
+    return !NAMING.contains(part) || words.equals(Health.OK) || seesAllServices(request)
+        ? words
+        : "Something is wrong; the details need read:service for all services.";
+  }
+}

@@ -1,0 +1,51 @@
+package io.skep.api.health;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.http.Json;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.diagnosis.verdict.ServiceHealth;
+import io.skep.model.Immutable;
+import io.skep.model.TaskId;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Verdicts as clients get them. */
+public final class Verdicts {
+  private Verdicts() {}
+
+  /** Returns the JSON of a verdict. */
+  public static ObjectNode json(HealthVerdict verdict) {
+    ObjectNode json =
+        Json.object()
+            .put("state", verdict.state().toString())
+            .put("rank", verdict.state().ordinal())
+            .put("code", verdict.code())
+            .put("reason", verdict.reason());
+    TaskId task = verdict.task();
+    return task == null ? json : json.put("task", task.value());
+  }
+
+  /** Returns the services that need attention and that a client may read, by name. */
+  static SortedMap<String, HealthVerdict> troubled(SwarmView view, Rights rights, Instant now) {
+    SortedMap<String, HealthVerdict> troubled = new TreeMap<>();
+    view.services()
+        .forEach(
+            (id, entry) -> {
+              Map<String, String> labels = Immutable.sortedOrEmpty(entry.value().spec().labels());
+              if (rights.allow(new Action(Verb.READ, Kind.SERVICE, labels))) {
+                HealthVerdict verdict = ServiceHealth.of(view, id, now).verdict();
+                if (verdict.isTroubled()) {
+                  troubled.put(entry.value().name(), verdict);
+                }
+              }
+            });
+    return troubled;
+  }
+}

@@ -1,0 +1,60 @@
+package io.skep.cli.doctor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Paths;
+import io.skep.cli.output.Table;
+import java.io.PrintWriter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The verdicts of services, as a manager gives them. */
+record ServiceVerdicts(ArrayNode services) {
+  /** Asks for these services, or for all that the user may read. The worst come first. */
+  static ServiceVerdicts of(ApiClient api, List<String> names) {
+    Stream<JsonNode> found =
+        names.isEmpty()
+            ? api.get("/skep/v1/overview")
+                .path("rows")
+                .valueStream()
+                .filter(row -> row.path("kind").asText().equals("service"))
+            : names.stream()
+                .map(name -> api.get("/skep/v1/services/" + Paths.part(name) + "/health"));
+    ArrayNode services = ApiClient.JSON.createArrayNode();
+    found
+        .sorted(
+            Comparator.comparingInt((JsonNode each) -> each.at("/health/rank").asInt())
+                .thenComparing(each -> each.path("name").asText()))
+        .forEach(
+            each -> {
+              if (!each.has("health")) {
+                throw new CommandFailed("this daemon does not judge services: upgrade it", 501);
+              }
+              services.add(each.<ObjectNode>deepCopy().retain("id", "name", "health"));
+            });
+    return new ServiceVerdicts(services);
+  }
+
+  boolean haveTrouble() {
+    return services
+        .valueStream()
+        .anyMatch(
+            each -> Set.of("failing", "degraded").contains(each.at("/health/state").asText()));
+  }
+
+  void print(PrintWriter out) {
+    Table table = new Table("SERVICE", "HEALTH", "REASON");
+    services.forEach(
+        each ->
+            table.add(
+                each.path("name").asText(),
+                each.at("/health/state").asText(),
+                each.at("/health/reason").asText()));
+    table.print(out);
+  }
+}

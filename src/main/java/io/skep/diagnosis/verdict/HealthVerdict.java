@@ -1,0 +1,91 @@
+package io.skep.diagnosis.verdict;
+
+import io.skep.entity.node.ManagerStatus;
+import io.skep.entity.node.Node;
+import io.skep.model.TaskId;
+import io.skep.model.spec.node.Reachability;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a service, a node or a stack is doing.
+ *
+ * @param code the kind of reason, for programs
+ * @param task the task that tells most about it; null if none does
+ */
+public record HealthVerdict(State state, String code, String reason, @Nullable TaskId task) {
+  /** The states, the worst first. */
+  public enum State {
+    /** It does not do its work. */
+    FAILING,
+    /** It works in part, or has just had a fault. */
+    DEGRADED,
+    /** It is on its way to what was asked for. */
+    CHANGING,
+    HEALTHY,
+    /** It has nothing to do. */
+    IDLE;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  HealthVerdict(State state, String code, String reason) {
+    this(state, code, reason, null);
+  }
+
+  /** Whether somebody should look at it. */
+  public boolean isTroubled() {
+    return state == State.FAILING || state == State.DEGRADED;
+  }
+
+  /** Returns the verdict of a stack: that of its worst service. There must be one, by name. */
+  public static HealthVerdict ofStack(SortedMap<String, HealthVerdict> services) {
+    Map.Entry<String, HealthVerdict> worst =
+        Collections.min(services.entrySet(), Comparator.comparing(each -> each.getValue().state()));
+    HealthVerdict verdict = worst.getValue();
+    if (verdict.state() == State.HEALTHY) {
+      return new HealthVerdict(State.HEALTHY, verdict.code(), "no service has a fault");
+    }
+    long more = services.values().stream().filter(HealthVerdict::isTroubled).count() - 1;
+    return new HealthVerdict(
+        verdict.state(),
+        verdict.code(),
+        worst.getKey() + (more > 0 ? " (and " + more + " more)" : "") + ": " + verdict.reason(),
+        verdict.task());
+  }
+
+  /** Returns the verdict of a node. */
+  public static HealthVerdict ofNode(Node node) {
+    String message = Objects.requireNonNullElse(node.status().message(), "");
+    ManagerStatus manages = node.managerStatus();
+    if (node.isDown()) {
+      return new HealthVerdict(
+          node.isDrained() ? State.DEGRADED : State.FAILING,
+          "down",
+          message.isEmpty() ? "it is down" : "it is down: " + message);
+    }
+    if (!node.isReady()) {
+      return new HealthVerdict(
+          node.isSilent() ? State.DEGRADED : State.CHANGING,
+          "unknown",
+          message.isEmpty() ? "it has not reported yet" : message);
+    }
+    if (manages != null && Reachability.UNREACHABLE.is(manages.reachability())) {
+      return new HealthVerdict(State.DEGRADED, "unreachable", "the other managers do not reach it");
+    }
+    if (node.isActive()) {
+      return new HealthVerdict(State.HEALTHY, "ready", "it is ready");
+    }
+    return node.isDrained()
+        ? new HealthVerdict(State.IDLE, "drained", "it is drained and runs no tasks")
+        : new HealthVerdict(State.IDLE, "paused", "it is paused and takes no new tasks");
+  }
+}

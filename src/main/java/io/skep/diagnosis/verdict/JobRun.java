@@ -1,0 +1,93 @@
+package io.skep.diagnosis.verdict;
+
+import io.skep.entity.service.Automatic;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a job, as far as a view has its tasks.
+ *
+ * @param ended null while one of its tasks may still run
+ * @param state running, completed, failed, or replaced if a newer run has stopped it
+ * @param failed how many of its tasks have failed, including those that were tried again
+ * @param error of the last of them; null if there is none
+ */
+public record JobRun(
+    long revision,
+    Instant started,
+    @Nullable Instant ended,
+    String state,
+    boolean scheduled,
+    long completed,
+    long failed,
+    long wanted,
+    @Nullable String error,
+    List<TaskId> tasks) {
+  /** Returns the present run of a job, which the view must have. */
+  public static JobRun of(SwarmView view, ServiceId id, Instant now) {
+    Service job = view.service(id).orElseThrow().value();
+    ServiceHealth health = ServiceHealth.of(view, id, now);
+    List<SlotHistory.Entry> entries =
+        SlotHistory.of(view, id, false, task -> task.revision() == job.revision()).stream()
+            .flatMap(slot -> slot.tasks().stream())
+            .sorted(Comparator.comparingLong(SlotHistory.Entry::created))
+            .toList();
+    List<Task> tasks = entries.stream().map(SlotHistory.Entry::task).toList();
+    List<Task> failed =
+        tasks.stream().filter(task -> task.state().isAfter(TaskState.SHUTDOWN)).toList();
+    String state =
+        health.verdict().state() == HealthVerdict.State.IDLE
+            ? "completed"
+            : health.verdict().code().equals("job-failed")
+                    && tasks.stream().noneMatch(Task::isRunnable)
+                ? "failed"
+                : "running";
+    Automatic mark = job.automation().automatic();
+    return new JobRun(
+        job.revision(),
+        tasks.stream().map(Task::createdAt).reduce(job.updatedAt(), JobRun::earlier),
+        state.equals("running")
+            ? null
+            : tasks.stream()
+                .map(task -> Objects.requireNonNullElse(task.endedAt(), task.updatedAt()))
+                .max(Instant::compareTo)
+                .orElse(job.updatedAt()),
+        state,
+        mark != null && mark.kind() == Automatic.Kind.RUN,
+        health.completed(),
+        failed.size(),
+        health.desired(),
+        failed.isEmpty() ? null : SlotVerdicts.ending(failed.getLast()),
+        entries.stream().map(SlotHistory.Entry::id).toList());
+  }
+
+  private static Instant earlier(Instant one, Instant other) {
+    return one.isBefore(other) ? one : other;
+  }
+
+  /** Returns the run as it is once the next one has begun at this time. */
+  public JobRun followedAt(Instant time) {
+    return ended != null
+        ? this
+        : new JobRun(
+            revision,
+            started,
+            time,
+            "replaced",
+            scheduled,
+            completed,
+            failed,
+            wanted,
+            error,
+            tasks);
+  }
+}

@@ -1,0 +1,235 @@
+package io.skep.diagnosis.verdict;
+
+import io.skep.diagnosis.verdict.HealthVerdict.State;
+import io.skep.diagnosis.verdict.SlotVerdicts.Judged;
+import io.skep.diagnosis.verdict.SlotVerdicts.Phase;
+import io.skep.entity.node.Node;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ReplicatedJob;
+import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.orchestrator.Eligibility;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Makes the verdict of a service from those of its slots, and from its update. */
+final class ServiceJudge {
+  /** How long a service counts as degraded after a failed update was taken back. */
+  private static final Duration ROLLBACK_NOTICE = Duration.ofHours(1);
+
+  private final SwarmView view;
+  private final ServiceId id;
+  private final Service service;
+  private final ServiceMode mode;
+  private final Deadlines time;
+  private final boolean job;
+  private final boolean global;
+
+  ServiceJudge(SwarmView view, ServiceId id, Instant now) {
+    this.view = view;
+    this.id = id;
+    this.service = view.service(id).orElseThrow().value();
+    this.mode =
+        Objects.requireNonNullElse(service.spec().mode(), new ServiceMode(null, null, null, null));
+    this.time = new Deadlines(now);
+    this.job = service.spec().runsToCompletion();
+    this.global = mode.global() != null || mode.globalJob() != null;
+  }
+
+  ServiceHealth judge() {
+    List<SlotHistory> slots =
+        SlotHistory.of(view, id, global, task -> !job || task.revision() == service.revision())
+            .stream()
+            .filter(slot -> !global || counts(slot))
+            .toList();
+    SlotVerdicts verdicts = new SlotVerdicts(view, service, time);
+    List<Judged> judged = slots.stream().map(verdicts::judge).toList();
+    long desired = desired(slots);
+    long running = count(judged, Judged::runs);
+    long completed = count(judged, each -> each.phase() == Phase.COMPLETED);
+    HealthVerdict verdict =
+        desired == 0
+            ? withoutTasks()
+            : fault(judged, desired)
+                .map(this::withPause)
+                .orElseGet(
+                    () -> job ? ofJob(completed, desired) : ofService(judged, running, desired));
+    return new ServiceHealth(verdict, running, desired, completed, time.next());
+  }
+
+  /** Whether the slot of a global service is on a node that should have a task. */
+  private boolean counts(SlotHistory slot) {
+    Task task = slot.current().task();
+    if (job && task.hasRunOut() && task.state() != TaskState.SHUTDOWN) {
+      return true;
+    }
+    NodeId node = slot.slot().node();
+    return node != null
+        && view.node(node)
+            .map(Versioned::value)
+            .filter(there -> mayHaveTask(node, there))
+            .filter(there -> there.isActive() || task.isRunnable() || task.hasRunOut())
+            .isPresent();
+  }
+
+  private boolean mayHaveTask(NodeId nodeId, Node node) {
+    TaskSpec template = service.spec().taskTemplate();
+    return !node.isDown()
+        && !node.isLeaving()
+        && !node.isDrained()
+        && Eligibility.meets(nodeId, node, template == null ? null : template.placement());
+  }
+
+  private long desired(List<SlotHistory> slots) {
+    if (!global) {
+      ReplicatedJob run = mode.replicatedJob();
+      if (run == null) {
+        return service.spec().replicas().orElse(1L);
+      }
+      long concurrent = Math.max(1, Objects.requireNonNullElse(run.maxConcurrent(), 1L));
+      return Objects.requireNonNullElse(run.totalCompletions(), concurrent);
+    }
+    Set<NodeId> nodes = new HashSet<>();
+    slots.forEach(slot -> nodes.add(Objects.requireNonNull(slot.slot().node())));
+    view.nodes()
+        .forEach(
+            (nodeId, entry) -> {
+              Node node = entry.value();
+              if (node.isActive() && (!job || node.isReady()) && mayHaveTask(nodeId, node)) {
+                nodes.add(nodeId);
+              }
+            });
+    return nodes.size();
+  }
+
+  private HealthVerdict withoutTasks() {
+    return global
+        ? new HealthVerdict(
+            State.FAILING,
+            "no-node",
+            ConstraintMatches.of(view, service.spec().taskTemplate())
+                .unmet()
+                .orElse("no node is ready and active"))
+        : new HealthVerdict(State.IDLE, "scaled-to-zero", "it is scaled to 0");
+  }
+
+  private Optional<HealthVerdict> fault(List<Judged> judged, long desired) {
+    long faults = count(judged, each -> each.phase().isFault());
+    boolean serves = judged.stream().anyMatch(Judged::serves);
+    return judged.stream()
+        .min(Comparator.comparing(Judged::phase))
+        .filter(worst -> worst.phase().isFault())
+        .map(
+            worst -> {
+              boolean failed = job && worst.phase() == Phase.GAVE_UP;
+              return new HealthVerdict(
+                  failed || (worst.phase().isBroken() && !serves) ? State.FAILING : State.DEGRADED,
+                  failed ? "job-failed" : worst.phase().code(),
+                  worst.reason().get()
+                      + (desired > 1
+                          ? " (%d of %d tasks affected)".formatted(faults, desired)
+                          : ""),
+                  worst.task());
+            });
+  }
+
+  private HealthVerdict withPause(HealthVerdict fault) {
+    return service.hasPaused() && !job
+        ? new HealthVerdict(
+            fault.state(), fault.code(), fault.reason() + "; the update is paused", fault.task())
+        : fault;
+  }
+
+  private HealthVerdict ofService(List<Judged> judged, long running, long desired) {
+    String tasks = running + " of " + desired + (desired == 1 ? " task runs" : " tasks run");
+    UpdateStatus update = service.updateStatus();
+    if (update != null && !service.hasSettled()) {
+      String words = Objects.requireNonNullElse(update.message(), "update") + "; " + tasks;
+      return service.hasPaused()
+          ? new HealthVerdict(State.DEGRADED, "update-paused", words)
+          : hasFallenBack(update)
+              ? new HealthVerdict(State.DEGRADED, "rolled-back", words)
+              : new HealthVerdict(State.CHANGING, "updating", words);
+    }
+    Instant completed = update == null ? null : update.completedAt();
+    if (update != null
+        && completed != null
+        && hasFallenBack(update)
+        && !time.hasPassed(completed.plus(ROLLBACK_NOTICE))) {
+      return new HealthVerdict(
+          State.DEGRADED, "rolled-back", "an update has failed and was rolled back; " + tasks);
+    }
+    if (judged.size() < desired
+        && !global
+        && time.hasPassed(service.updatedAt().plus(SlotVerdicts.PATIENCE))) {
+      return new HealthVerdict(
+          running == 0 ? State.FAILING : State.DEGRADED,
+          "stuck",
+          tasks + ", and no more are created: run \"skep health\" on the leader");
+    }
+    if (judged.size() < desired || count(judged, each -> each.phase() == Phase.STARTING) > 0) {
+      return new HealthVerdict(State.CHANGING, "starting", tasks);
+    }
+    Judged first = Collections.min(judged, Comparator.comparing(Judged::phase));
+    return first.phase() == Phase.RUNNING
+        ? new HealthVerdict(State.HEALTHY, "running", tasks)
+        : new HealthVerdict(State.IDLE, first.phase().code(), first.reason().get(), first.task());
+  }
+
+  /** A rollback that a user asked for keeps the spec that it left as the previous one. */
+  private boolean hasFallenBack(UpdateStatus update) {
+    return service.previousSpec() == null
+        && (UpdateState.ROLLBACK_STARTED.is(update.state())
+            || UpdateState.ROLLBACK_COMPLETED.is(update.state()));
+  }
+
+  private HealthVerdict ofJob(long completed, long desired) {
+    String tasks =
+        completed + " of " + desired + (desired == 1 ? " task" : " tasks") + " completed";
+    if (completed < desired) {
+      return failureOfLastRun()
+          .map(
+              last ->
+                  new HealthVerdict(
+                      State.DEGRADED,
+                      "job-running",
+                      tasks + "; the run before has failed: " + SlotVerdicts.ending(last.task()),
+                      last.id()))
+          .orElseGet(() -> new HealthVerdict(State.CHANGING, "job-running", tasks));
+    }
+    return Schedule.isAsked(service.spec())
+        ? new HealthVerdict(State.IDLE, "job-scheduled", tasks + "; it waits for its next run")
+        : new HealthVerdict(State.IDLE, "job-completed", tasks);
+  }
+
+  /** A scheduled job that fails each time must not look well while it runs. */
+  private Optional<SlotHistory.Entry> failureOfLastRun() {
+    return SlotHistory.of(view, id, global, task -> task.revision() == service.revision() - 1)
+        .stream()
+        .map(slot -> slot.tasks().getLast())
+        .filter(last -> FailureSeries.hasFailed(service, last.task()))
+        .filter(last -> last.task().spec().equals(service.spec().taskTemplate()))
+        .findFirst();
+  }
+
+  private static long count(List<Judged> judged, Predicate<Judged> which) {
+    return judged.stream().filter(which).count();
+  }
+}

@@ -1,0 +1,30 @@
+package io.skep.orchestrator;
+
+import io.skep.model.TaskId;
+import io.skep.model.limit.Limits;
+import io.skep.state.Slot;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.List;
+
+/** Tells readers of the view what the orchestrator does about a task that has ended. */
+public final class Restarts {
+  private Restarts() {}
+
+  /**
+   * Whether the restart policy allows a replacement. The view must have the task and its service.
+   */
+  public static boolean follow(SwarmView view, Slot slot, TaskId id, Instant now) {
+    ServiceContext service =
+        new ServiceContext(
+            view,
+            slot.service(),
+            view.service(slot.service()).orElseThrow(),
+            now,
+            () -> ServiceContext.TRIAL,
+            Limits.DEFAULT,
+            new Plan.Draft());
+    SlotTask task = new SlotTask(id, view.task(id).orElseThrow());
+    return new RestartSupervisor(service).mayRestart(new SlotTasks(slot, List.of(task)), task);
+  }
+}
