@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.backup.SwarmRestore;
 import io.skep.backup.SwarmRestore.Restored;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Since;
+import io.skep.cli.client.PastMoment;
 import io.skep.cli.output.ProgressLine;
 import io.skep.daemon.settings.Settings;
 import io.skep.journal.EventUnreadableException;
@@ -21,6 +21,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Locale;
@@ -69,9 +70,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--at",
       paramLabel = "WHEN",
-      description =
-          "the moment to restore: a duration ago (10m, '2 hours ago'), a time"
-              + " (2026-01-31T10:00:00Z) or an event's index")
+      description = "the moment to restore: " + PastMoment.FORMS)
   private String when = "";
 
   @Option(
@@ -196,8 +195,7 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private static String moment(String text, Instant now) {
-    boolean isIndex = text.matches("[0-9]*");
-    return isIndex ? text : Since.parse(text, now, ZoneId.systemDefault()).toString();
+    return text.isEmpty() ? text : PastMoment.of(text, Clock.fixed(now, ZoneId.systemDefault()));
   }
 
   static Principal user() throws IOException {

@@ -8,8 +8,8 @@ import io.skep.access.Rule;
 import io.skep.audit.proof.TilePath;
 import io.skep.ca.JoinToken;
 import io.skep.ca.UnlockKey;
-import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Since;
+import io.skep.model.input.MomentText;
+import io.skep.model.input.When;
 import io.skep.model.spec.GoDuration;
 import io.skep.model.spec.Ipv4Block;
 import io.skep.model.spec.node.GenericResources;
@@ -98,10 +98,9 @@ final class ValueTarget implements FuzzTarget {
   }
 
   private static Optional<Instant> time(String text) {
-    try {
-      return Optional.of(Since.parse(text, NOW, ZoneOffset.UTC));
-    } catch (CommandFailed refused) {
-      return Optional.empty();
-    }
+    return new MomentText(NOW, ZoneOffset.UTC)
+        .parse(text)
+        .flatMap(
+            when -> when instanceof When.Time time ? Optional.of(time.first()) : Optional.empty());
   }
 }

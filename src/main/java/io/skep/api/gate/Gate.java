@@ -82,6 +82,19 @@ public final class Gate {
   }
 
   /**
+   * Returns the view at the start of a period. One that begins before the swarm, or before the
+   * horizon of the retention, begins with it.
+   */
+  public CompletionStage<SwarmView> start(AsOf moment, ApiRequest request) {
+    return index(moment, request)
+        .thenCompose(
+            index ->
+                view(
+                    new AsOf.Event(Math.max(index, PastViews.earliest(manager().view().current()))),
+                    request));
+  }
+
+  /**
    * Returns the index of the last event at a moment. Fails with {@link ApiException} 400 if the
    * moment has not come yet.
    */

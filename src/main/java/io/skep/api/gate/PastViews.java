@@ -4,13 +4,24 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.AsOf;
 import io.skep.audit.history.EventTimes;
+import io.skep.state.Horizon;
 import io.skep.state.SwarmView;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
 /** Restores the swarm as it was at some moment, from the event log. */
 final class PastViews {
+  /** A client's "now" may be this far ahead of the manager's. */
+  private static final Duration AHEAD = Duration.ofSeconds(5);
+
   private PastViews() {}
+
+  /** Returns the first event after which the state of the swarm is known. */
+  static long earliest(SwarmView now) {
+    var cluster = now.cluster();
+    return Math.max(now.horizon().index(), cluster == null ? 0 : cluster.createdIndex());
+  }
 
   /**
    * Returns the view of a moment. Fails with {@link ApiException} 404 if there was no swarm then,
@@ -33,15 +44,19 @@ final class PastViews {
 
   private static long found(ActiveSwarm swarm, AsOf moment, Instant now) {
     long last = swarm.view().current().index();
+    Horizon horizon = swarm.view().current().horizon();
     return switch (moment) {
       case AsOf.Event(long given) when given > last ->
           throw new ApiException(
               400, "event %d does not exist yet (expected: at most %d)".formatted(given, last));
       case AsOf.Event(long given) -> given;
-      case AsOf.Time(Instant time) when time.isAfter(now) ->
+      case AsOf.Time(Instant time) when time.isAfter(now.plus(AHEAD)) ->
           throw new ApiException(400, "%s has not come yet (now: %s)".formatted(time, now));
+      // The time of the horizon is when its event was stored, to the millisecond.
       case AsOf.Time(Instant time) ->
-          EventTimes.lastUntil(after -> swarm.history().after(after, 1), last, time);
+          Math.max(
+              time.isBefore(horizon.time()) ? 0 : horizon.index(),
+              EventTimes.lastUntil(after -> swarm.history().after(after, 1), last, time));
     };
   }
 

@@ -1,10 +1,12 @@
 package io.skep.api.http;
 
 import io.skep.api.http.message.Headers;
-import java.time.DateTimeException;
+import io.skep.model.input.MomentText;
+import io.skep.model.input.When;
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The moment at which a client wants to see the swarm: after an event, or at a time. Clients name
@@ -38,22 +40,34 @@ public sealed interface AsOf {
   }
 
   /**
-   * Parses an index or a time.
+   * Parses a moment; a time without a zone is in UTC. A printed second includes its events.
    *
    * @param parameter what the client calls it
-   * @throws ApiException 400 if it is neither
+   * @throws ApiException 400 if the text names none
    */
   static AsOf parse(String parameter, String text) {
-    if (text.matches("[0-9]{1,18}")) {
-      return new Event(Long.parseLong(text));
-    }
-    try {
-      return new Time(OffsetDateTime.parse(text).toInstant());
-    } catch (DateTimeException e) {
-      throw new ApiException(
-          400,
-          "%s: '%s' (expected: the index of an event, or a time such as 2026-01-31T10:00:00Z)"
-              .formatted(parameter, text));
-    }
+    return parse(parameter, text, time -> time.reached(Instant.now()));
+  }
+
+  private static AsOf parse(String parameter, String text, Function<When.Time, Instant> chosen) {
+    When when =
+        new MomentText(Instant.now(), ZoneOffset.UTC)
+            .parse(text)
+            .orElseThrow(() -> unreadable(parameter, text));
+    return switch (when) {
+      case When.Event(long index) -> new Event(index);
+      case When.Time time -> new Time(chosen.apply(time));
+    };
+  }
+
+  /** The same for the start of a period, which is before the events of a printed second. */
+  static AsOf parseStart(String parameter, String text) {
+    return parse(parameter, text, When.Time::before);
+  }
+
+  /** Returns the error for a text that names no moment. */
+  static ApiException unreadable(String parameter, String text) {
+    return new ApiException(
+        400, "%s: '%s' (expected: %s)".formatted(parameter, text, MomentText.EXPECTED));
   }
 }

@@ -33,19 +33,18 @@ import java.util.function.BiFunction;
 record Question(JsonNode json) {
 
   AsOf from() {
-    return moment("from")
+    return text("from")
+        .map(text -> AsOf.parseStart("from", text))
         .orElseThrow(() -> new ApiException(400, "from: missing (expected: an index or a time)"));
   }
 
   /** Returns the end; empty if that is now. */
   Optional<AsOf> to() {
-    return moment("to");
+    return text("to").map(text -> AsOf.parse("to", text));
   }
 
-  private Optional<AsOf> moment(String name) {
-    return json.hasNonNull(name)
-        ? Optional.of(AsOf.parse(name, json.get(name).asText()))
-        : Optional.empty();
+  private Optional<String> text(String name) {
+    return json.hasNonNull(name) ? Optional.of(json.get(name).asText()) : Optional.empty();
   }
 
   /**

@@ -44,11 +44,11 @@ public final class WhatIfRoutes {
   private CompletionStage<ApiResponse> answer(ApiRequest request) {
     Question question = new Question(request.json());
     AsOf from = question.from();
-    var cluster = gate.manager().view().current().cluster();
-    long founded = cluster == null || from instanceof AsOf.Event ? 0 : cluster.createdIndex();
     return gate.index(from, request)
-        .thenCompose(
-            index -> answer(request, question, index < founded ? new AsOf.Event(founded) : from));
+        .thenCombine(
+            gate.start(from, request),
+            (asked, start) -> asked < start.index() ? new AsOf.Event(start.index()) : from)
+        .thenCompose(known -> answer(request, question, known));
   }
 
   private CompletionStage<ApiResponse> answer(ApiRequest request, Question question, AsOf from) {

@@ -39,11 +39,7 @@ public final class AtCommand implements Callable<Integer> {
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-  @Parameters(
-      index = "0",
-      paramLabel = "WHEN",
-      description =
-          "a duration ago (10m, '2 hours ago'), a time (2026-01-31T10:00:00Z) or an event's index")
+  @Parameters(index = "0", paramLabel = "WHEN", description = PastMoment.FORMS)
   String when = "";
 
   @Parameters(

@@ -26,7 +26,7 @@ public final class HistoryCommand implements Callable<Integer> {
       index = "1",
       paramLabel = "NAME",
       defaultValue = "swarm",
-      description = "the object's name or ID; a removed object needs its full ID")
+      description = "the object's name or ID, also if it was removed")
   String name = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -35,6 +35,7 @@ public final class HistoryCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      apiClient.noteNamesakes(name, spec.commandLine().getErr());
       String path = "/skep/v1/history/" + Paths.part(kind) + "/" + Paths.part(name);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {

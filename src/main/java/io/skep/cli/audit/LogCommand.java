@@ -5,8 +5,8 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.ServerSentEvents;
-import io.skep.cli.client.Since;
 import io.skep.cli.output.EventLine;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,11 +44,10 @@ public final class LogCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description =
-          "only events from this time on: a duration ago (10m) or a time (2026-01-31T10:00:00Z)")
+      description = "only events from this moment on: " + PastMoment.FORMS)
   @Nullable String since;
 
-  @Option(names = "--until", paramLabel = "TIME", description = "only events up to this time")
+  @Option(names = "--until", paramLabel = "TIME", description = "only events up to this moment")
   @Nullable String until;
 
   @Option(
@@ -96,6 +95,10 @@ public final class LogCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Clock clock = Clock.system(ZoneId.systemDefault());
+
+  /** A duration ago means the same when the command connects again. */
+  private final Clock begun = Clock.fixed(clock.instant(), clock.getZone());
+
   private boolean anythingRead;
 
   @Override
@@ -157,16 +160,12 @@ public final class LogCommand implements Callable<Integer> {
     append(path, "service", service);
     append(path, "object", object);
     append(path, "principal", principal);
-    append(path, "since", since == null ? null : moment(since));
-    append(path, "until", until == null ? null : moment(until));
+    append(path, "since", since == null ? null : PastMoment.since(since, begun));
+    append(path, "until", until == null ? null : PastMoment.until(until, begun));
     append(path, "request", request);
     append(path, "commands", commands ? "true" : null);
     append(path, "refused", refused ? "true" : null);
     return path.toString();
-  }
-
-  private String moment(String text) {
-    return Since.parse(text, clock.instant(), clock.getZone()).toString();
   }
 
   private static void append(StringBuilder path, String name, @Nullable String value) {

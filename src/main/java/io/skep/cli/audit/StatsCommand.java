@@ -3,8 +3,8 @@ package io.skep.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.Paths;
-import io.skep.cli.client.Since;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
 import java.io.PrintWriter;
@@ -54,10 +54,10 @@ public final class StatsCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "begin with the week of this time: a duration ago (60d) or a date (2026-01-31)")
+      description = "begin with the week of this moment: a week (2026-W05), " + PastMoment.FORMS)
   @Nullable String since;
 
-  @Option(names = "--until", paramLabel = "TIME", description = "end with the week of this time")
+  @Option(names = "--until", paramLabel = "TIME", description = "end with the week of this moment")
   @Nullable String until;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -99,10 +99,10 @@ public final class StatsCommand implements Callable<Integer> {
       query.add("service=" + Paths.part(service));
     }
     if (since != null) {
-      query.add("since=" + Since.parse(since, clock.instant(), clock.getZone()));
+      query.add("since=" + Paths.part(PastMoment.since(since, clock)));
     }
     if (until != null) {
-      query.add("until=" + Since.parse(until, clock.instant(), clock.getZone()));
+      query.add("until=" + Paths.part(PastMoment.until(until, clock)));
     }
     return "/skep/v1/stats" + (query.isEmpty() ? "" : "?") + String.join("&", query);
   }

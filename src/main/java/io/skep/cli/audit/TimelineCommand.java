@@ -6,10 +6,12 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.Paths;
 import io.skep.cli.client.ServerSentEvents;
-import io.skep.cli.client.Since;
 import io.skep.cli.output.Moment;
+import io.skep.model.input.DurationText;
+import io.skep.model.input.When;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Clock;
@@ -51,25 +53,22 @@ public final class TimelineCommand implements Callable<Integer> {
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
-  @Option(
-      names = "--at",
-      paramLabel = "TIME",
-      description = "the moment: a duration ago (10m) or a time (2026-01-31T10:00:00Z)")
+  @Option(names = "--at", paramLabel = "TIME", description = "the moment: " + PastMoment.FORMS)
   @Nullable String at;
 
   @Option(
       names = "--before",
-      paramLabel = "SECONDS",
-      defaultValue = "30",
+      paramLabel = "DURATION",
+      defaultValue = "30s",
       description = "how long before the moment to begin (default: ${DEFAULT-VALUE})")
-  int before;
+  String before = "";
 
   @Option(
       names = "--after",
-      paramLabel = "SECONDS",
-      defaultValue = "30",
+      paramLabel = "DURATION",
+      defaultValue = "30s",
       description = "how long after the moment to end (default: ${DEFAULT-VALUE})")
-  int after;
+  String after = "";
 
   @Option(names = "--service", paramLabel = "NAME", description = "only this service and its tasks")
   @Nullable String service;
@@ -82,10 +81,14 @@ public final class TimelineCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     try (ApiClient apiClient =
         ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      Instant moment =
-          at == null ? lastFailure(apiClient) : Since.parse(at, clock.instant(), clock.getZone());
+      When.Time moment =
+          at == null ? When.Time.exactly(lastFailure(apiClient)) : time(apiClient, at);
       List<JsonNode> events = new ArrayList<>();
-      read(apiClient, moment.minusSeconds(before), moment.plusSeconds(after), events::add);
+      read(
+          apiClient,
+          moment.first().minus(length("before", before)),
+          moment.last().plus(length("after", after)),
+          events::add);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         events.forEach(out::println);
@@ -97,6 +100,25 @@ public final class TimelineCommand implements Callable<Integer> {
       out.flush();
       return 0;
     }
+  }
+
+  /** A number without a unit is in seconds. */
+  private static Duration length(String option, String text) {
+    if (text.matches("-?[0-9]{1,10}")) {
+      return Duration.ofSeconds(Long.parseLong(text));
+    }
+    return DurationText.parse(text)
+        .orElseThrow(
+            () ->
+                new CommandFailed(
+                    option + ": " + text + " (expected: " + DurationText.EXPECTED + ")"));
+  }
+
+  private When.Time time(ApiClient apiClient, String text) throws IOException {
+    return switch (PastMoment.read(text, clock)) {
+      case When.Time time -> time;
+      case When.Event(long index) -> When.Time.exactly(LoggedTimes.of(apiClient, index));
+    };
   }
 
   private Instant lastFailure(ApiClient apiClient) throws IOException {
@@ -124,8 +146,9 @@ public final class TimelineCommand implements Callable<Integer> {
 
   private void read(ApiClient apiClient, Instant from, Instant to, Consumer<JsonNode> each)
       throws IOException {
-    StringBuilder path = new StringBuilder("/skep/v1/events?told=true&since=").append(from);
-    path.append("&until=").append(to);
+    StringBuilder path =
+        new StringBuilder("/skep/v1/events?told=true&since=").append(Paths.part(from.toString()));
+    path.append("&until=").append(Paths.part(to.toString()));
     if (service != null) {
       path.append("&service=").append(Paths.part(service));
     }

@@ -38,6 +38,7 @@ public final class ApiClient implements AutoCloseable {
   public static final ObjectMapper JSON = new ObjectMapper();
 
   private static final String STALE = "X-Skep-Stale";
+  private static final String EARLIER = "X-Skep-Earlier";
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
@@ -45,6 +46,7 @@ public final class ApiClient implements AutoCloseable {
   private final DockerHttpClient client;
   private final Map<String, String> environment;
   private @Nullable Consumer<String> onStale;
+  private Consumer<String> onEarlier = ids -> {};
 
   private ApiClient(URI host, DockerHttpClient client, Map<String, String> environment) {
     this.host = host;
@@ -103,6 +105,17 @@ public final class ApiClient implements AutoCloseable {
   /** Accepts outdated responses from now on; the listener hears why one may be outdated. */
   public void allowStale(Consumer<String> listener) {
     onStale = listener;
+  }
+
+  /** Says from now on if other objects had the name that a request has asked for. */
+  public void noteNamesakes(String name, PrintWriter err) {
+    onEarlier =
+        ids -> {
+          err.println(
+              "This is the newest object called %s. For an earlier one, give its ID: %s"
+                  .formatted(name, ids.replace(",", ", ")));
+          err.flush();
+        };
   }
 
   /** Sends a GET request and returns the JSON of the response. */
@@ -244,6 +257,7 @@ public final class ApiClient implements AutoCloseable {
     }
     try {
       Response response = client.execute(request.build());
+      Optional.ofNullable(response.getHeader(EARLIER)).ifPresent(onEarlier);
       if (onStale != null) {
         Optional.ofNullable(response.getHeader(STALE)).ifPresent(onStale);
       }

@@ -39,9 +39,7 @@ import picocli.CommandLine.Spec;
           + " differs from what happened."
     })
 public final class WhatIfCommand implements Callable<Integer> {
-  private static final String WHEN =
-      "the start: a duration ago (10m, '2 hours ago'), a time (2026-01-31T10:00:00Z)"
-          + " or an event's index";
+  private static final String WHEN = "the start: " + PastMoment.FORMS;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
@@ -93,7 +91,7 @@ public final class WhatIfCommand implements Callable<Integer> {
 
   private ObjectNode question() {
     ObjectNode question = ApiClient.JSON.createObjectNode();
-    question.put("from", PastMoment.of(from, clock));
+    question.put("from", PastMoment.from(from, clock));
     if (to != null) {
       question.put("to", PastMoment.of(to, clock));
     }

@@ -1,0 +1,81 @@
+package io.skep.api.audit;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.AsOf;
+import io.skep.audit.history.EventTimes;
+import io.skep.model.input.MomentText;
+import io.skep.model.input.When;
+import io.skep.state.LoggedEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The events that the parameters {@code since} and {@code until} select; both are inclusive. */
+record EventRange(Optional<When> since, Optional<When> until) implements Predicate<LoggedEvent> {
+  /** How far the clocks of managers may be apart. */
+  private static final Duration APART = Duration.ofMinutes(1);
+
+  /**
+   * Reads the parameters.
+   *
+   * @param last the index of the last event
+   * @throws ApiException 400 if one names no moment, or if the range begins at an event that does
+   *     not exist and is not waited for
+   */
+  static EventRange of(ApiRequest request, long last) {
+    MomentText reader = new MomentText(request.receivedAt(), ZoneOffset.UTC);
+    Optional<When> since = read(request, "since", reader::parse);
+    if (since.orElse(null) instanceof When.Event(long index)
+        && index > last + 1
+        && !request.query().flag("follow")) {
+      throw new ApiException(
+          400, "since: event %d does not exist yet (expected: at most %d)".formatted(index, last));
+    }
+    return new EventRange(since, read(request, "until", reader::parseEnd));
+  }
+
+  private static Optional<When> read(
+      ApiRequest request, String parameter, Function<String, Optional<When>> reader) {
+    return request
+        .query()
+        .value(parameter)
+        .map(text -> reader.apply(text).orElseThrow(() -> AsOf.unreadable(parameter, text)));
+  }
+
+  @Override
+  public boolean test(LoggedEvent event) {
+    Instant time = event.recorded().meta().time();
+    boolean isEarly =
+        switch (since.orElse(null)) {
+          case null -> false;
+          case When.Event(long index) -> event.index() < index;
+          case When.Time bound -> time.isBefore(bound.first());
+        };
+    boolean isLate =
+        switch (until.orElse(null)) {
+          case null -> false;
+          case When.Event(long index) -> event.index() > index;
+          case When.Time bound -> time.isAfter(bound.last());
+        };
+    return !isEarly && !isLate;
+  }
+
+  /**
+   * Returns the index after which to start reading; reads from disk. For a time, this is somewhat
+   * earlier, as the managers' clocks differ.
+   */
+  long start(Audit source) {
+    long last = source.lastIndex().getAsLong();
+    return switch (since.orElse(null)) {
+      case null -> 0;
+      case When.Event(long index) -> Math.clamp(index - 1, 0, last);
+      case When.Time time ->
+          EventTimes.lastUntil(
+              after -> source.history().after(after, 1), last, time.first().minus(APART));
+    };
+  }
+}

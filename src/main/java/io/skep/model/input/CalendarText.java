@@ -1,0 +1,191 @@
+package io.skep.model.input;
+
+import java.time.DateTimeException;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.Month;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.TemporalAdjusters;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads dates, times of day and weeks.
+ *
+ * <p>Tables cut a time off after the second, so {@code 2026-01-31 10:00:00} and {@code 10:00:00}
+ * stand for that whole second. A time with a {@code T} is exact: scripts note one before a change,
+ * and ask for the state without that change.
+ *
+ * @param latest a time of day is today's, unless that is after this
+ */
+record CalendarText(Instant now, Instant latest, ZoneId zone) {
+  private static final Duration WEEK_LONG = Duration.ofDays(7);
+  private static final Pattern WEEK = Pattern.compile("(?i)(\\d{4})-?W(\\d\\d)");
+
+  /** As in the names of backups. */
+  private static final Pattern COMPACT =
+      Pattern.compile("^(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(\\d\\d)");
+
+  /** As {@code date} prints it: {@code Sat Jan 31 10:00:00 UTC 2026}. */
+  private static final Pattern OF_DATE =
+      Pattern.compile("[A-Za-z]{3} (?<m>[A-Za-z]{3}) (?<d>\\d\\d?) (?<rest>.+) (?<y>\\d{4})");
+
+  /** As in HTTP and mail: {@code Sat, 31 Jan 2026 10:00:00 GMT}. */
+  private static final Pattern OF_HTTP =
+      Pattern.compile(
+          "(?:[A-Za-z]{3},? )?(?<d>\\d\\d?) (?<m>[A-Za-z]{3}) (?<y>\\d{4}) (?<rest>.+)");
+
+  private static final Pattern FORM =
+      Pattern.compile(
+          "(?i)(?<day>(?:[+-]\\d{4,9}|\\d{4})-\\d\\d-\\d\\d|[a-z]{3,6}day|today)?"
+              + "(?:(?<between>T|,? (?:at )?|^)(?<hour>\\d\\d?)"
+              + "(?::(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?)?"
+              + "(?: ?(?<half>[ap]m))?)?"
+              + "(?<zone>(?:[ z+-].*)?)");
+
+  /** Go prints the zone's name after its offset. In a URL, a plus sign has become a space. */
+  private static final Pattern OFFSET =
+      Pattern.compile("([+-]\\d\\d(?::?\\d\\d){0,2}|\\d\\d:?\\d\\d)(?: [A-Za-z0-9+-]{1,6})?");
+
+  /** Returns the time; empty if the text names none. */
+  Optional<When.Time> parse(String text) {
+    try {
+      Matcher week = WEEK.matcher(text);
+      if (week.matches()) {
+        return Optional.of(week(week));
+      }
+      Matcher form = FORM.matcher(numeric(text));
+      return form.matches() && isComplete(form) ? Optional.of(time(form)) : Optional.empty();
+    } catch (DateTimeException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /** The weeks of the statistics are those of UTC. */
+  private static When.Time week(Matcher week) {
+    String monday = week.group(1) + "-W" + week.group(2) + "-1";
+    Instant first =
+        LocalDate.parse(monday, DateTimeFormatter.ISO_WEEK_DATE)
+            .atStartOfDay(ZoneOffset.UTC)
+            .toInstant();
+    return new When.Time(first, first.plus(WEEK_LONG).minusNanos(1));
+  }
+
+  private static String numeric(String text) {
+    for (Pattern pattern : new Pattern[] {OF_DATE, OF_HTTP}) {
+      Matcher named = pattern.matcher(text);
+      if (named.matches()) {
+        LocalDate day =
+            LocalDate.of(
+                Integer.parseInt(named.group("y")),
+                named(Month.values(), named.group("m")),
+                Integer.parseInt(named.group("d")));
+        return day + " " + named.group("rest");
+      }
+    }
+    return COMPACT.matcher(text).replaceFirst("$1-$2-$3T$4:$5:$6");
+  }
+
+  private static <T extends Enum<T>> T named(T[] all, String start) {
+    return Arrays.stream(all)
+        .filter(each -> each.name().startsWith(start.toUpperCase(Locale.ROOT)))
+        .findFirst()
+        .orElseThrow(() -> new DateTimeException(start));
+  }
+
+  /** A number alone is no time of day. */
+  private static boolean isComplete(Matcher form) {
+    return form.group("day") != null || form.group("minute") != null || form.group("half") != null;
+  }
+
+  private When.Time time(Matcher form) {
+    LocalTime clock = clock(form);
+    ZoneId where = zone(form.group("zone").strip());
+    LocalDateTime local = day(form.group("day"), clock, where).atTime(clock);
+    ZonedDateTime time = local.atZone(where);
+    boolean isPrinted =
+        form.group("second") != null
+            && form.group("fraction") == null
+            && !"T".equalsIgnoreCase(form.group("between"));
+    // When the clocks are set back, two seconds are printed alike.
+    return isPrinted
+        ? new When.Time(
+            time.toInstant(),
+            time.withLaterOffsetAtOverlap().toInstant().plusSeconds(1).minusNanos(1))
+        : When.Time.exactly(time.toInstant());
+  }
+
+  private static LocalTime clock(Matcher form) {
+    int hour = number(form.group("hour"));
+    String half = form.group("half");
+    if (half != null) {
+      if (hour < 1 || hour > 12) {
+        throw new DateTimeException(form.group());
+      }
+      hour = hour % 12 + (half.equalsIgnoreCase("pm") ? 12 : 0);
+    }
+    String fraction = form.group("fraction");
+    return LocalTime.of(
+        hour,
+        number(form.group("minute")),
+        number(form.group("second")),
+        fraction == null ? 0 : number(fraction + "0".repeat(9 - fraction.length())));
+  }
+
+  private static int number(@Nullable String digits) {
+    return digits == null ? 0 : Integer.parseInt(digits);
+  }
+
+  private LocalDate day(@Nullable String text, LocalTime clock, ZoneId where) {
+    LocalDate today = LocalDate.ofInstant(now, where);
+    if (text == null) {
+      boolean isAhead = today.atTime(clock).atZone(where).toInstant().isAfter(latest);
+      return isAhead ? today.minusDays(1) : today;
+    }
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "today" -> today;
+      case "yesterday" -> today.minusDays(1);
+      case String name when name.endsWith("day") ->
+          today.with(TemporalAdjusters.previousOrSame(named(DayOfWeek.values(), name)));
+      default -> LocalDate.parse(text);
+    };
+  }
+
+  private ZoneId zone(String text) {
+    if (text.isEmpty()) {
+      return zone;
+    }
+    Matcher offset = OFFSET.matcher(text);
+    if (offset.matches()) {
+      String digits = offset.group(1);
+      return ZoneOffset.of(Character.isDigit(digits.charAt(0)) ? "+" + digits : digits);
+    }
+    if (text.matches("(?i)z|utc|gmt")) {
+      return ZoneOffset.UTC;
+    }
+    return text.contains("/") ? ZoneId.of(text) : abbreviated(text);
+  }
+
+  /** Abbreviations are not unique, so only those of the reader's own zone are known. */
+  private ZoneId abbreviated(String text) {
+    DateTimeFormatter name = DateTimeFormatter.ofPattern("z", Locale.US);
+    for (Month month : new Month[] {Month.JANUARY, Month.JULY}) {
+      ZonedDateTime then = now.atZone(zone).with(month);
+      if (name.format(then).equalsIgnoreCase(text)) {
+        return then.getOffset();
+      }
+    }
+    throw new DateTimeException(text);
+  }
+}
