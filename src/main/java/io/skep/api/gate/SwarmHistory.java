@@ -3,7 +3,9 @@ package io.skep.api.gate;
 import io.skep.api.http.ApiRequest;
 import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.EventHistory;
+import io.skep.audit.history.StoredEvents;
 import io.skep.journal.Pages;
+import io.skep.journal.StoredEvent;
 import io.skep.state.LoggedEvent;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,7 +14,7 @@ import java.util.stream.Stream;
  * The swarm's event log, as far back as it is kept. May read from disk, so actors must not call it.
  */
 @FunctionalInterface
-public interface SwarmHistory {
+public interface SwarmHistory extends StoredEvents {
   /** Page size for reading all events. */
   int PAGE = 1000;
 
@@ -33,7 +35,23 @@ public interface SwarmHistory {
     return all().filter(event -> event.persistenceId().equals(persistenceId));
   }
 
-  /** Returns the events of one entity, for readers that need only some of them. */
+  /** Returns events without their numbers and stored types, unless the journal is read. */
+  @Override
+  default List<StoredEvent> stored(long index, int limit) {
+    return after(index, limit).stream()
+        .map(
+            event ->
+                StoredEvent.of(
+                    event.index(),
+                    0,
+                    event.recorded().meta().time(),
+                    event.persistenceId(),
+                    0,
+                    event.recorded()))
+        .toList();
+  }
+
+  @Override
   default EntityEvents eventsOf(String persistenceId) {
     return EntityEvents.of(of(persistenceId).toList());
   }
@@ -59,6 +77,12 @@ public interface SwarmHistory {
       }
 
       @Override
+      public List<StoredEvent> stored(long index, int limit) {
+        request.requireClient();
+        return all.stored(index, limit);
+      }
+
+      @Override
       public Stream<LoggedEvent> of(String persistenceId) {
         return all.of(persistenceId).peek(event -> request.requireClient());
       }
@@ -76,6 +100,11 @@ public interface SwarmHistory {
       @Override
       public List<LoggedEvent> after(long index, int limit) {
         return eventHistory.after(index, limit);
+      }
+
+      @Override
+      public List<StoredEvent> stored(long index, int limit) {
+        return eventHistory.stored(index, limit);
       }
 
       @Override

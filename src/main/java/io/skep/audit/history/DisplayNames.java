@@ -2,6 +2,7 @@ package io.skep.audit.history;
 
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
@@ -9,7 +10,6 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * of its id.
  */
 public record DisplayNames(SwarmView view) {
-  private static final int SHORT = 7;
+  static final int SHORT = 7;
 
   /** Returns the start of an id, which is long enough to use in commands. */
   public static String brief(String id) {
@@ -38,7 +38,7 @@ public record DisplayNames(SwarmView view) {
     return same > 1 ? name + " (" + brief(id.value()) + ")" : name;
   }
 
-  private static String hostname(@Nullable Node node) {
+  static String hostname(@Nullable Node node) {
     NodeDescription description = node == null ? null : node.description();
     String hostname = description == null ? null : description.hostname();
     return hostname == null ? "" : hostname;
@@ -75,15 +75,10 @@ public record DisplayNames(SwarmView view) {
     return task.serviceName() + "." + last;
   }
 
-  /** Returns the newest task in a slot named {@code web.1} or {@code web.HOSTNAME}. */
+  /** Returns the newest task with a {@linkplain TaskName name} such as {@code web.1}. */
   public Optional<TaskId> taskIn(String slot) {
-    int dot = slot.indexOf('.');
-    return dot < 0
-        ? Optional.empty()
-        : view.tasks().entrySet().stream()
-            .filter(each -> slot(each.getValue().value()).equals(slot))
-            .max(Comparator.comparing(each -> each.getValue().value().createdAt()))
-            .map(Map.Entry::getKey);
+    return new PresentObjects(view)
+        .named(EntityKind.TASK, slot).stream().findFirst().map(task -> new TaskId(task.id()));
   }
 
   /** Returns the name of a user, the hostname of a node, or the name of a component. */

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads past events from the journal. May read from disk, but never waits for the network. */
-public final class EventHistory {
+public final class EventHistory implements StoredEvents {
   private static final int PAGE = 1_000;
 
   private final EventLog log;
@@ -76,7 +76,13 @@ public final class EventHistory {
     return live.at(index - 1, after -> after(after, PAGE));
   }
 
-  /** Returns the events of one entity, for readers that need only some of them. */
+  @Override
+  public List<StoredEvent> stored(long index, int limit) {
+    check.run();
+    return log.read(index, limit);
+  }
+
+  @Override
   public EntityEvents eventsOf(String persistenceId) {
     return new EntityEvents() {
       @Override

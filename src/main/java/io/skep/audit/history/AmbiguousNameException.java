@@ -1,0 +1,25 @@
+package io.skep.audit.history;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Several objects have a name, or ids that begin alike. The message is for the client. */
+public final class AmbiguousNameException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+  private static final int SHOWN = 5;
+
+  AmbiguousNameException(String asked, List<NamedObject> found) {
+    super(
+        "%s %s is ambiguous (%d matches found): %s%s"
+            .formatted(
+                found.getFirst().kind(),
+                asked,
+                found.size(),
+                found.stream()
+                    .map(NamedObject::id)
+                    .sorted()
+                    .limit(SHOWN)
+                    .collect(Collectors.joining(", ")),
+                found.size() > SHOWN ? ", ..." : ""));
+  }
+}

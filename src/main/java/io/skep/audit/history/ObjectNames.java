@@ -1,0 +1,191 @@
+package io.skep.audit.history;
+
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds an object by anything that Skep or Docker print for it, whether it still exists or not: an
+ * id or its start, a name, a former hostname, a {@linkplain TaskName name of a task}, or the id of
+ * a container.
+ *
+ * <p>What exists comes before what is gone, and what was removed last before the others. Only a
+ * start of an id that is shorter than any printed one comes after all names. An object that exists
+ * is found in the view; all else reads from disk. Not thread-safe.
+ */
+public final class ObjectNames {
+  /** The kinds of objects that have names, in the order in which they are preferred. */
+  public static final List<EntityKind> KINDS =
+      List.of(
+          EntityKind.SERVICE,
+          EntityKind.NODE,
+          EntityKind.TASK,
+          EntityKind.NETWORK,
+          EntityKind.SECRET,
+          EntityKind.CONFIG,
+          EntityKind.SUBSCRIPTION);
+
+  /** How many events before the creation of an object are searched for an earlier namesake. */
+  private static final int NAMESAKE_DISTANCE = 20_000;
+
+  private static final int MOST_NAMESAKES = 5;
+
+  /** How many of the removed nodes are searched for a namesake, the last ones. */
+  private static final int NAMESAKE_NODES = 100;
+
+  private static final Pattern ID = Pattern.compile("[0-9a-z]{1,25}");
+  private static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{12,64}");
+
+  /** As in {@code web.1 (jf7pk0q)}. */
+  private static final Pattern WITH_ID = Pattern.compile(".* \\(([0-9a-z]{1,25})\\)");
+
+  private final SwarmView view;
+  private final PresentObjects present;
+  private final PastObjects past;
+
+  /** Creates it for the objects up to a view, which may be a past one. */
+  public ObjectNames(StoredEvents log, SwarmView view) {
+    this.view = view;
+    this.present = new PresentObjects(view);
+    this.past = new PastObjects(log, view);
+  }
+
+  /**
+   * Returns the object of a kind; empty if there never was one.
+   *
+   * @throws AmbiguousNameException if several fit equally well
+   */
+  public Optional<NamedObject> find(EntityKind kind, String asked) {
+    return find(List.of(kind), asked);
+  }
+
+  /** The same for several kinds, of which the first is preferred. */
+  public Optional<NamedObject> find(List<EntityKind> among, String text) {
+    Asked asked = Asked.of(among, text);
+    String name = asked.text();
+    List<EntityKind> kinds = asked.kinds();
+    boolean isId = ID.matcher(name).matches();
+    boolean isLong = isId && name.length() >= DisplayNames.SHORT;
+    boolean hasTasks = kinds.contains(EntityKind.TASK);
+    Supplier<Optional<NamedObject>> byStart =
+        () ->
+            first(kinds, name, kind -> present.withId(kind, id -> isId && id.startsWith(name)))
+                .or(() -> hasTasks ? only(name, present.withContainer(name)) : Optional.empty());
+    return first(kinds, name, kind -> present.withId(kind, name::equals))
+        .or(() -> first(kinds, name, kind -> present.named(kind, name)))
+        .or(() -> isLong || CONTAINER.matcher(name).matches() ? byStart.get() : Optional.empty())
+        .or(() -> first(kinds, name, kind -> past.get(kind, name).stream().toList()))
+        .or(() -> kinds.contains(EntityKind.NODE) ? formerNode(name) : Optional.empty())
+        .or(() -> hasTasks ? formerTask(TaskName.of(name)) : Optional.empty())
+        .or(() -> past.removed(kinds, name, isLong ? name : "", view.index(), 1).findFirst())
+        .or(byStart)
+        .or(
+            () ->
+                isId && !isLong
+                    ? only(
+                        name,
+                        past.removed(kinds, "", name, view.index(), 1).distinct().limit(9).toList())
+                    : Optional.empty())
+        .or(
+            () ->
+                hasTasks && CONTAINER.matcher(name).matches()
+                    ? past.container(name)
+                    : Optional.empty());
+  }
+
+  /**
+   * Returns other objects that had the name of this one before it, the last one first. So that this
+   * is quick in a long log, it finds only a few, and only those that were removed shortly before
+   * the next one was created. A slot has many tasks, so tasks have none.
+   */
+  public List<NamedObject> earlier(NamedObject object) {
+    if (object.kind() == EntityKind.TASK || object.name().isEmpty()) {
+      return List.of();
+    }
+    if (object.kind() == EntityKind.NODE) {
+      return past.nodesCalled(object.name(), removedNodes().limit(NAMESAKE_NODES))
+          .filter(node -> node.createdIndex() < object.createdIndex())
+          .limit(MOST_NAMESAKES)
+          .toList();
+    }
+    List<NamedObject> found = new ArrayList<>();
+    for (Optional<NamedObject> next = before(object);
+        next.isPresent() && found.size() < MOST_NAMESAKES;
+        next = before(next.get())) {
+      found.add(next.get());
+    }
+    return found;
+  }
+
+  private Optional<NamedObject> before(NamedObject object) {
+    long created = object.createdIndex();
+    return past.removed(
+            List.of(object.kind()), object.name(), "", created - 1, created - NAMESAKE_DISTANCE)
+        .findFirst();
+  }
+
+  private Optional<NamedObject> formerNode(String name) {
+    return past.nodesCalled(name, view.nodes().keySet().stream())
+        .max(Comparator.comparingLong(NamedObject::createdIndex))
+        .or(() -> past.nodesCalled(name, removedNodes()).findFirst());
+  }
+
+  private Stream<NodeId> removedNodes() {
+    return view.removedNodes().after(0).reversed().stream();
+  }
+
+  /** Reading the creations of all tasks takes long, so there must have been such a service. */
+  private Optional<NamedObject> formerTask(TaskName name) {
+    boolean isKnown =
+        !name.service().isEmpty()
+            && (view.serviceNamed(name.service()).isPresent()
+                || past.removed(List.of(EntityKind.SERVICE), name.service(), "", view.index(), 1)
+                    .findFirst()
+                    .isPresent());
+    return isKnown ? past.task(name, 1) : Optional.empty();
+  }
+
+  private static Optional<NamedObject> first(
+      List<EntityKind> kinds, String asked, Function<EntityKind, List<NamedObject>> search) {
+    return kinds.stream().flatMap(kind -> only(asked, search.apply(kind)).stream()).findFirst();
+  }
+
+  private static Optional<NamedObject> only(String asked, List<NamedObject> found) {
+    if (found.size() > 1) {
+      throw new AmbiguousNameException(asked, found);
+    }
+    return found.stream().findFirst();
+  }
+
+  /** Whether a text is an id, or as much of it as Skep or Docker print. */
+  static boolean isPrinted(String id, String text) {
+    return id.equals(text) || (text.length() >= DisplayNames.SHORT && id.startsWith(text));
+  }
+
+  /** A text without what the log prints around a name: the kind before it, the id after it. */
+  record Asked(List<EntityKind> kinds, String text) {
+    static Asked of(List<EntityKind> kinds, String given) {
+      String text = given.strip();
+      for (EntityKind kind : kinds) {
+        if (text.startsWith(kind + " ")) {
+          return bare(List.of(kind), text.substring(text.indexOf(' ')).strip());
+        }
+      }
+      return bare(kinds, text);
+    }
+
+    private static Asked bare(List<EntityKind> kinds, String text) {
+      Matcher withId = WITH_ID.matcher(text);
+      return new Asked(kinds, withId.matches() ? withId.group(1) : text);
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package io.skep.audit.history;
+
+import io.skep.entity.config.ConfigEvent.ConfigCreated;
+import io.skep.entity.network.NetworkEvent.NetworkCreated;
+import io.skep.entity.node.NodeEvent.NodeDescribed;
+import io.skep.entity.node.NodeEvent.NodeJoined;
+import io.skep.entity.secret.SecretEvent.SecretCreated;
+import io.skep.entity.service.ServiceEvent.ServiceCreated;
+import io.skep.entity.subscription.SubscriptionEvent.SubscriptionCreated;
+import io.skep.entity.task.TaskEvent.TaskAssigned;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.entity.task.TaskEvent.TaskStatusChanged;
+import io.skep.journal.StoredEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.state.SwarmView;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the log backwards for objects that a view no longer has. Nothing is kept in memory for
+ * that, and only few events are deserialized. Reads from disk; not thread-safe.
+ */
+final class PastObjects {
+  private final StoredEvents log;
+  private final SwarmView view;
+  private final Map<NodeId, List<String>> hostnames = new HashMap<>();
+
+  PastObjects(StoredEvents log, SwarmView view) {
+    this.log = log;
+    this.view = view;
+  }
+
+  /** Returns the object with this id, if it has events up to the view. */
+  Optional<NamedObject> get(EntityKind kind, String id) {
+    Optional<NamedObject> present = new PresentObjects(view).get(kind, id);
+    if (present.isPresent() || id.isEmpty()) {
+      return present;
+    }
+    EntityEvents events = log.eventsOf(kind.persistenceId(id));
+    return events
+        .from(1)
+        .findFirst()
+        .filter(first -> first.index() <= view.index())
+        .map(
+            first -> {
+              long last =
+                  events
+                      .backFrom(events.last(), 1, event -> Optional.of(event.index()))
+                      .filter(index -> index <= view.index())
+                      .findFirst()
+                      .orElse(first.index());
+              String name =
+                  kind == EntityKind.NODE
+                      ? hostnames(new NodeId(id)).reversed().stream().findFirst().orElse("")
+                      : name(body(first));
+              return new NamedObject(kind, id, name, first.index(), last, true);
+            });
+  }
+
+  /**
+   * Returns the objects of some kinds that were removed within two indexes, the last one first.
+   *
+   * @param name selects objects by their name; empty for none
+   * @param start selects objects by the start of their id; empty for none
+   */
+  Stream<NamedObject> removed(
+      Collection<EntityKind> kinds, String name, String start, long highest, long lowest) {
+    return log.backFrom(highest, lowest)
+        .filter(event -> kinds.contains(kindOf(event)) && isRemoval(event))
+        .filter(
+            event ->
+                (!start.isEmpty() && idOf(event).startsWith(start))
+                    || (!name.isEmpty() && hasName(event, name)))
+        .flatMap(event -> get(kindOf(event), idOf(event)).stream())
+        .filter(NamedObject::isRemoved);
+  }
+
+  private boolean hasName(StoredEvent removal, String name) {
+    return kindOf(removal) != EntityKind.TASK
+        && !removal.isEmptied()
+        && log.eventsOf(removal.persistenceId())
+            .from(1)
+            .findFirst()
+            .filter(first -> name(body(first)).equals(name))
+            .isPresent();
+  }
+
+  /** Returns the newest task with a name among those created from an index on. */
+  Optional<NamedObject> task(TaskName name, long lowest) {
+    return log.backFrom(view.index(), lowest)
+        .filter(event -> may(event, "task-created"))
+        .filter(
+            event ->
+                body(event) instanceof TaskCreated task
+                    && task.serviceName().equals(name.service())
+                    && name.matches(idOf(event), task.slot(), nodeOf(event, task), this::wasCalled))
+        .findFirst()
+        .flatMap(event -> get(EntityKind.TASK, idOf(event)));
+  }
+
+  /** The first task of a replicated job has the slot 0, and is named after its node once placed. */
+  private @Nullable NodeId nodeOf(StoredEvent created, TaskCreated task) {
+    if (task.nodeId() != null || task.slot() > 0) {
+      return task.nodeId();
+    }
+    return log.eventsOf(created.persistenceId())
+        .from(1)
+        .map(PastObjects::body)
+        .flatMap(each -> each instanceof TaskAssigned to ? Stream.of(to.nodeId()) : Stream.empty())
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the task that had a container whose id begins like this. */
+  Optional<NamedObject> container(String start) {
+    return log.backFrom(view.index(), 1)
+        .filter(event -> may(event, "task-status-changed"))
+        .filter(
+            event ->
+                body(event) instanceof TaskStatusChanged changed
+                    && PresentObjects.hasContainer(changed.status().containerStatus(), start))
+        .findFirst()
+        .flatMap(event -> get(EntityKind.TASK, idOf(event)));
+  }
+
+  /** Returns those of some nodes that have had a hostname at any time. */
+  Stream<NamedObject> nodesCalled(String name, Stream<NodeId> nodes) {
+    return nodes
+        .filter(node -> hostnames(node).contains(name))
+        .flatMap(node -> get(EntityKind.NODE, node.value()).stream());
+  }
+
+  /** Whether a text is a hostname that a node has had, or its id as it is printed. */
+  boolean wasCalled(NodeId node, String text) {
+    return ObjectNames.isPrinted(node.value(), text) || hostnames(node).contains(text);
+  }
+
+  private List<String> hostnames(NodeId node) {
+    return hostnames.computeIfAbsent(
+        node,
+        unread ->
+            log.eventsOf(EntityKind.NODE.persistenceId(node.value()))
+                .from(1)
+                .takeWhile(event -> event.index() <= view.index())
+                .filter(event -> may(event, "node-joined") || may(event, "node-described"))
+                .map(event -> name(body(event)))
+                .filter(name -> !name.isEmpty())
+                .toList());
+  }
+
+  /** Returns the name that an event gives to its object; empty if it gives none. */
+  static String name(Object event) {
+    String name =
+        switch (event) {
+          case ServiceCreated service -> service.spec().name();
+          case TaskCreated task -> task.serviceName() + "." + task.slot();
+          case NodeJoined node -> hostname(node.description());
+          case NodeDescribed node -> hostname(node.description());
+          case NetworkCreated network -> network.spec().name();
+          case SecretCreated secret -> secret.spec().name();
+          case ConfigCreated config -> config.spec().name();
+          case SubscriptionCreated subscription -> subscription.spec().name();
+          default -> null;
+        };
+    return Objects.requireNonNullElse(name, "");
+  }
+
+  private static @Nullable String hostname(@Nullable NodeDescription description) {
+    return description == null ? null : description.hostname();
+  }
+
+  /** Whether the event can be of a type. Only a log in memory does not know without looking. */
+  private static boolean may(StoredEvent event, String type) {
+    return !event.isEmptied() && (event.type().isEmpty() || event.type().equals(type));
+  }
+
+  private static boolean isRemoval(StoredEvent event) {
+    return event.type().isEmpty()
+        ? event.isEmptied() || body(event).getClass().getSimpleName().endsWith("Removed")
+        : event.type().endsWith("-removed");
+  }
+
+  private static Object body(StoredEvent event) {
+    return LoggedEvents.of(event).recorded().event();
+  }
+
+  private static EntityKind kindOf(StoredEvent event) {
+    return EntityKind.of(event.persistenceId());
+  }
+
+  private static String idOf(StoredEvent event) {
+    return event.persistenceId().substring(event.persistenceId().indexOf('|') + 1);
+  }
+}

@@ -1,0 +1,107 @@
+package io.skep.audit.history;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the objects of a view by their names and ids. */
+record PresentObjects(SwarmView view) {
+  /** Returns those whose id is selected. */
+  List<NamedObject> withId(EntityKind kind, Predicate<String> selected) {
+    return select(kind, (id, name) -> selected.test(id)).toList();
+  }
+
+  /** Returns those with a name; only nodes can be several. Of a slot, the newest task counts. */
+  List<NamedObject> named(EntityKind kind, String asked) {
+    if (kind != EntityKind.TASK) {
+      return select(kind, (id, name) -> !asked.isEmpty() && name.equals(asked)).toList();
+    }
+    TaskName name = TaskName.of(asked);
+    return tasks(
+            (id, task) ->
+                task.serviceName().equals(name.service())
+                    && name.matches(id, task.slot(), task.nodeId(), this::isCalled))
+        .max(Comparator.comparingLong(NamedObject::createdIndex))
+        .stream()
+        .toList();
+  }
+
+  /** Returns the tasks whose container has an id that begins like this. */
+  List<NamedObject> withContainer(String start) {
+    return tasks((id, task) -> hasContainer(task.status().containerStatus(), start)).toList();
+  }
+
+  static boolean hasContainer(@Nullable ContainerStatus container, String start) {
+    String id = container == null ? null : container.containerId();
+    return id != null && !start.isEmpty() && id.startsWith(start);
+  }
+
+  /** Whether a text is the hostname of a node, or its id as it is printed. */
+  boolean isCalled(NodeId node, String text) {
+    return ObjectNames.isPrinted(node.value(), text)
+        || view.node(node)
+            .filter(each -> DisplayNames.hostname(each.value()).equals(text))
+            .isPresent();
+  }
+
+  Optional<NamedObject> get(EntityKind kind, String id) {
+    return withId(kind, id::equals).stream().findFirst();
+  }
+
+  private Stream<NamedObject> tasks(BiPredicate<String, Task> selected) {
+    DisplayNames names = new DisplayNames(view);
+    return view.tasks().entrySet().stream()
+        .filter(task -> selected.test(task.getKey().value(), task.getValue().value()))
+        .map(
+            task ->
+                of(
+                    EntityKind.TASK,
+                    task.getKey().value(),
+                    names.slot(task.getValue().value()),
+                    task.getValue()));
+  }
+
+  private Stream<NamedObject> select(EntityKind kind, BiPredicate<String, String> selected) {
+    Stream<NamedObject> all =
+        switch (kind) {
+          case TASK -> tasks((id, task) -> selected.test(id, ""));
+          case SERVICE -> all(kind, view.services(), service -> service.name());
+          case NODE -> all(kind, view.nodes(), (Node node) -> DisplayNames.hostname(node));
+          case SECRET -> all(kind, view.shared().secrets(), secret -> secret.name());
+          case CONFIG -> all(kind, view.shared().configs(), config -> config.name());
+          case NETWORK -> all(kind, view.shared().networks(), network -> network.name());
+          case SUBSCRIPTION -> all(kind, view.shared().subscriptions(), each -> each.name());
+          default -> Stream.empty();
+        };
+    return all.filter(each -> selected.test(each.id(), each.name()));
+  }
+
+  private static <K, T> Stream<NamedObject> all(
+      EntityKind kind, Map<K, Versioned<T>> objects, Function<T, String> name) {
+    return objects.entrySet().stream()
+        .map(
+            each ->
+                of(
+                    kind,
+                    each.getKey().toString(),
+                    name.apply(each.getValue().value()),
+                    each.getValue()));
+  }
+
+  private static NamedObject of(EntityKind kind, String id, String name, Versioned<?> entry) {
+    return new NamedObject(kind, id, name, entry.createdIndex(), entry.index(), false);
+  }
+}

@@ -1,0 +1,45 @@
+package io.skep.audit.history;
+
+import io.skep.model.NodeId;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The name of a task as Skep or Docker print it: {@code web.1}, {@code web.HOSTNAME} or {@code
+ * web.NODEID}. In the name of a container, the task's id follows, and in that of a log line its
+ * start and {@code @HOSTNAME}.
+ *
+ * @param service the name of the service; empty if the text is no such name
+ * @param rest what follows it
+ */
+record TaskName(String service, String rest) {
+  static TaskName of(String text) {
+    String name = text.replaceFirst("^/", "").replaceFirst("@[^@]*$", "");
+    int dot = name.indexOf('.');
+    return dot < 1
+        ? new TaskName("", "")
+        : new TaskName(name.substring(0, dot), name.substring(dot + 1));
+  }
+
+  /**
+   * Whether it names a task of its service.
+   *
+   * @param isCalled whether a node has a hostname or id
+   */
+  boolean matches(
+      String id, long slot, @Nullable NodeId node, BiPredicate<NodeId, String> isCalled) {
+    int dot = rest.lastIndexOf('.');
+    String tail = rest.substring(dot + 1);
+    return isPlace(rest, slot, node, isCalled)
+        || (dot > 0
+            && !tail.isEmpty()
+            && id.startsWith(tail)
+            && isPlace(rest.substring(0, dot), slot, node, isCalled));
+  }
+
+  private static boolean isPlace(
+      String place, long slot, @Nullable NodeId node, BiPredicate<NodeId, String> isCalled) {
+    return place.equals(Long.toString(slot))
+        || (slot == 0 && node != null && isCalled.test(node, place));
+  }
+}
