@@ -12,6 +12,11 @@ public record Rights(List<Rule> rules) {
     return rules.stream().anyMatch(rule -> rule.covers(action));
   }
 
+  /** Whether these rights allow all that the others do. */
+  public boolean include(Rights others) {
+    return others.rules.stream().flatMap(Rule::actions).allMatch(this::allow);
+  }
+
   /** Whether there may be an object with which the action is allowed. */
   public boolean allowSome(Action action) {
     return rules.stream().anyMatch(rule -> rule.touches(action));

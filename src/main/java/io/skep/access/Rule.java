@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * A set of actions, written as {@code VERBS:KINDS[:LABELS]}, such as {@code
  * read,update:service:team=a}. A star stands for all verbs or kinds. An object must have all the
- * labels.
+ * labels. The name of a volume may end with a star.
  *
  * @param text as its author wrote it, which is also its stored and shown form
  */
@@ -79,7 +79,26 @@ public record Rule(
     Map<String, String> given = action.labels();
     return verbs.contains(action.verb())
         && kinds.contains(action.kind())
-        && (given == null || given.entrySet().containsAll(labels.entrySet()));
+        && (given == null || matches(action.kind(), given));
+  }
+
+  private boolean matches(Kind kind, Map<String, String> given) {
+    return labels.entrySet().stream()
+        .allMatch(
+            wanted -> {
+              String value = given.get(wanted.getKey());
+              return wanted.getValue().equals(value)
+                  || (kind == Kind.VOLUME
+                      && value != null
+                      && VolumeNames.fits(value, wanted.getValue()));
+            });
+  }
+
+  /** Returns an action for each verb and kind, on an object that has just the rule's labels. */
+  Stream<Action> actions() {
+    return verbs.stream()
+        .sorted()
+        .flatMap(verb -> kinds.stream().sorted().map(kind -> new Action(verb, kind, labels)));
   }
 
   @Override

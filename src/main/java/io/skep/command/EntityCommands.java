@@ -279,11 +279,8 @@ public final class EntityCommands implements Commands {
 
   @Override
   public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
-    int format =
-        change instanceof AccessEvent.ClientCaReplaced
-            ? AccessEvent.ClientCaReplaced.FORMAT
-            : AccessEvent.FORMAT;
-    return since(format, () -> route(EntityKind.ACCESS, Policy.ID, change, meta));
+    return since(
+        AccessEvent.formatOf(change), () -> route(EntityKind.ACCESS, Policy.ID, change, meta));
   }
 
   @Override

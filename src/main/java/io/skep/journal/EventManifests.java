@@ -162,7 +162,11 @@ final class EventManifests {
               entry(AccessEvent.CredentialRevoked.class, "credential-revoked", 1),
               entry(AccessEvent.ProtectionChanged.class, "protection-changed", 1),
               entry(AccessEvent.ApprovalRequested.class, "approval-requested", 1),
-              entry(AccessEvent.RequestApproved.class, "request-approved", 1));
+              entry(AccessEvent.RequestApproved.class, "request-approved", 1),
+              entry(AccessEvent.RequestRejected.class, "request-rejected", 1),
+              entry(AccessEvent.ApprovalWithdrawn.class, "approval-withdrawn", 1),
+              entry(AccessEvent.ApprovalUsed.class, "approval-used", 1),
+              entry(AccessEvent.ApprovalReturned.class, "approval-returned", 1));
       case EXEC -> Stream.of(entry(ContainerEntered.class, "container-entered", 1));
       case HISTORY -> Stream.of(entry(HistoryRemoved.class, "history-removed", 1));
       case TERM -> Stream.empty();

@@ -196,7 +196,12 @@ final class Administrator {
             new AccessEvent.CredentialRevoked(id),
             new AccessEvent.ProtectionChanged(List.of("delete:service")),
             new AccessEvent.ApprovalRequested(id, "alice", "remove a service", actions, now),
-            new AccessEvent.RequestApproved(id, "bob", now))) {
+            new AccessEvent.RequestApproved(id, "bob", now),
+            new AccessEvent.ApprovalUsed(id, id, now),
+            new AccessEvent.ApprovalReturned(id, id),
+            new AccessEvent.ApprovalWithdrawn(id, "bob", now),
+            new AccessEvent.ApprovalRequested(id, "alice", "remove a service", actions, now),
+            new AccessEvent.RequestRejected(id, "bob", "not today", now))) {
       commands.access(change, user());
     }
   }

@@ -68,7 +68,8 @@ public record EventSummary(String by, String subject, String deed, String detail
       case ContainerEntered event ->
           new EventSummary(
               by, event.container(), event.action(), String.join(" ", event.command()));
-      case AccessEvent event -> new EventSummary(by, "access", deed(logged), detail(event));
+      case AccessEvent event ->
+          new EventSummary(by, "access", deed(logged), AccessSummary.detail(event));
       case EmptiedEvent event ->
           new EventSummary(by, shared(before, after, logged), "removed the event's content", "");
       case HistoryRemoved event ->
@@ -138,20 +139,6 @@ public record EventSummary(String by, String subject, String deed, String detail
       case SubscriptionEvent.SubscriptionCreated it -> "";
       case SubscriptionEvent.RedeliveryStarted it -> "";
       case SubscriptionEvent.SubscriptionRemoved it -> "";
-    };
-  }
-
-  private static String detail(AccessEvent event) {
-    return switch (event) {
-      case AccessEvent.AccessEnabled it -> "";
-      case AccessEvent.ClientCaReplaced it -> "";
-      case AccessEvent.RoleDefined it -> it.role() + " " + it.rules();
-      case AccessEvent.RolesGranted it -> it.subject() + " " + it.roles();
-      case AccessEvent.CredentialIssued it -> it.type() + " " + it.id() + " for " + it.subject();
-      case AccessEvent.CredentialRevoked it -> it.id();
-      case AccessEvent.ProtectionChanged it -> it.rules().toString();
-      case AccessEvent.ApprovalRequested it -> it.id() + " " + it.request();
-      case AccessEvent.RequestApproved it -> it.id();
     };
   }
 

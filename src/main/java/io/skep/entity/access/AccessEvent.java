@@ -1,9 +1,11 @@
 package io.skep.entity.access;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.access.Action;
 import io.skep.model.Sealed;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Events of the policy. Each is also the command that asks for it. */
 public sealed interface AccessEvent {
@@ -50,16 +52,63 @@ public sealed interface AccessEvent {
   record ProtectionChanged(List<String> rules) implements AccessEvent {}
 
   /**
-   * A request was held back.
+   * A request was held back. This replaces an approval with the same id that has ended.
    *
    * @param id the same for each repetition of the request
    * @param request what it would do, in words
    * @param actions what the second person must be allowed
+   * @param changes what it would change, entry by entry; null before format 3
    */
   record ApprovalRequested(
-      String id, String subject, String request, List<Action> actions, Instant time)
-      implements AccessEvent {}
+      String id,
+      String subject,
+      String request,
+      List<Action> actions,
+      Instant time,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> changes)
+      implements AccessEvent {
+    /** A request without a list of changes. */
+    public ApprovalRequested(
+        String id, String subject, String request, List<Action> actions, Instant time) {
+      this(id, subject, request, actions, time, null);
+    }
+  }
+
+  /** What becomes of a request that was held back. */
+  interface OfApproval {
+    /** The first format of a swarm in which approvals end before they expire. */
+    int ENDS_FORMAT = 3;
+
+    /** The id of the approval. */
+    String id();
+  }
 
   /** A second person has agreed. */
-  record RequestApproved(String id, String approver, Instant time) implements AccessEvent {}
+  record RequestApproved(String id, String approver, Instant time)
+      implements AccessEvent, OfApproval {}
+
+  /** A second person has refused; the reason may be empty. */
+  record RequestRejected(String id, String by, String reason, Instant time)
+      implements AccessEvent, OfApproval {}
+
+  /** The request, or the consent to it, was taken back. */
+  record ApprovalWithdrawn(String id, String by, Instant time) implements AccessEvent, OfApproval {}
+
+  /**
+   * The approved request was carried out, or is let into a container.
+   *
+   * @param attempt tells this repetition of the request from others
+   */
+  record ApprovalUsed(String id, String attempt, Instant time) implements AccessEvent, OfApproval {}
+
+  /** The engine has refused that attempt to enter a container, so the approval holds again. */
+  record ApprovalReturned(String id, String attempt) implements AccessEvent, OfApproval {}
+
+  /** Returns the first format of a swarm that has this event. */
+  static int formatOf(AccessEvent event) {
+    if (event instanceof OfApproval && !(event instanceof RequestApproved)) {
+      return OfApproval.ENDS_FORMAT;
+    }
+    return event instanceof ClientCaReplaced ? ClientCaReplaced.FORMAT : FORMAT;
+  }
 }

@@ -124,12 +124,35 @@ public record Policy(
         : LABELLED.covers(action) || protection.stream().anyMatch(rule -> rule.touches(action));
   }
 
+  /**
+   * Whether a change of the policy gives nobody a right and lifts no protection. Such a change
+   * needs no second person.
+   */
+  public boolean isOnlyTightenedBy(AccessEvent change) {
+    return switch (change) {
+      case AccessEvent.CredentialRevoked revoked -> true;
+      case AccessEvent.RolesGranted it ->
+          rights(List.of(it.subject())).include(rightsOfRoles(it.roles()));
+      case AccessEvent.RoleDefined it -> rightsOfRole(it.role()).include(stored(it.rules()));
+      case AccessEvent.ProtectionChanged it -> stored(it.rules()).include(new Rights(protection));
+      default -> false;
+    };
+  }
+
+  private Rights rightsOfRoles(List<String> names) {
+    return new Rights(names.stream().flatMap(role -> rightsOfRole(role).rules().stream()).toList());
+  }
+
+  private static Rights stored(List<String> rules) {
+    return new Rights(rules.stream().map(Rule::stored).toList());
+  }
+
   /** Whether these labels of a service make its updates need a second person. */
   public boolean protectsServiceBy(Map<String, String> labels) {
     return ca != null && LABELLED.covers(new Action(Verb.UPDATE, Kind.SERVICE, labels));
   }
 
-  /** Returns an approval that has not expired, whether it is given or pending. */
+  /** Returns an approval that has not expired, whatever its state. */
   public Optional<Approval> approval(String id, Instant now) {
     return Optional.ofNullable(approvals.get(id)).filter(each -> now.isBefore(each.expiresAt()));
   }

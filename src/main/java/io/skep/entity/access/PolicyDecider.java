@@ -1,14 +1,19 @@
 package io.skep.entity.access;
 
 import io.skep.access.Rule;
+import io.skep.access.UselessRules;
 import io.skep.entity.Decider;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
+import io.skep.entity.access.AccessEvent.ApprovalReturned;
+import io.skep.entity.access.AccessEvent.ApprovalUsed;
+import io.skep.entity.access.AccessEvent.ApprovalWithdrawn;
 import io.skep.entity.access.AccessEvent.ClientCaReplaced;
 import io.skep.entity.access.AccessEvent.CredentialIssued;
 import io.skep.entity.access.AccessEvent.CredentialRevoked;
 import io.skep.entity.access.AccessEvent.ProtectionChanged;
 import io.skep.entity.access.AccessEvent.RequestApproved;
+import io.skep.entity.access.AccessEvent.RequestRejected;
 import io.skep.entity.access.AccessEvent.RoleDefined;
 import io.skep.entity.access.AccessEvent.RolesGranted;
 import io.skep.model.Decision;
@@ -17,14 +22,15 @@ import io.skep.model.Meta;
 import io.skep.model.Rejection;
 import io.skep.model.Rejection.Code;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The decider of the policy. */
 public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Policy> {
   private static final String NAME = "[a-zA-Z0-9][\\w.-]{0,63}";
-  private static final int MOST_PENDING = 100;
 
   private record Invalid(Code code, String message) implements Rejection {}
 
@@ -46,9 +52,14 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
           state.credentials().values().stream().anyMatch(each -> each.id().equals(id))
               ? Decision.accept(command)
               : refuse(Code.NOT_FOUND, "credential " + id + " not found");
-      case ProtectionChanged(List<String> rules) -> ifValid(rules, command);
-      case ApprovalRequested asked -> ask(state, asked);
-      case RequestApproved approved -> approve(state, approved);
+      case ProtectionChanged(List<String> rules) ->
+          ifValid(rules, UselessRules::ofProtection, command);
+      case ApprovalRequested asked -> ApprovalRules.ask(state, asked);
+      case RequestApproved approved -> ApprovalRules.approve(state, approved);
+      case RequestRejected rejected -> ApprovalRules.reject(state, rejected);
+      case ApprovalWithdrawn withdrawn -> ApprovalRules.withdraw(state, withdrawn);
+      case ApprovalUsed used -> ApprovalRules.use(state, used);
+      case ApprovalReturned returned -> ApprovalRules.giveBack(state, returned);
     };
   }
 
@@ -61,7 +72,9 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
         && state.grants().values().stream().anyMatch(roles -> roles.contains(role.role()))) {
       return refuse(Code.FAILED_PRECONDITION, "role " + role.role() + " is in use");
     }
-    return role.role().matches(NAME) ? ifValid(role.rules(), role) : badName(role.role());
+    return role.role().matches(NAME)
+        ? ifValid(role.rules(), UselessRules::ofRole, role)
+        : badName(role.role());
   }
 
   private static Decision<AccessEvent> grant(Policy state, RolesGranted grant) {
@@ -75,38 +88,15 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
         : badName(grant.subject());
   }
 
-  private static Decision<AccessEvent> ask(Policy state, ApprovalRequested asked) {
-    if (state.approval(asked.id(), asked.time()).isPresent()) {
-      return Decision.nothing();
-    }
-    long pending =
-        state.approvals().values().stream()
-            .filter(
-                each ->
-                    each.approver() == null
-                        && each.asked().subject().equals(asked.subject())
-                        && asked.time().isBefore(each.expiresAt()))
-            .count();
-    return pending < MOST_PENDING
-        ? Decision.accept(asked)
-        : refuse(Code.FAILED_PRECONDITION, pending + " of your requests wait for approval already");
-  }
-
-  private static Decision<AccessEvent> approve(Policy state, RequestApproved approved) {
-    Approval approval = state.approval(approved.id(), approved.time()).orElse(null);
-    if (approval == null) {
-      return refuse(Code.NOT_FOUND, "request " + approved.id() + " not found, or expired");
-    }
-    if (approval.asked().subject().equals(approved.approver())) {
-      return refuse(Code.PERMISSION_DENIED, "this is your own request (expected: a second person)");
-    }
-    return approval.approver() == null ? Decision.accept(approved) : Decision.nothing();
-  }
-
-  private static Decision<AccessEvent> ifValid(List<String> rules, AccessEvent event) {
+  private static Decision<AccessEvent> ifValid(
+      List<String> rules, Function<Rule, Optional<String>> flaw, AccessEvent event) {
     try {
-      rules.forEach(Rule::parse);
-      return Decision.accept(event);
+      return rules.stream()
+          .map(Rule::parse)
+          .flatMap(rule -> flaw.apply(rule).stream())
+          .findFirst()
+          .map(why -> refuse(Code.INVALID_ARGUMENT, why))
+          .orElseGet(() -> Decision.accept(event));
     } catch (IllegalArgumentException e) {
       return refuse(Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     }
@@ -118,7 +108,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
         "name: " + name + " (expected: up to 64 letters, digits, . _ and -)");
   }
 
-  private static Decision<AccessEvent> refuse(Code code, String message) {
+  static Decision<AccessEvent> refuse(Code code, String message) {
     return Decision.refuse(new Invalid(code, message));
   }
 
@@ -143,13 +133,12 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
       case CredentialIssued e -> credentials.put(e.fingerprint(), e);
       case CredentialRevoked e -> credentials.values().removeIf(each -> each.id().equals(e.id()));
       case ProtectionChanged e -> protection = e.rules().stream().map(Rule::stored).toList();
-      case ApprovalRequested e ->
-          approvals.put(e.id(), new Approval(e, null, e.time().plus(Approval.PENDING)));
-      case RequestApproved e ->
-          approvals.computeIfPresent(
-              e.id(),
-              (id, each) ->
-                  new Approval(each.asked(), e.approver(), e.time().plus(Approval.APPROVED)));
+      case ApprovalRequested e -> approvals.put(e.id(), Approval.of(e));
+      case RequestApproved e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
+      case RequestRejected e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
+      case ApprovalWithdrawn e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
+      case ApprovalUsed e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
+      case ApprovalReturned e -> approvals.computeIfPresent(e.id(), (id, it) -> it.returned());
     }
     roles.values().removeIf(List::isEmpty);
     grants.values().removeIf(List::isEmpty);

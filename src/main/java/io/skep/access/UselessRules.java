@@ -1,0 +1,90 @@
+package io.skep.access;
+
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds rules that can never match, so that nobody relies on one. */
+public final class UselessRules {
+  private static final Set<Verb> CHANGES =
+      EnumSet.of(Verb.CREATE, Verb.UPDATE, Verb.DELETE, Verb.USE, Verb.EXEC, Verb.PRIVILEGED);
+
+  private UselessRules() {}
+
+  /** Returns why a rule of a role allows nothing; empty if it allows something. */
+  public static Optional<String> ofRole(Rule rule) {
+    return rule.actions().anyMatch(action -> occurs(action, rule.labels()))
+        ? Optional.empty()
+        : flaw(rule, expected(rule));
+  }
+
+  /** Returns why a rule protects nothing; empty if it protects something. */
+  public static Optional<String> ofProtection(Rule rule) {
+    // A protection with labels also holds for requests whose objects are not known.
+    return rule.actions()
+            .anyMatch(
+                action ->
+                    action.kind().isShared()
+                        && CHANGES.contains(action.verb())
+                        && occurs(action, Map.of()))
+        ? Optional.empty()
+        : flaw(rule, "a change of the swarm or its objects, such as update,delete:service");
+  }
+
+  private static Optional<String> flaw(Rule rule, String expected) {
+    return Optional.of("rule: %s can never match (expected: %s)".formatted(rule.text(), expected));
+  }
+
+  private static String expected(Rule rule) {
+    Kind kind = rule.kinds().stream().sorted().findFirst().orElseThrow();
+    if (rule.actions().noneMatch(action -> occurs(action, Map.of()))) {
+      return "for " + kind + ", some of the verbs " + verbs(kind);
+    }
+    return switch (kind) {
+      case VOLUME -> "no labels, or use:volume:name=NAME, where NAME may end with *";
+      case HISTORY -> "no labels, or the verb read";
+      case NODE -> "no labels for privileged:node";
+      default -> "no labels, as " + kind + " has none";
+    };
+  }
+
+  private static boolean occurs(Action action, Map<String, String> labels) {
+    Verb verb = action.verb();
+    if (!verbs(action.kind()).contains(verb)) {
+      return false;
+    }
+    return labels.isEmpty()
+        || switch (action.kind()) {
+          case SERVICE, NETWORK, SECRET, CONFIG -> true;
+          case NODE -> verb != Verb.PRIVILEGED;
+          case HISTORY -> verb == Verb.READ;
+          case VOLUME ->
+              verb == Verb.USE
+                  && labels.size() == 1
+                  && VolumeNames.isPattern(labels.getOrDefault(VolumeNames.LABEL, ""));
+          case SWARM, ACCESS, CONTAINER, IMAGE, HOST -> false;
+        };
+  }
+
+  /** The verbs that requests need for objects of a kind. */
+  private static Set<Verb> verbs(Kind kind) {
+    return switch (kind) {
+      case SERVICE -> allBut(Verb.USE);
+      case NODE -> allBut(Verb.LOGS, Verb.CREATE, Verb.USE, Verb.EXEC);
+      case NETWORK -> allBut(Verb.LOGS, Verb.UPDATE, Verb.EXEC);
+      case SECRET, CONFIG -> allBut(Verb.LOGS, Verb.EXEC, Verb.PRIVILEGED);
+      case SWARM -> EnumSet.of(Verb.READ, Verb.UPDATE, Verb.PRIVILEGED, Verb.APPROVE);
+      case HISTORY -> allBut(Verb.LOGS, Verb.USE, Verb.EXEC, Verb.PRIVILEGED);
+      case ACCESS -> EnumSet.of(Verb.READ, Verb.UPDATE, Verb.APPROVE);
+      case CONTAINER -> allBut(Verb.USE, Verb.APPROVE);
+      case IMAGE -> EnumSet.of(Verb.READ, Verb.DELETE);
+      case VOLUME -> EnumSet.of(Verb.READ, Verb.DELETE, Verb.USE);
+      case HOST -> EnumSet.of(Verb.PRIVILEGED);
+    };
+  }
+
+  private static Set<Verb> allBut(Verb first, Verb... others) {
+    return EnumSet.complementOf(EnumSet.of(first, others));
+  }
+}

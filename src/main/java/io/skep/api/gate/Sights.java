@@ -1,0 +1,20 @@
+package io.skep.api.gate;
+
+import io.skep.access.Sight;
+import io.skep.api.http.ApiRequest;
+import io.skep.audit.history.EventSight;
+
+/** Finds how much of the past the client of a request may see. */
+public final class Sights {
+  private Sights() {}
+
+  /** Returns its sight. Only the manager that the client is connected to knows it. */
+  public static Sight of(ApiRequest request) {
+    return new Sight(request.principal().subject(), request.shown());
+  }
+
+  /** Returns its sight of this swarm's history. */
+  public static EventSight of(ApiRequest request, ActiveSwarm swarm) {
+    return new EventSight(of(request), swarm.history()::eventsOf);
+  }
+}

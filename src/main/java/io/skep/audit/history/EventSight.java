@@ -1,0 +1,126 @@
+package io.skep.audit.history;
+
+import io.skep.access.Kind;
+import io.skep.access.Sight;
+import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
+import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
+import io.skep.model.Recorded;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.state.LoggedEvent;
+import io.skep.state.ReadableViews;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Applies a client's {@link Sight} to events and views. Reads from disk unless the sight is whole.
+ * Each request needs one of its own.
+ */
+public final class EventSight {
+  private final Sight sight;
+  private final boolean isWhole;
+  private final Function<String, EntityEvents> entities;
+  private final EventTopics topics;
+
+  /**
+   * Creates it for one request.
+   *
+   * @param entities returns the events of an entity by its persistence id
+   */
+  public EventSight(Sight sight, Function<String, EntityEvents> entities) {
+    this.sight = sight;
+    this.isWhole = sight.isWhole();
+    this.entities = entities;
+    this.topics = new EventTopics(entities);
+  }
+
+  /** Returns one that hides nothing. */
+  public static EventSight whole() {
+    return new EventSight(Sight.ALL, id -> EntityEvents.of(List.of()));
+  }
+
+  public Sight sight() {
+    return sight;
+  }
+
+  /** Whether the client may see the event, in the form that {@link #shown} returns. */
+  public synchronized boolean sees(LoggedEvent event) {
+    return isWhole || sight.sees(topics.of(event));
+  }
+
+  /** Whether the client may also see what the object was before the event. */
+  public synchronized boolean seesWholly(LoggedEvent event) {
+    return isWhole || (sees(event) && sight.sees(topics.before(event)));
+  }
+
+  /** Whether the client may see what happened to the containers of a service at this time. */
+  public synchronized boolean seesService(String id, Instant time) {
+    return isWhole || sight.sees(topics.ofService(id, time));
+  }
+
+  /** Whether the client may see any event of this entity. */
+  public boolean hasSeen(String persistenceId) {
+    return isWhole
+        || entities.apply(persistenceId).from(1).map(LoggedEvents::of).anyMatch(this::sees);
+  }
+
+  /** Returns those of the events that the client may see, as it may see them. */
+  public List<LoggedEvent> only(List<LoggedEvent> events) {
+    return isWhole ? events : events.stream().filter(this::sees).map(this::shown).toList();
+  }
+
+  /** Returns an event without a spec in it that was another team's. */
+  public LoggedEvent shown(LoggedEvent event) {
+    if (!(event.recorded().event() instanceof ServiceRolledBack back)
+        || back.previousSpec() == null
+        || sight.reads(Kind.SERVICE, back.previousSpec().labels())) {
+      return event;
+    }
+    ServiceRolledBack without =
+        new ServiceRolledBack(
+            back.spec(),
+            null,
+            back.status(),
+            back.registryAuth(),
+            null,
+            back.toRevision(),
+            back.addresses());
+    return new LoggedEvent(
+        event.index(), event.persistenceId(), new Recorded<>(event.recorded().meta(), without));
+  }
+
+  /** Returns a view with only what the client may read. No event may be applied to it. */
+  public SwarmView view(SwarmView all) {
+    return ReadableViews.of(all, sight);
+  }
+
+  /**
+   * Returns the view with which to describe an event that the client sees. If the event has brought
+   * a service into its sight, the description then has only the service's new labels.
+   *
+   * @param before the whole view before the event
+   */
+  public SwarmView before(SwarmView before, LoggedEvent event) {
+    if (isWhole || event.kind() != EntityKind.SERVICE || seesWholly(event)) {
+      return before;
+    }
+    ServiceId id = new ServiceId(event.id());
+    return before
+        .apply(event)
+        .service(id)
+        .filter(after -> before.service(id).isPresent())
+        .map(after -> ReadableViews.withSpec(before, id, unlabelled(after.value().spec())))
+        .orElse(before);
+  }
+
+  private static ServiceSpec unlabelled(ServiceSpec spec) {
+    ServiceSpec left = spec;
+    for (String key : Immutable.sortedOrEmpty(spec.labels()).keySet()) {
+      left = left.withoutLabel(key);
+    }
+    return left;
+  }
+}

@@ -1,0 +1,160 @@
+package io.skep.audit.history;
+
+import io.skep.access.Kind;
+import io.skep.access.Topic;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.access.Policy;
+import io.skep.entity.network.NetworkEvent;
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.model.EmptiedEvent;
+import io.skep.model.EntityKind;
+import io.skep.state.LoggedEvent;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Tells what events are about. Reads from disk; not thread-safe. */
+final class EventTopics {
+  private static final int REMEMBERED = 100_000;
+
+  private final Function<String, EntityEvents> entities;
+  private final PastLabels labels;
+  private final Map<String, String> serviceOfTask = new HashMap<>();
+  private final Map<String, String> requesters = new HashMap<>();
+  private long policyEventsRead;
+
+  EventTopics(Function<String, EntityEvents> entities) {
+    this.entities = entities;
+    this.labels = new PastLabels(entities);
+  }
+
+  /** Returns the topic of an event, by the labels right after it. */
+  Topic of(LoggedEvent event) {
+    return PastLabels.givenBy(event.recorded().event())
+        .map(given -> Topic.of(kind(event), given))
+        .orElseGet(() -> at(event, event.index()));
+  }
+
+  /** Returns the topic by the labels right before the event; for a new object, by its first. */
+  Topic before(LoggedEvent event) {
+    Topic earlier = at(event, event.index() - 1);
+    return earlier.labels() == null ? of(event) : earlier;
+  }
+
+  /** Returns a service as it was at a time. */
+  Topic ofService(String id, Instant time) {
+    return Topic.of(
+        Kind.SERVICE, labels.at(EntityKind.SERVICE.persistenceId(id), time).orElse(null));
+  }
+
+  private Topic at(LoggedEvent event, long index) {
+    Object body = event.recorded().event();
+    if (body instanceof EmptiedEvent || namesOtherObjects(body)) {
+      return Topic.ANYTHING;
+    }
+    String author = event.recorded().meta().principal().subject();
+    return switch (event.kind()) {
+      case SERVICE, NODE, NETWORK, SECRET, CONFIG ->
+          Topic.of(kind(event), labels.at(event.persistenceId(), index).orElse(null));
+      case TASK -> ofService(serviceOf(event), index);
+      case EXEC, REQUEST -> ofRequest(body, author, index);
+      case REFUSAL -> Topic.ownedBy(author);
+      case ACCESS -> ofPolicy(body);
+      case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
+      case TERM -> Topic.of(Kind.NODE, null);
+      case SUBSCRIPTION -> Topic.ANYTHING;
+    };
+  }
+
+  /** These name the networks or plain containers of anybody. */
+  private static boolean namesOtherObjects(Object event) {
+    return event instanceof NodeEvent.NetworksRepaired
+        || event instanceof NetworkEvent.ContainerAttached
+        || event instanceof NetworkEvent.ContainerObserved
+        || event instanceof NetworkEvent.ContainerDetached;
+  }
+
+  private static Kind kind(LoggedEvent event) {
+    return switch (event.kind()) {
+      case SERVICE, TASK -> Kind.SERVICE;
+      case NODE -> Kind.NODE;
+      case NETWORK -> Kind.NETWORK;
+      case SECRET -> Kind.SECRET;
+      case CONFIG -> Kind.CONFIG;
+      case SWARM, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> Kind.HISTORY;
+    };
+  }
+
+  private Topic ofRequest(Object event, String author, long index) {
+    return switch (event) {
+      case ContainerEntered it ->
+          it.service().isEmpty() ? Topic.ownedBy(author) : ofService(it.service(), index);
+      default -> Topic.ANYTHING;
+    };
+  }
+
+  private Topic ofService(String id, long index) {
+    return Topic.of(
+        Kind.SERVICE, labels.at(EntityKind.SERVICE.persistenceId(id), index).orElse(null));
+  }
+
+  /** Returns the id of a task's service; empty if the retention has removed that knowledge. */
+  private String serviceOf(LoggedEvent event) {
+    if (serviceOfTask.size() > REMEMBERED) {
+      serviceOfTask.clear();
+    }
+    return serviceOfTask.computeIfAbsent(
+        event.id(),
+        id ->
+            creation(event)
+                .or(
+                    () ->
+                        entities
+                            .apply(event.persistenceId())
+                            .between(1, 1)
+                            .findFirst()
+                            .flatMap(first -> creation(LoggedEvents.of(first))))
+                .map(created -> created.serviceId().value())
+                .orElse(""));
+  }
+
+  private static Optional<TaskCreated> creation(LoggedEvent event) {
+    return event.recorded().event() instanceof TaskCreated created
+        ? Optional.of(created)
+        : Optional.empty();
+  }
+
+  /** All steps of an approval are the affair of the one who asked for it. */
+  private Topic ofPolicy(Object event) {
+    return switch (event) {
+      case AccessEvent.ApprovalRequested asked -> Topic.ownedBy(asked.subject());
+      case AccessEvent.OfApproval step ->
+          requester(step.id()).map(Topic::ownedBy).orElse(Topic.ANYTHING);
+      default -> Topic.of(Kind.ACCESS, null);
+    };
+  }
+
+  private Optional<String> requester(String approval) {
+    if (!requesters.containsKey(approval)) {
+      EntityEvents events = entities.apply(EntityKind.ACCESS.persistenceId(Policy.ID));
+      long last = events.last();
+      if (last > policyEventsRead) {
+        events
+            .between(policyEventsRead + 1, last)
+            .forEach(
+                each -> {
+                  if (LoggedEvents.of(each).recorded().event()
+                      instanceof AccessEvent.ApprovalRequested asked) {
+                    requesters.put(asked.id(), asked.subject());
+                  }
+                });
+      }
+      policyEventsRead = last;
+    }
+    return Optional.ofNullable(requesters.get(approval));
+  }
+}
