@@ -26,6 +26,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} tasks are missing. Run skep why {{ $labels.service }}."
+      - alert: SkepServiceFailing
+        expr: max by (service) (skep_service_health{state="failing"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.service }} is failing. Run skep health {{ $labels.service }}."
       - alert: SkepSlowWrites
         expr: histogram_quantile(0.99, sum by (le) (rate(skep_journal_write_duration_seconds_bucket[5m]))) > 0.1
         for: 15m

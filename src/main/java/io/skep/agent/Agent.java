@@ -4,6 +4,8 @@ import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.usage.UsageSampler;
+import io.skep.agent.usage.UsageSettings;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AgentAnswer;
@@ -12,6 +14,7 @@ import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.AgentMessage.Dispatched;
 import io.skep.protocol.AgentMessage.ReportsStored;
+import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
@@ -52,6 +55,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
    */
   public record Stop(ActorRef<Done> replyTo) implements AgentMessage {}
 
+  private enum Sample implements AgentMessage {
+    DUE
+  }
+
   private static final int STASH = 10_000;
   private static final String UNREADABLE = "cannot read a stored task, its file was renamed: {}";
 
@@ -70,6 +77,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final TaskControllers tasks;
   private final AssignmentFence fence;
   private final ContainerNetworks networks;
+  private final UsageSampler usage;
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
   private @Nullable Instant engineLost;
 
@@ -82,8 +90,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       TaskSteps steps,
       TaskStore store,
       ContainerNetworks networks,
+      UsageSampler usage,
       ActorRef<EngineMonitor.Command> monitor) {
     super(context);
+    this.usage = usage;
     this.networks = networks;
     networks.listen(state -> context.getSelf().tell(new AgentEvent.NetworksInLine(state)));
     this.node = node;
@@ -97,7 +107,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.managers = new DispatcherSession(node, context.getSelf(), settings.batch(), anywhere);
   }
 
-  /** Creates an agent whose tasks get no sockets of the API. */
+  /** Creates an agent whose tasks get no sockets of the API, and are not measured. */
   public static Behavior<AgentMessage> create(
       NodeId node,
       AgentSettings settings,
@@ -105,7 +115,15 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       ContainerNetworks networks,
       Path folder,
       InstantSource clock) {
-    return create(node, settings, engine, networks, null, folder, clock);
+    return create(
+        node,
+        settings,
+        engine,
+        networks,
+        null,
+        new UsageSampler(UsageSettings.OFF, engine::usage, clock),
+        folder,
+        clock);
   }
 
   /**
@@ -121,6 +139,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       Engine engine,
       ContainerNetworks networks,
       @Nullable ApiSockets api,
+      UsageSampler usage,
       Path folder,
       InstantSource clock) {
     TaskStore store = new TaskStore(folder);
@@ -139,7 +158,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
               context.spawn(
                   EngineMonitor.create(node, engine, calls, settings, context.getSelf()), "engine");
           Agent agent =
-              new Agent(context, node, settings, calls, clock, steps, store, networks, monitor);
+              new Agent(
+                  context, node, settings, calls, clock, steps, store, networks, usage, monitor);
           return Behaviors.withStash(
               STASH, stash -> Behaviors.withTimers(timers -> agent.loading(stash, timers)));
         });
@@ -156,6 +176,9 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
               timers.startTimerWithFixedDelay(Tick.RESEND, settings.resend());
               timers.startTimerWithFixedDelay(
                   Tick.REFRESH, settings.describe().multipliedBy(REFRESH));
+              if (usage.settings().enabled()) {
+                timers.startSingleTimer(Sample.DUE, usage.untilNext());
+              }
               return stash.unstashAll(this);
             })
         .onMessage(AgentEvent.Unloadable.class, message -> unloadable(message.why()))
@@ -176,7 +199,11 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     fence.begin(contents.term());
     contents.unreadable().forEach(file -> getContext().getLog().error(UNREADABLE, file));
     managers.begin(contents);
-    contents.tasks().forEach(tasks::restore);
+    for (StoredTask task : contents.tasks()) {
+      tasks.restore(task);
+      usage.assigned(task.task());
+      usage.reported(task.task().id(), task.status(), false);
+    }
   }
 
   @Override
@@ -192,7 +219,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         .onMessage(AgentEvent.NetworksInLine.class, it -> did(() -> managers.inLine(it.state())))
         .onMessage(AgentMessage.Ask.class, it -> did(() -> answer(it)))
         .onMessage(ReportsStored.class, this::onStored)
-        .onMessage(AgentEvent.TaskReported.class, it -> did(() -> managers.report(it.report())))
+        .onMessage(AgentEvent.TaskReported.class, this::onReported)
+        .onMessage(Sample.class, due -> onSample())
         .onMessage(AgentEvent.TaskGone.class, this::onTaskGone)
         .onMessage(AgentEvent.ControllerDied.class, it -> did(() -> tasks.replace(it)))
         .onMessage(AgentEvent.Reloaded.class, this::onReloaded)
@@ -275,6 +303,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private void assign(AssignedTask task) {
     if (task.nodeId().equals(node)) {
       tasks.assign(task);
+      usage.assigned(task);
     } else {
       getContext().getLog().warn("ignored task {}, which is for node {}", task.id(), task.nodeId());
     }
@@ -287,6 +316,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private Behavior<AgentMessage> onTaskGone(AgentEvent.TaskGone message) {
     tasks.forget(message.task());
+    usage.forget(message.task());
     return leftIfEmpty();
   }
 
@@ -317,10 +347,30 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     return Behaviors.stopped();
   }
 
+  private Behavior<AgentMessage> onReported(AgentEvent.TaskReported message) {
+    usage.reported(message.report().id(), message.report().status(), true);
+    return did(() -> managers.report(message.report()));
+  }
+
+  private Behavior<AgentMessage> onSample() {
+    var _ =
+        calls.free(
+            () -> {
+              usage.sample();
+              return Done.getInstance();
+            });
+    return Behaviors.withTimers(
+        timers -> did(() -> timers.startSingleTimer(Sample.DUE, usage.untilNext())));
+  }
+
   private void answer(AgentMessage.Ask ask) {
     var _ =
         calls
-            .free(() -> networks.answer(ask.question()))
+            .free(
+                () ->
+                    ask.question() instanceof AgentQuestion.ReadUsage asked
+                        ? usage.answer(asked)
+                        : networks.answer(ask.question()))
             .exceptionally(failure -> new AgentAnswer.Unable(String.valueOf(failure)))
             .thenAccept(
                 answer -> ask.replyTo().tell(new DispatcherMessage.Answer(ask.id(), answer)));

@@ -1,5 +1,6 @@
 package io.skep.daemon;
 
+import io.skep.agent.usage.UsageSettings;
 import io.skep.api.access.AccessControl;
 import io.skep.api.access.AccessLog;
 import io.skep.api.access.AccessRoutes;
@@ -16,8 +17,14 @@ import io.skep.api.http.ListenAddress;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.api.task.LineRoutes;
+import io.skep.api.ui.DetailRoutes;
 import io.skep.api.ui.OverviewRoute;
+import io.skep.api.ui.RunsRoute;
 import io.skep.api.ui.UiRoutes;
+import io.skep.api.usage.UsageQuestions;
+import io.skep.api.usage.UsageRoutes;
+import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.peers.EngineTunnels;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmHost;
@@ -25,6 +32,7 @@ import io.skep.daemon.swarm.SwarmNode;
 import io.skep.node.DataDirectory;
 import io.skep.state.LiveView;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,19 +64,32 @@ final class ClientAccess {
     Gate gate = new Gate(host);
     new AccessLog(gate).addTo(routes);
     routes.post(EngineTunnels.ASK, gate.leading(request -> tunnels(host).ask(request)));
+    usage(gate, host).addTo(routes);
+  }
+
+  private static UsageQuestions usage(Gate gate, SwarmHost host) {
+    return new UsageQuestions(gate, () -> manager(host).questions());
   }
 
   private static EngineTunnels tunnels(SwarmHost host) {
+    return manager(host).tunnels();
+  }
+
+  private static SwarmManager manager(SwarmHost host) {
     return host.membership()
         .flatMap(SwarmNode::manager)
-        .orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER))
-        .tunnels();
+        .orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
   }
 
   void addTo(Router.Builder routes, Executor threads) {
     new AccessRoutes(gate).addViews(routes, identities);
     new TerminalRoutes(tasks, threads).addTo(routes);
     new OverviewRoute(gate, identities, threads).addTo(routes);
+    new DetailRoutes(gate, identities::rights).addTo(routes);
+    new RunsRoute(gate, threads).addTo(routes);
+    new LineRoutes(gate, threads).addTo(routes);
+    Duration interval = UsageSettings.of(settings.all()).interval();
+    new UsageRoutes(gate, usage(gate, host), identities::rights, interval, threads).addTo(routes);
     new UiRoutes(
             gate,
             sessions,

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.Routes.class, name = "routes"),
   @JsonSubTypes.Type(value = AgentAnswer.PortRoutes.class, name = "port-routes"),
   @JsonSubTypes.Type(value = HostReport.class, name = "host"),
+  @JsonSubTypes.Type(value = UsageReport.class, name = "usage"),
 })
 public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
@@ -26,7 +27,8 @@ public sealed interface AgentAnswer
         AgentAnswer.PathsClosed,
         AgentAnswer.Routes,
         AgentAnswer.PortRoutes,
-        HostReport {
+        HostReport,
+        UsageReport {
   /** The node could not do what it was asked, for this reason. */
   record Unable(String reason) implements AgentAnswer {}
 

@@ -7,7 +7,7 @@ import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
 
 /**
- * What a manager asks a node to find faults in the swarm's networks; answered by an {@link
+ * What a manager asks a node, mostly to find faults in the swarm's networks; answered by an {@link
  * AgentAnswer}. The names on the wire never change.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "q")
@@ -18,6 +18,7 @@ import java.util.List;
   @JsonSubTypes.Type(value = AgentQuestion.ReadRoutes.class, name = "read-routes"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadPort.class, name = "read-port"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadHost.class, name = "read-host"),
+  @JsonSubTypes.Type(value = AgentQuestion.ReadUsage.class, name = "read-usage"),
 })
 public sealed interface AgentQuestion {
   /**
@@ -98,6 +99,26 @@ public sealed interface AgentQuestion {
     /** Copies the list. */
     public ReadHost {
       unheard = List.copyOf(unheard);
+    }
+  }
+
+  /**
+   * What have tasks used lately? Nodes before format 3 are not asked. Times are in milliseconds.
+   *
+   * @param services the ids of those that get series of their own
+   * @param slots for how many of their slots to give a series; 0 for one series a service, and one
+   *     for all others
+   * @param now the manager's time
+   * @param end that of the last step
+   * @param points the number of steps
+   */
+  record ReadUsage(List<String> services, int slots, long now, long end, long step, int points)
+      implements AgentQuestion {
+    /** Copies the list, and bounds the size of the answer. */
+    public ReadUsage {
+      services = List.copyOf(services);
+      step = Math.clamp(step, 1, 3_600_000);
+      points = Math.clamp(points, 1, 1000);
     }
   }
 

@@ -9,6 +9,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
+import io.skep.agent.engine.ContainerUsage;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineEvent;
@@ -56,6 +57,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final GatewayEndpoints gateways;
   private final NetworkedContainers networked;
   private final Endings endings;
+  private final UsageReader usage;
   private final HostRoutes routes = new HostRoutes();
 
   /** Kept until the events end, as only a restart of the engine changes it. */
@@ -78,6 +80,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     this.resources = List.copyOf(resources);
     this.local = "unix".equals(address.getScheme());
     api = new EngineApi(address);
+    usage = new UsageReader(api, local);
     endings = new Endings(api);
     EngineNetworks engines = new EngineNetworks(api);
     made = new MadeNetworks(engines);
@@ -287,6 +290,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     return api.find(path(container, "/json"))
         .map(endings::of)
         .orElseGet(() -> Optional.of(Ending.of(Ending.Kind.REMOVED)));
+  }
+
+  @Override
+  public Optional<ContainerUsage> usage(String container) {
+    return usage.read(container);
   }
 
   @Override

@@ -105,4 +105,9 @@ public interface Engine {
 
   /** Whether a volume exists and keeps its data elsewhere than on the disk of this node. */
   boolean isRemoteVolume(String name);
+
+  /** Returns what a running container uses; empty if that is not known. */
+  default Optional<ContainerUsage> usage(String container) {
+    return Optional.empty();
+  }
 }

@@ -62,6 +62,7 @@ final class FaultFinder implements AutoCloseable {
         case AgentQuestion.ReadRoutes wanted -> routes.read(wanted, containers.last());
         case AgentQuestion.ReadPort wanted -> routes.read(wanted);
         case AgentQuestion.ReadHost wanted -> host.report(wanted);
+        case AgentQuestion.ReadUsage _ -> new AgentAnswer.Unable("networks keep no usage");
       };
     } catch (IOException | RuntimeException e) {
       return new AgentAnswer.Unable(String.valueOf(e.getMessage()));

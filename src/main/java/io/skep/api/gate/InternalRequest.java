@@ -1,5 +1,6 @@
 package io.skep.api.gate;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /** Requests that a manager makes to the leader for itself. Clients cannot reach their routes. */
@@ -35,6 +37,23 @@ public final class InternalRequest {
    */
   public static CompletionStage<Void> send(
       Gate gate, Principal principal, String path, Record body, Handler here) {
+    return exchange(gate, principal, path, body, here).thenAccept(answer -> {});
+  }
+
+  /** Like {@link #send}, and returns the record of the leader's {@link #answer}. */
+  public static <T extends Record> CompletionStage<T> ask(
+      Gate gate, Principal principal, String path, Record body, Handler here, Class<T> type) {
+    return exchange(gate, principal, path, body, here)
+        .thenApply(answer -> JSON.convertValue(answer.get(), type));
+  }
+
+  /** Returns the response with a record for the manager that has asked. */
+  public static ApiResponse answer(Record body) {
+    return ApiResponse.json(200, JSON.valueToTree(body));
+  }
+
+  private static CompletionStage<Supplier<JsonNode>> exchange(
+      Gate gate, Principal principal, String path, Record body, Handler here) {
     ApiRequest request =
         new ApiRequest(
             gate.manager().ids().next(),
@@ -51,13 +70,16 @@ public final class InternalRequest {
             Json.line(JSON.valueToTree(body)));
     return CompletableFuture.completedFuture(request)
         .thenCompose(gate.leading(here)::handle)
-        .thenAccept(
+        .thenApply(
             answer -> {
-              if (answer.status() >= 400
-                  && answer.body() instanceof ApiResponse.Whole(ByteString bytes)) {
-                throw new ApiException(
-                    answer.status(), request.withBody(bytes).json().path("message").asText());
+              if (!(answer.body() instanceof ApiResponse.Whole(ByteString bytes))) {
+                return JSON::nullNode;
               }
+              Supplier<JsonNode> json = () -> request.withBody(bytes).json();
+              if (answer.status() >= 400) {
+                throw new ApiException(answer.status(), json.get().path("message").asText());
+              }
+              return json;
             });
   }
 

@@ -102,11 +102,11 @@ public final class OverviewRoute {
   }
 
   private String whole(ApiRequest request, SwarmView view, Rights rights) {
-    return Overview.EMPTY.next(view, time(request, view)).after(Overview.EMPTY, rights, null);
+    return Overview.EMPTY.next(view, time(gate, request, view)).after(Overview.EMPTY, rights, null);
   }
 
   /** Returns the time that the client asks about, at which the view is judged. */
-  private Instant time(ApiRequest request, SwarmView view) {
+  static Instant time(Gate gate, ApiRequest request, SwarmView view) {
     AsOf moment = AsOf.of(request.query(), request.headers()).orElse(null);
     if (moment instanceof AsOf.Time(Instant time)) {
       return time;

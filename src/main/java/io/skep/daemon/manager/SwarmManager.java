@@ -58,6 +58,7 @@ import io.skep.node.Autolock;
 import io.skep.node.JournalPlace;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmSecretBox;
+import io.skep.protocol.AgentQuestions;
 import io.skep.raft.GroupConfig;
 import io.skep.state.LoggedEvent;
 import io.skep.state.checkpoint.ViewCheckpoints;
@@ -99,6 +100,7 @@ public final class SwarmManager implements AutoCloseable {
   private final LogBroker logs;
   private final EngineTunnels tunnels;
   private final NetworkCheck networkCheck;
+  private final AgentQuestions questions;
   private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
   private final ViewCheckpoints checkpoints;
   private final ReplayCheck replayCheck;
@@ -180,7 +182,7 @@ public final class SwarmManager implements AutoCloseable {
             ids,
             readers,
             LOGS_BEGIN);
-    SessionQuestions questions =
+    this.questions =
         new SessionQuestions(context.state().nodeId(), context.agent(), gate, node.actors());
     this.networkCheck = new NetworkCheck(system.view(), questions, clocks::apart, readers);
     this.eventHistory = new EventHistory(journal.log());
@@ -418,6 +420,11 @@ public final class SwarmManager implements AutoCloseable {
 
   public EngineTunnels tunnels() {
     return tunnels;
+  }
+
+  /** Asks the agents, while this manager leads. */
+  public AgentQuestions questions() {
+    return questions;
   }
 
   public ManagerSystem system() {

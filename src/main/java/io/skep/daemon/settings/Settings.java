@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import io.skep.agent.AgentSettings;
+import io.skep.agent.usage.UsageSettings;
 import io.skep.api.http.ListenAddress;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.tracing.Tracing;
@@ -114,6 +115,7 @@ public record Settings(
       var _ = ViewCheckpoints.Limits.of(all.getConfig("skep.checkpoints"));
       var _ = TrailConfig.of(all);
       var _ = Limits.of(all);
+      var _ = UsageSettings.of(all);
       var _ = discovery();
       var _ = tlsAddress();
       String traces = all.getString("skep.traces.endpoint");

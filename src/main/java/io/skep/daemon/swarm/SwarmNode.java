@@ -7,6 +7,8 @@ import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.network.NodeNetworks;
+import io.skep.agent.usage.UsageSampler;
+import io.skep.agent.usage.UsageSettings;
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.SwarmJoinService;
 import io.skep.api.gate.ActiveSwarm;
@@ -127,6 +129,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
                   new CertifiedEngine(engine, credentials, state.dataPathAddress(), networks),
                   networks,
                   around.sockets(),
+                  new UsageSampler(UsageSettings.of(settings.all()), engine::usage, around.clock()),
                   around.folder().resolve("agent"),
                   around.clock()));
       this.context =

@@ -123,6 +123,8 @@ final class SettingsTest {
                 "entity.idle",
                 "entity.maximum-waiting",
                 "stop-timeout",
+                "usage.enabled",
+                "usage.interval",
                 "leader-wait",
                 "practice-writes",
                 "api.key-memory",

@@ -1,0 +1,70 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.ContainerUsage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Reads what containers use from the kernel's files, or else from the engine. Thread-safe. */
+final class UsageReader {
+  /** Above this many known containers, those that have gone are looked for. */
+  private static final int TIDY_ABOVE = 64;
+
+  private final EngineApi api;
+  private final boolean local;
+  private final Map<String, ControlGroup> groups = new ConcurrentHashMap<>();
+  private volatile int tidyAbove = TIDY_ABOVE;
+
+  UsageReader(EngineApi api, boolean local) {
+    this.api = api;
+    this.local = local;
+  }
+
+  Optional<ContainerUsage> read(String container) {
+    try {
+      ControlGroup known = groups.get(container);
+      if (known != null) {
+        return Optional.of(known.read());
+      }
+      Optional<ControlGroup> found = local ? find(container) : Optional.empty();
+      if (found.isPresent()) {
+        ContainerUsage usage = found.get().read();
+        remember(container, found.get());
+        return Optional.of(usage);
+      }
+    } catch (IOException unreadable) {
+      groups.remove(container);
+    }
+    JsonNode stats =
+        api.get("/containers/" + container + "/stats?stream=false&one-shot=true", QueryString.NONE);
+    return ofEngine(stats);
+  }
+
+  private Optional<ControlGroup> find(String container) throws IOException {
+    JsonNode inspected = api.get("/containers/" + container + "/json", QueryString.NONE);
+    return ControlGroup.of(
+        Path.of("/"), inspected.at("/State/Pid").asLong(), inspected.path("Id").asText(container));
+  }
+
+  private void remember(String container, ControlGroup group) {
+    groups.put(container, group);
+    if (groups.size() > tidyAbove) {
+      groups.values().removeIf(each -> Files.notExists(each.memory()));
+      tidyAbove = TIDY_ABOVE + 2 * groups.size();
+    }
+  }
+
+  /** The statistics of a container that has stopped are empty. */
+  static Optional<ContainerUsage> ofEngine(JsonNode stats) {
+    long nanos = stats.at("/cpu_stats/cpu_usage/total_usage").asLong();
+    JsonNode details = stats.at("/memory_stats/stats");
+    long inactive =
+        details.path("total_inactive_file").asLong(details.path("inactive_file").asLong());
+    long bytes = Math.max(0, stats.at("/memory_stats/usage").asLong() - inactive);
+    return nanos == 0 ? Optional.empty() : Optional.of(new ContainerUsage(nanos, bytes, true));
+  }
+}

@@ -1,0 +1,28 @@
+package io.skep.agent.usage;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+
+/**
+ * The settings of {@code skep.usage}.
+ *
+ * @param interval the time between two samples
+ */
+public record UsageSettings(boolean enabled, Duration interval) {
+  /** Those of a node that measures nothing. */
+  public static final UsageSettings OFF = new UsageSettings(false, Duration.ofSeconds(10));
+
+  /** Checks the interval. */
+  public UsageSettings {
+    if (interval.toSeconds() < 1 || interval.compareTo(Duration.ofMinutes(5)) > 0) {
+      throw new IllegalArgumentException(
+          "skep.usage.interval: " + interval.toMillis() + " ms (expected: 1 s to 5 min)");
+    }
+  }
+
+  /** Reads them from the daemon's settings. */
+  public static UsageSettings of(Config all) {
+    return new UsageSettings(
+        all.getBoolean("skep.usage.enabled"), all.getDuration("skep.usage.interval"));
+  }
+}

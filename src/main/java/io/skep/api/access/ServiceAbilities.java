@@ -1,0 +1,57 @@
+package io.skep.api.access;
+
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Needs;
+import io.skep.access.References;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.http.ApiException;
+import io.skep.model.Immutable;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** What a client may do to a service, so that a page need not offer more. It grants nothing. */
+public final class ServiceAbilities {
+  private ServiceAbilities() {}
+
+  /** Returns some of scale, update, logs, exec and history. */
+  public static List<String> of(SwarmView view, ServiceSpec spec, Rights rights) {
+    Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
+    Predicate<Verb> may = verb -> rights.allow(new Action(verb, Kind.SERVICE, labels));
+    References references = new ViewReferences(view);
+    TaskSpec task = spec.taskTemplate();
+    List<String> all = new ArrayList<>();
+    if (may.test(Verb.UPDATE)) {
+      all.add("scale");
+      if (allow(rights, () -> Needs.toDeploy(null, spec, references))) {
+        all.add("update");
+      }
+    }
+    if (may.test(Verb.LOGS)) {
+      all.add("logs");
+    }
+    if (task != null
+        && may.test(Verb.EXEC)
+        && allow(rights, () -> Needs.toEnter(spec, task, labels, false, references))) {
+      all.add("exec");
+    }
+    // Whoever may read a service may read its history.
+    all.add("history");
+    return all;
+  }
+
+  private static boolean allow(Rights rights, Supplier<List<Action>> needs) {
+    try {
+      return needs.get().stream().allMatch(rights::allow);
+    } catch (ApiException namesWhatIsGone) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.skep.api.http;
+
+import java.util.OptionalLong;
+
+/** Reads a parameter that is a whole number within bounds. */
+public final class BoundedNumber {
+  private BoundedNumber() {}
+
+  /** Returns it, if it is given; throws {@link ApiException} 400 if it is anything else. */
+  public static OptionalLong of(Query query, String name, long least, long most) {
+    String text = query.text(name);
+    if (text.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    if (!text.matches("[0-9]{1,18}")
+        || Long.parseLong(text) < least
+        || Long.parseLong(text) > most) {
+      throw new ApiException(400, "%s: %s (expected: %s to %s)".formatted(name, text, least, most));
+    }
+    return OptionalLong.of(Long.parseLong(text));
+  }
+}

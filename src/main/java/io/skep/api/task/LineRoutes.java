@@ -1,0 +1,118 @@
+package io.skep.api.task;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.BoundedNumber;
+import io.skep.api.http.Json;
+import io.skep.api.http.Query;
+import io.skep.api.http.Router;
+import io.skep.api.json.GoTime;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.state.SwarmView;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * {@code GET /skep/v1/services/{id}/lines}: a service's log in pages from its end, or as a file.
+ *
+ * @param threads may block
+ */
+public record LineRoutes(Gate gate, Executor threads) {
+  /** Adds the route to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.get("/skep/v1/services/{id}/lines", gate.viewing(this::answer));
+  }
+
+  private CompletionStage<ApiResponse> answer(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView view = swarm.view().current();
+    Query query = request.query();
+    Map<TaskId, String> tasks =
+        tasks(view, ObjectLookup.service(view, request.variable("id")).id(), query.text("task"));
+    if (query.flag("download")) {
+      tasks.replaceAll((id, name) -> name + "." + DisplayNames.brief(id.value()));
+      return CompletableFuture.completedFuture(
+          ApiResponse.stream(
+                  200,
+                  Optional.of("text/plain; charset=utf-8"),
+                  LogDownload.of(swarm.logs(), tasks, threads))
+              .with("Content-Disposition", "attachment"));
+    }
+    String before = query.text("before");
+    LogPage page =
+        new LogPage(
+            swarm.logs(),
+            before.isEmpty() ? LogPage.Cursor.END : LogPage.Cursor.parse(before),
+            query.text("search"),
+            BoundedNumber.of(query, "limit", 1, 10_000).orElse(1000));
+    return CompletableFuture.supplyAsync(
+        () -> ApiResponse.json(200, json(page.read(tasks.keySet(), request::requireClient), tasks)),
+        threads);
+  }
+
+  /** Returns the names of the tasks that have a container, the oldest task first. */
+  private static Map<TaskId, String> tasks(SwarmView view, ServiceId service, String only) {
+    List<TaskId> ids =
+        view.tasksOf(service).stream()
+            .filter(id -> id.value().startsWith(only))
+            .sorted(Comparator.comparingLong(id -> view.task(id).orElseThrow().createdIndex()))
+            .toList();
+    if (ids.isEmpty() && !only.isEmpty()) {
+      throw new ApiException(404, "task " + only + " not found in this service");
+    }
+    Map<TaskId, String> names = new LinkedHashMap<>();
+    for (TaskId id : ids) {
+      Task task = view.task(id).orElseThrow().value();
+      ContainerStatus container = task.status().containerStatus();
+      NodeId node = task.nodeId();
+      if (node != null
+          && container != null
+          && !Objects.toString(container.containerId(), "").isEmpty()) {
+        names.put(
+            id,
+            task.serviceName()
+                + "."
+                + (task.slot() > 0 ? task.slot() : new DisplayNames(view).node(node)));
+      }
+    }
+    return names;
+  }
+
+  private static ObjectNode json(LogPage.Lines page, Map<TaskId, String> names) {
+    ObjectNode json = Json.object();
+    ArrayNode lines = json.putArray("lines");
+    for (NewestLines.Line line : page.lines()) {
+      lines
+          .addObject()
+          .put("time", GoTime.fixed(line.time()))
+          .put("task", line.task().value())
+          .put("name", names.get(line.task()))
+          .put("stream", line.stream().name().toLowerCase(Locale.ROOT))
+          .put("text", line.text());
+    }
+    Optional.ofNullable(page.older()).ifPresent(older -> json.put("older", older.toString()));
+    ArrayNode missing = json.putArray("missing");
+    page.missing()
+        .forEach((task, why) -> missing.addObject().put("task", task.value()).put("reason", why));
+    return json;
+  }
+}

@@ -1,0 +1,86 @@
+package io.skep.api.task;
+
+import io.skep.api.json.GoTime;
+import io.skep.model.TaskId;
+import io.skep.protocol.LogLine;
+import io.skep.protocol.LogOptions;
+import io.skep.protocol.TaskLogs;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.OverflowStrategy;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The whole logs of some tasks as text, one task after the other, as fast as the client reads. */
+final class LogDownload {
+  private static final Logger LOG = LoggerFactory.getLogger(LogDownload.class);
+  private static final LogOptions ALL = new LogOptions(true, true, false, null, null, -1);
+  private static final int BUFFER = 64;
+
+  private LogDownload() {}
+
+  /** Creates the stream for the tasks with these names. */
+  static Source<ByteString, ?> of(TaskLogs logs, Map<TaskId, String> tasks, Executor threads) {
+    return Source.from(List.copyOf(tasks.entrySet()))
+        .flatMapConcat(
+            task ->
+                Source.<ByteString>queue(BUFFER, OverflowStrategy.backpressure())
+                    .mapMaterializedValue(
+                        out -> {
+                          threads.execute(() -> open(logs, task.getKey(), task.getValue(), out));
+                          return NotUsed.getInstance();
+                        }));
+  }
+
+  private static void open(
+      TaskLogs logs, TaskId task, String name, SourceQueueWithComplete<ByteString> out) {
+    AutoCloseable reader =
+        logs.open(
+            task,
+            ALL,
+            new TaskLogs.Sink() {
+              @Override
+              public void line(LogLine line) {
+                push(GoTime.fixed(line.time()) + " " + name + " | " + text(line));
+              }
+
+              @Override
+              public void end(@Nullable String error) {
+                if (error != null) {
+                  push("The log of " + name + " is not complete: " + error);
+                }
+                out.complete();
+              }
+
+              private void push(String line) {
+                out.offer(ByteString.fromString(line + "\n"))
+                    .handle((result, gone) -> result)
+                    .toCompletableFuture()
+                    .join();
+              }
+            });
+    out.watchCompletion().whenComplete((done, failure) -> close(reader));
+  }
+
+  /** Returns a line without its end. */
+  static String text(LogLine line) {
+    String text = new String(line.data(), StandardCharsets.UTF_8);
+    int end = text.endsWith("\r\n") ? 2 : text.endsWith("\n") ? 1 : 0;
+    return text.substring(0, text.length() - end);
+  }
+
+  static void close(AutoCloseable reader) {
+    try {
+      reader.close();
+    } catch (Exception e) {
+      LOG.warn("cannot close the reader of a task's log", e);
+    }
+  }
+}

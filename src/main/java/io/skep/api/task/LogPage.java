@@ -1,0 +1,192 @@
+package io.skep.api.task;
+
+import io.skep.api.http.ApiException;
+import io.skep.model.TaskId;
+import io.skep.protocol.LogLine;
+import io.skep.protocol.LogOptions;
+import io.skep.protocol.TaskLogs;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the newest lines of some tasks before a cursor.
+ *
+ * <p>An engine takes the tail of a log before it filters by time. So each task is asked for ever
+ * longer tails, until one has enough lines or is the whole log.
+ */
+final class LogPage {
+  private static final int GROWTH = 8;
+  private static final int AT_ONCE = 8;
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /**
+   * A place in the merged log.
+   *
+   * @param seen how many of the lines with exactly this time the client has; 0 for all
+   */
+  record Cursor(Instant time, int seen) {
+    static final Cursor END = new Cursor(Instant.MAX, 0);
+
+    static Cursor parse(String text) {
+      Matcher parts = Pattern.compile("([^~]+)(?:~([0-9]{1,5}))?").matcher(text);
+      try {
+        if (parts.matches()) {
+          return new Cursor(
+              OffsetDateTime.parse(parts.group(1)).toInstant(),
+              parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2)));
+        }
+      } catch (DateTimeParseException wrong) {
+        throw refusal(text);
+      }
+      throw refusal(text);
+    }
+
+    private static ApiException refusal(String text) {
+      return new ApiException(
+          400, "before: " + text + " (expected: the time of a line, or \"older\" of an answer)");
+    }
+
+    boolean admits(Instant line) {
+      return line.isBefore(time) || (seen > 0 && line.equals(time));
+    }
+
+    @Override
+    public String toString() {
+      return seen == 0 ? time.toString() : time + "~" + seen;
+    }
+  }
+
+  /**
+   * A page.
+   *
+   * @param older null if no lines are older
+   * @param missing why the logs of some tasks were not read to the end
+   */
+  record Lines(List<NewestLines.Line> lines, @Nullable Cursor older, Map<TaskId, String> missing) {}
+
+  private final TaskLogs logs;
+  private final Cursor before;
+  private final String search;
+  private final long wanted;
+  private final long deadline = System.nanoTime() + PATIENCE.toNanos();
+  private final NewestLines all;
+  private final Map<TaskId, String> missing = new ConcurrentSkipListMap<>();
+
+  LogPage(TaskLogs logs, Cursor before, String search, long limit) {
+    this.logs = logs;
+    this.before = before;
+    this.search = search.toLowerCase(Locale.ROOT);
+    this.wanted = limit + before.seen();
+    this.all = new NewestLines(wanted);
+  }
+
+  /** Reads the page, once. Blocks. */
+  Lines read(Collection<TaskId> tasks, Runnable requireClient) {
+    try (ExecutorService readers =
+        Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
+      for (TaskId task : tasks) {
+        readers.execute(() -> readTask(task, requireClient));
+      }
+    }
+    List<NewestLines.Line> lines = new ArrayList<>(all.lines());
+    Instant oldest = lines.isEmpty() ? before.time() : lines.getFirst().time();
+    int tied = (int) lines.stream().filter(line -> line.time().equals(oldest)).count();
+    for (int i = 0;
+        i < before.seen() && !lines.isEmpty() && lines.getLast().time().equals(before.time());
+        i++) {
+      lines.removeLast();
+    }
+    Cursor older =
+        all.lastDropped()
+            .map(
+                next ->
+                    new Cursor(oldest, next.time().equals(oldest) && !lines.isEmpty() ? tied : 0))
+            .orElse(null);
+    return new Lines(lines, older, missing);
+  }
+
+  private void readTask(TaskId task, Runnable requireClient) {
+    try {
+      for (long tail = wanted + 1; ; tail *= GROWTH) {
+        requireClient.run();
+        Tail read = new Tail(task);
+        read.await(tail);
+        if (read.count.get() < tail || read.kept.lastDropped().isPresent()) {
+          all.addAll(read.kept);
+          return;
+        }
+      }
+    } catch (TimeoutException late) {
+      missing.put(task, "its log was not read within " + PATIENCE.toSeconds() + " s");
+    } catch (ExecutionException failed) {
+      missing.put(
+          task, String.valueOf(Objects.requireNonNullElse(failed.getCause(), failed).getMessage()));
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    } catch (ApiException clientGone) {
+      missing.put(task, clientGone.words());
+    }
+  }
+
+  /** One reading of the end of a task's log. */
+  private final class Tail implements TaskLogs.Sink {
+    private final TaskId task;
+    private final NewestLines kept = new NewestLines(wanted);
+    private final AtomicLong count = new AtomicLong();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    Tail(TaskId task) {
+      this.task = task;
+    }
+
+    void await(long tail) throws InterruptedException, ExecutionException, TimeoutException {
+      AutoCloseable reader =
+          logs.open(task, new LogOptions(true, true, false, null, null, tail), this);
+      try {
+        var _ = ended.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      } finally {
+        LogDownload.close(reader);
+      }
+    }
+
+    @Override
+    public void line(LogLine line) {
+      long number = count.incrementAndGet();
+      if (before.admits(line.time())) {
+        String text = LogDownload.text(line);
+        if (search.isEmpty() || text.toLowerCase(Locale.ROOT).contains(search)) {
+          kept.add(new NewestLines.Line(line.time(), task, number, line.stream(), text));
+        }
+      }
+    }
+
+    @Override
+    public void end(@Nullable String error) {
+      if (error == null) {
+        ended.complete(true);
+      } else {
+        ended.completeExceptionally(new IOException(error));
+      }
+    }
+  }
+}

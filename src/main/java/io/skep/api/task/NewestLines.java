@@ -1,0 +1,71 @@
+package io.skep.api.task;
+
+import io.skep.model.TaskId;
+import io.skep.protocol.LogLine;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The newest of some log lines, bounded in number and size, without holes. */
+final class NewestLines {
+  private static final long MOST_CHARACTERS = 4 << 20;
+
+  /**
+   * A line of a task.
+   *
+   * @param number orders the lines of a task that have the same time
+   */
+  record Line(Instant time, TaskId task, long number, LogLine.Stream stream, String text) {}
+
+  private static final Comparator<Line> ORDER =
+      Comparator.comparing(Line::time).thenComparing(Line::task).thenComparingLong(Line::number);
+
+  private final long most;
+  private final TreeSet<Line> lines = new TreeSet<>(ORDER);
+  private long characters;
+
+  /** The newest line that was dropped. */
+  private @Nullable Line dropped;
+
+  NewestLines(long most) {
+    this.most = most;
+  }
+
+  synchronized void add(Line line) {
+    if (dropped == null || ORDER.compare(line, dropped) > 0) {
+      lines.add(line);
+      characters += line.text().length();
+      while (lines.size() > most || (characters > MOST_CHARACTERS && lines.size() > 1)) {
+        dropUpTo(lines.first());
+      }
+    }
+  }
+
+  /** Adds the lines of another, which does not change any more. */
+  synchronized void addAll(NewestLines other) {
+    other.lastDropped().ifPresent(this::dropUpTo);
+    other.lines().forEach(this::add);
+  }
+
+  private void dropUpTo(Line line) {
+    if (dropped == null || ORDER.compare(line, dropped) > 0) {
+      dropped = line;
+      Set<Line> older = lines.headSet(line, true);
+      characters -= older.stream().mapToLong(each -> each.text().length()).sum();
+      older.clear();
+    }
+  }
+
+  synchronized Optional<Line> lastDropped() {
+    return Optional.ofNullable(dropped);
+  }
+
+  /** Returns the lines, the oldest first. */
+  synchronized List<Line> lines() {
+    return List.copyOf(lines);
+  }
+}

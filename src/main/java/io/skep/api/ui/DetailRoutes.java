@@ -1,0 +1,98 @@
+package io.skep.api.ui;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Rights;
+import io.skep.api.access.ServiceAbilities;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.Questions;
+import io.skep.api.health.Verdicts;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.diagnosis.verdict.ConstraintMatches;
+import io.skep.diagnosis.verdict.ServiceHealth;
+import io.skep.entity.service.Service;
+import io.skep.model.Principal;
+import io.skep.model.ServiceId;
+import io.skep.model.display.Masking;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** {@code GET /skep/v1/services/{id}/health} and {@code GET /skep/v1/resources}. */
+public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
+  /** Adds the routes to the table. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .get("/skep/v1/services/{id}/health", computing(this::service))
+        .get(
+            "/skep/v1/resources",
+            computing(
+                (request, view) ->
+                    new ResourceUsers(view, rights.apply(request.principal())).json()));
+  }
+
+  private Handler computing(BiFunction<ApiRequest, SwarmView, ObjectNode> answer) {
+    return gate.viewing(
+        gate.ofView(
+            (request, view) ->
+                gate.manager()
+                    .questions()
+                    .answer(
+                        Questions.Kind.OVERVIEWS,
+                        request,
+                        () -> ApiResponse.json(200, answer.apply(request, view.get())))));
+  }
+
+  private ObjectNode service(ApiRequest request, SwarmView view) {
+    ObjectLookup.Found<ServiceId, Service> found =
+        ObjectLookup.service(view, request.variable("id"));
+    ServiceSpec spec = found.value().spec();
+    ServiceHealth health =
+        ServiceHealth.of(view, found.id(), OverviewRoute.time(gate, request, view));
+    ConstraintMatches matches = ConstraintMatches.of(view, spec.taskTemplate());
+    ObjectNode json =
+        Json.object()
+            .put("id", found.id().value())
+            .put("name", found.value().name())
+            .put("nodes", matches.available());
+    json.set("health", Verdicts.json(health.verdict()));
+    ArrayNode constraints = json.putArray("constraints");
+    matches
+        .constraints()
+        .forEach(
+            each ->
+                constraints
+                    .addObject()
+                    .put("constraint", each.constraint())
+                    .put("nodes", each.nodes()));
+    ServiceAbilities.of(view, spec, rights.apply(request.principal()))
+        .forEach(json.putArray("may")::add);
+    addProcess(json, Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec));
+    return json;
+  }
+
+  /** Adds the variables and the command, with credentials masked. */
+  private static void addProcess(ObjectNode json, Optional<ContainerSpec> container) {
+    ArrayNode env = json.putArray("env");
+    for (String variable : container.map(ContainerSpec::env).orElse(List.of())) {
+      String[] parts = variable.split("=", 2);
+      String value = parts.length < 2 ? "" : parts[1];
+      String shown = Masking.ON.value(parts[0], value);
+      env.addObject().put("name", parts[0]).put("value", shown).put("masked", !shown.equals(value));
+    }
+    List<String> words = new ArrayList<>(container.map(ContainerSpec::command).orElse(List.of()));
+    words.addAll(container.map(ContainerSpec::args).orElse(List.of()));
+    Masking.ON.command(words).forEach(json.putArray("command")::add);
+  }
+}

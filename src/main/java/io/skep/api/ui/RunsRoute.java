@@ -1,0 +1,129 @@
+package io.skep.api.ui;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.AsOf;
+import io.skep.api.http.BoundedNumber;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.EntityEvents;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.diagnosis.verdict.JobRun;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.journal.StoredEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.Recorded;
+import io.skep.model.ServiceId;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * {@code GET /skep/v1/services/{id}/runs}. The swarm keeps the tasks of few runs, so an earlier run
+ * is read from the view right before the next one began.
+ */
+public final class RunsRoute {
+  private static final int REMEMBERED = 500;
+
+  /** An event that began a run. */
+  private record Start(ServiceId job, long index, Instant time) {}
+
+  private final Gate gate;
+  private final Executor threads;
+
+  /** Runs that are over, by the start of the next. A view of the past is costly. */
+  private final SequencedMap<Start, JobRun> over = new LinkedHashMap<>();
+
+  /** Creates the route, with threads that may block. */
+  public RunsRoute(Gate gate, Executor threads) {
+    this.gate = gate;
+    this.threads = threads;
+  }
+
+  /** Adds the route to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.get(
+        "/skep/v1/services/{id}/runs",
+        gate.viewing(request -> CompletableFuture.supplyAsync(() -> answer(request), threads)));
+  }
+
+  private ApiResponse answer(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView view = swarm.view().current();
+    ObjectLookup.Found<ServiceId, Service> job = ObjectLookup.service(view, request.variable("id"));
+    long limit = BoundedNumber.of(request.query(), "limit", 1, 100).orElse(20);
+    ObjectNode json = Json.object();
+    ArrayNode runs = json.putArray("runs");
+    if (job.value().spec().runsToCompletion()) {
+      add(runs, JobRun.of(view, job.id(), request.receivedAt()), view);
+      EntityEvents events =
+          swarm
+              .history()
+              .readFor(request)
+              .eventsOf(EntityKind.SERVICE.persistenceId(job.id().value()));
+      events
+          .backFrom(
+              events.last(), Math.max(1, events.last() - REMEMBERED), each -> start(job.id(), each))
+          .filter(start -> start.index() <= view.index())
+          .limit(limit - 1)
+          .takeWhile(start -> start.index() > view.horizon().index())
+          .forEach(start -> add(runs, before(start, request), view));
+    }
+    return ApiResponse.json(200, json);
+  }
+
+  private static Optional<Start> start(ServiceId job, StoredEvent stored) {
+    Recorded<?> recorded = LoggedEvents.of(stored).recorded();
+    Object event = recorded.event();
+    return event instanceof ServiceEvent.ServiceRolledBack
+            || (event instanceof ServiceEvent.ServiceUpdated updated
+                && updated.minor() != ServiceEvent.ServiceUpdated.Minor.NOTE)
+        ? Optional.of(new Start(job, stored.index(), recorded.meta().time()))
+        : Optional.empty();
+  }
+
+  private JobRun before(Start next, ApiRequest request) {
+    synchronized (over) {
+      JobRun known = over.get(next);
+      if (known != null) {
+        return known;
+      }
+    }
+    SwarmView then = ApiException.await(gate.view(new AsOf.Event(next.index() - 1), request));
+    JobRun run = JobRun.of(then, next.job(), next.time()).followedAt(next.time());
+    synchronized (over) {
+      over.put(next, run);
+      if (over.size() > REMEMBERED) {
+        over.pollFirstEntry();
+      }
+    }
+    return run;
+  }
+
+  private static void add(ArrayNode runs, JobRun run, SwarmView view) {
+    ObjectNode json =
+        runs.addObject()
+            .put("revision", run.revision())
+            .put("started", run.started().toEpochMilli())
+            .put("state", run.state())
+            .put("scheduled", run.scheduled())
+            .put("completed", run.completed())
+            .put("failed", run.failed())
+            .put("wanted", run.wanted());
+    Optional.ofNullable(run.ended()).ifPresent(ended -> json.put("ended", ended.toEpochMilli()));
+    Optional.ofNullable(run.error()).ifPresent(error -> json.put("error", error));
+    ArrayNode tasks = json.putArray("tasks");
+    run.tasks().stream().filter(view.tasks()::containsKey).forEach(id -> tasks.add(id.value()));
+  }
+}

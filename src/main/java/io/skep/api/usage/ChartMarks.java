@@ -1,0 +1,145 @@
+package io.skep.api.usage;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.Json;
+import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.EntityEvents;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.state.RestartHistory;
+import io.skep.state.Slot;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+
+/** The deploys and failures since a time. */
+final class ChartMarks {
+  /** Of each kind, so that a crash loop does not hide the deploy that caused it. */
+  private static final int MOST = 300;
+
+  private final SwarmView view;
+  private final Instant from;
+  private final TreeMap<Instant, String> deploys = new TreeMap<>();
+  private final TreeMap<Instant, String> failures = new TreeMap<>();
+
+  ChartMarks(SwarmView view, Instant from) {
+    this.view = view;
+    this.from = from;
+  }
+
+  /** Marks the changes of a service, and its failures, also those whose tasks are gone. */
+  ChartMarks ofService(ServiceId id, EntityEvents events) {
+    events
+        .backFrom(
+            events.last(),
+            Math.max(1, events.last() - MOST),
+            stored ->
+                Optional.of(LoggedEvents.of(stored).recorded())
+                    .map(it -> Map.entry(it.meta().time(), deploy(it.event()))))
+        .takeWhile(each -> each.getKey().isAfter(from))
+        .filter(each -> !each.getValue().isEmpty())
+        .forEach(each -> deploys.put(each.getKey(), each.getValue()));
+    DisplayNames names = new DisplayNames(view);
+    view.restarts()
+        .getOrDefault(id, HashTreePMap.<Slot, RestartHistory>empty())
+        .forEach(
+            (slot, history) -> {
+              NodeId node = slot.node();
+              String text =
+                  names.service(id)
+                      + "."
+                      + (node == null ? slot.number() : names.node(node))
+                      + " has ended";
+              history.restarts().stream()
+                  .filter(from::isBefore)
+                  .forEach(time -> failures.put(time, text));
+            });
+    for (Task task : tasks(view.tasksOf(id))) {
+      if (task.replaces() != null && view.task(task.replaces()).isPresent()) {
+        failures.remove(task.createdAt()); // The task that it replaced tells more.
+      }
+    }
+    tasks(view.tasksOf(id)).forEach(this::markFailure);
+    return this;
+  }
+
+  /** Marks what has happened to the tasks of these services on a node. */
+  ChartMarks ofNode(NodeId id, Set<String> services) {
+    for (Task task : tasks(view.tasksOn(id))) {
+      if (services.contains(task.serviceId().value())) {
+        markFailure(task);
+        if (task.isMadeByUpdate()) {
+          deploys.put(task.createdAt(), task.serviceName() + " revision " + task.revision());
+        }
+      }
+    }
+    return this;
+  }
+
+  private List<Task> tasks(Set<TaskId> ids) {
+    return ids.stream().flatMap(id -> view.task(id).stream()).map(Versioned::value).toList();
+  }
+
+  private void markFailure(Task task) {
+    Instant ended = task.endedAt();
+    boolean early =
+        task.state() == TaskState.COMPLETE
+            && view.service(task.serviceId())
+                .filter(service -> !service.value().spec().runsToCompletion())
+                .isPresent();
+    if (ended != null
+        && (early || task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED)) {
+      failures.put(
+          ended,
+          task.serviceName()
+              + (task.slot() > 0 ? "." + task.slot() : "")
+              + ": "
+              + Objects.requireNonNullElse(task.status().err(), task.state().toString()));
+    }
+  }
+
+  /** Returns the text of an event's mark; empty if it gets none. */
+  private static String deploy(Object event) {
+    return switch (event) {
+      case ServiceEvent.ServiceCreated _ -> "created";
+      case ServiceEvent.ServiceRolledBack _ -> "rolled back";
+      case ServiceEvent.ServiceUpdated updated when updated.changesApplication() ->
+          "updated: " + updated.spec().image().replaceFirst("@.*", "");
+      default -> "";
+    };
+  }
+
+  ArrayNode json() {
+    ArrayNode json = Json.object().arrayNode();
+    Stream.concat(marks("deploy", deploys), marks("failure", failures))
+        .sorted(Comparator.comparingLong(mark -> mark.path("time").asLong()))
+        .forEach(json::add);
+    return json;
+  }
+
+  private Stream<ObjectNode> marks(String kind, TreeMap<Instant, String> all) {
+    return all.tailMap(from, false).descendingMap().entrySet().stream()
+        .limit(MOST)
+        .map(
+            each ->
+                Json.object()
+                    .put("time", each.getKey().toEpochMilli())
+                    .put("kind", kind)
+                    .put("text", each.getValue()));
+  }
+}

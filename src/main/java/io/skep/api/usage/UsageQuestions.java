@@ -1,0 +1,109 @@
+package io.skep.api.usage;
+
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.entity.node.Node;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.Release;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AgentQuestions;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Asks nodes what their tasks have used. Any manager may; the leader has the sessions. */
+public final class UsageQuestions {
+  private static final String PATH = InternalRequest.PREFIX + "usage";
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  private record Asked(List<NodeId> nodes, AgentQuestion question) {}
+
+  /** The answers, by the ids of the nodes. */
+  record Answers(Map<String, AgentAnswer> nodes) {}
+
+  private final Gate gate;
+  private final Supplier<AgentQuestions> agents;
+
+  /** Creates it with this manager's way to the agents. */
+  public UsageQuestions(Gate gate, Supplier<AgentQuestions> agents) {
+    this.gate = gate;
+    this.agents = agents;
+  }
+
+  /** Adds the route at which other managers ask the leader. */
+  public void addTo(Router.Builder routes) {
+    routes.post(PATH, gate.leading(this::askAgents));
+  }
+
+  /** Never fails: a node without a report has an {@link AgentAnswer.Unable}. */
+  CompletionStage<Answers> ask(List<NodeId> nodes, AgentQuestion.ReadUsage question) {
+    return InternalRequest.ask(
+            gate,
+            Principal.system("usage"),
+            PATH,
+            new Asked(nodes, question),
+            this::askAgents,
+            Answers.class)
+        .exceptionally(
+            failure -> {
+              Map<String, AgentAnswer> none = new TreeMap<>();
+              nodes.forEach(node -> none.put(node.value(), new AgentAnswer.Unable(words(failure))));
+              return new Answers(none);
+            });
+  }
+
+  private static String words(Throwable failure) {
+    return failure.getCause() instanceof ApiException refusal && refusal.status() == 404
+        ? "the leader runs an earlier release"
+        : "the leader does not answer";
+  }
+
+  private CompletionStage<ApiResponse> askAgents(ApiRequest request) {
+    Asked asked = InternalRequest.read(request, Asked.class);
+    SwarmView view = gate.manager().view().current();
+    Map<String, AgentAnswer> answers = new ConcurrentHashMap<>();
+    return CompletableFuture.allOf(
+            asked.nodes().stream()
+                .map(
+                    node ->
+                        askAgent(view, node, asked.question())
+                            .thenAccept(answer -> answers.put(node.value(), answer))
+                            .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> InternalRequest.answer(new Answers(answers)));
+  }
+
+  private CompletionStage<AgentAnswer> askAgent(SwarmView view, NodeId id, AgentQuestion question) {
+    Node node = view.node(id).map(Versioned::value).orElse(null);
+    if (node == null || node.isDown()) {
+      return unable(node == null ? "it was removed" : "it is down");
+    }
+    Release release =
+        Optional.ofNullable(node.description()).map(NodeDescription::release).orElse(Release.FIRST);
+    return release.format() <= Release.SECOND.format()
+        ? unable("it runs Skep " + release.version() + ", which measures nothing")
+        : agents
+            .get()
+            .ask(id, question, PATIENCE)
+            .thenApply(answer -> answer.orElse(new AgentAnswer.Unable("it does not answer")));
+  }
+
+  private static CompletionStage<AgentAnswer> unable(String reason) {
+    return CompletableFuture.completedStage(new AgentAnswer.Unable(reason));
+  }
+}

@@ -1,0 +1,232 @@
+package io.skep.api.usage;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.BoundedNumber;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.EntityEvents;
+import io.skep.entity.node.Node;
+import io.skep.entity.service.Service;
+import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ResourceRequirements;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.UsageReport;
+import io.skep.scheduler.NodeReservations;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /skep/v1/services/{id}/usage} and {@code GET /skep/v1/nodes/{id}/usage}. Managers keep
+ * no samples: they ask the nodes when a client asks.
+ *
+ * @param interval between two samples on this manager, and so the shortest step
+ * @param threads may block
+ */
+public record UsageRoutes(
+    Gate gate,
+    UsageQuestions questions,
+    Function<Principal, Rights> rights,
+    Duration interval,
+    Executor threads) {
+  private static final int MOST_SERIES = 40;
+
+  /** In larger swarms, only the nodes are asked on which the view has tasks of the service. */
+  private static final int FEW_NODES = 20;
+
+  /** Adds the routes to the table. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .get("/skep/v1/services/{id}/usage", gate.viewing(this::ofService))
+        .get("/skep/v1/nodes/{id}/usage", gate.viewing(this::ofNode));
+  }
+
+  private UsageChart chart(ApiRequest request) {
+    long seconds = BoundedNumber.of(request.query(), "seconds", 60, 7200).orElse(3600);
+    return UsageChart.of(request.receivedAt(), Duration.ofSeconds(seconds), interval);
+  }
+
+  private CompletionStage<ApiResponse> ofService(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView view = swarm.view().current();
+    ObjectLookup.Found<ServiceId, Service> found =
+        ObjectLookup.service(view, request.variable("id"));
+    UsageChart chart = chart(request);
+    List<NodeId> nodes = nodes(view, found.id(), chart.from());
+    int slots = Math.clamp(FEW_NODES * MOST_SERIES / Math.max(1, nodes.size()), 1, MOST_SERIES);
+    return questions
+        .ask(nodes, chart.question(List.of(found.id().value()), slots))
+        .thenApplyAsync(
+            answers -> {
+              Set<NodeId> used = nodesOfTasks(view, found.id(), chart.from());
+              Map<String, AgentAnswer> told = new TreeMap<>(answers.nodes());
+              told.entrySet()
+                  .removeIf(
+                      each ->
+                          !(each.getValue() instanceof UsageReport)
+                              && !used.contains(new NodeId(each.getKey())));
+              ObjectNode json = chart.json(view, told);
+              addSlots(json.putArray("series"), view, found.value(), chart, told);
+              putBounds(json, found.value().spec().taskTemplate());
+              EntityEvents events =
+                  swarm.history().eventsOf(EntityKind.SERVICE.persistenceId(found.id().value()));
+              json.set(
+                  "marks", new ChartMarks(view, chart.from()).ofService(found.id(), events).json());
+              return ApiResponse.json(200, json);
+            },
+            threads);
+  }
+
+  private static List<NodeId> nodes(SwarmView view, ServiceId id, Instant from) {
+    Set<NodeId> nodes = nodesOfTasks(view, id, from);
+    if (view.nodes().size() <= FEW_NODES) {
+      view.nodes().keySet().stream()
+          .filter(node -> view.node(node).orElseThrow().value().isReady())
+          .forEach(nodes::add);
+    }
+    return List.copyOf(nodes);
+  }
+
+  private static Set<NodeId> nodesOfTasks(SwarmView view, ServiceId id, Instant from) {
+    return view.tasksOf(id).stream()
+        .flatMap(task -> view.task(task).stream())
+        .map(Versioned::value)
+        .filter(task -> task.isRunnable() || task.updatedAt().isAfter(from))
+        .flatMap(task -> Stream.ofNullable(task.nodeId()))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static void addSlots(
+      ArrayNode json,
+      SwarmView view,
+      Service service,
+      UsageChart chart,
+      Map<String, AgentAnswer> answers) {
+    List<Map.Entry<String, UsageReport.Series>> all = new ArrayList<>();
+    answers.forEach(
+        (node, answer) -> {
+          if (answer instanceof UsageReport report) {
+            String host = new DisplayNames(view).node(new NodeId(node));
+            report.series().forEach(series -> all.add(Map.entry(host, series)));
+          }
+        });
+    all.sort(
+        Comparator.comparingLong(
+                (Map.Entry<String, UsageReport.Series> each) -> each.getValue().slot())
+            .thenComparing(Map.Entry::getKey));
+    for (var each : all.subList(0, Math.min(all.size(), MOST_SERIES))) {
+      UsageReport.Series series = each.getValue();
+      ServiceMode mode = service.spec().mode();
+      boolean numbered = series.slot() > 0 || (mode != null && mode.replicatedJob() != null);
+      chart.putSum(
+          json.addObject()
+              .put("id", series.task())
+              .put("name", service.name() + "." + (numbered ? series.slot() : each.getKey()))
+              .put("node", each.getKey()),
+          List.of(series.points()));
+    }
+  }
+
+  private static void putBounds(ObjectNode json, @Nullable TaskSpec template) {
+    Optional<ResourceRequirements> asked = Optional.ofNullable(template).map(TaskSpec::resources);
+    ObjectNode limit = json.putObject("limit");
+    ObjectNode reservation = json.putObject("reservation");
+    asked
+        .map(ResourceRequirements::limits)
+        .ifPresent(it -> put(limit, it.nanoCpus(), it.memoryBytes()));
+    asked
+        .map(ResourceRequirements::reservations)
+        .ifPresent(it -> put(reservation, it.nanoCpus(), it.memoryBytes()));
+  }
+
+  private static void put(ObjectNode json, long nanoCpus, long memory) {
+    if (nanoCpus > 0) {
+      json.put("cpu", nanoCpus / 1e9);
+    }
+    if (memory > 0) {
+      json.put("memory", memory);
+    }
+  }
+
+  private CompletionStage<ApiResponse> ofNode(ApiRequest request) {
+    SwarmView view = gate.manager().view().current();
+    ObjectLookup.Found<NodeId, Node> found = ObjectLookup.node(view, request.variable("id"));
+    UsageChart chart = chart(request);
+    Map<String, String> names = readable(view, rights.apply(request.principal()));
+    return questions
+        .ask(List.of(found.id()), chart.question(List.copyOf(names.keySet()), 0))
+        .thenApplyAsync(
+            answers -> {
+              ObjectNode json = chart.json(view, answers.nodes());
+              ArrayNode series = json.putArray("series");
+              if (answers.nodes().get(found.id().value()) instanceof UsageReport report) {
+                for (UsageReport.Series each : report.series()) {
+                  chart.putSum(
+                      series
+                          .addObject()
+                          .put("id", each.service())
+                          .put("name", names.getOrDefault(each.service(), "others"))
+                          .put("node", ObjectLookup.hostname(found.value())),
+                      List.of(each.points()));
+                }
+              }
+              ObjectNode limit = json.putObject("limit");
+              Optional.ofNullable(found.value().description())
+                  .map(NodeDescription::resources)
+                  .ifPresent(has -> put(limit, has.nanoCpus(), has.memoryBytes()));
+              NodeReservations reserved = NodeReservations.of(view, found.id());
+              put(json.putObject("reservation"), reserved.nanoCpus(), reserved.memoryBytes());
+              json.set(
+                  "marks",
+                  new ChartMarks(view, chart.from()).ofNode(found.id(), names.keySet()).json());
+              return ApiResponse.json(200, json);
+            },
+            threads);
+  }
+
+  /** Returns the names of the services that a client may read, by their ids. */
+  private static Map<String, String> readable(SwarmView view, Rights rights) {
+    Map<String, String> names = new TreeMap<>();
+    view.services()
+        .forEach(
+            (id, entry) -> {
+              Map<String, String> labels = Immutable.sortedOrEmpty(entry.value().spec().labels());
+              if (rights.allow(new Action(Verb.READ, Kind.SERVICE, labels))) {
+                names.put(id.value(), entry.value().name());
+              }
+            });
+    return names;
+  }
+}
