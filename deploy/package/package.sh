@@ -103,7 +103,7 @@ add_documents() {
   # The manual, and the files to which it links.
   (cd "$home" && cp -RL --parents ./*.md docs config deploy/cassandra deploy/compose.yaml deploy/example \
     deploy/monitoring deploy/skep.service src/main/resources/reference.conf \
-    src/main/resources/io/skep/api/access/routes.txt src/main/resources/io/skep/api/openapi.json "$share/doc/skep")
+    src/main/resources/io/skep/api/access/routes.txt "$share/doc/skep")
   cp -RL "$tree/runtime/legal" "$share/doc/skep/licenses/java-runtime"
   cp "$home/LICENSE" "$share/doc/skep/copyright"
   cp "$home/target/bom.json" "$share/doc/skep/sbom.cdx.json"

@@ -3,6 +3,7 @@ package io.skep.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.openapi.OpenApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -13,13 +14,8 @@ import org.junit.jupiter.api.Test;
 final class ApiPageTest {
   private final GeneratedPage page = new GeneratedPage(Path.of("docs/reference/api.md"));
   private final List<Route> routes = Route.all();
-  private final JsonNode document;
-  private final List<Operation> operations;
-
-  ApiPageTest() throws IOException {
-    document = Operation.document();
-    operations = Operation.all(document);
-  }
+  private final JsonNode document = OpenApi.tree();
+  private final List<Operation> operations = Operation.all(document);
 
   @Test
   void everyRouteOfSkepIsDescribed() {
@@ -45,7 +41,7 @@ final class ApiPageTest {
   @Test
   void skepsRoutesAreUpToDate() throws IOException {
     Markdown text = new Markdown();
-    for (String tag : tags()) {
+    for (String tag : tags().stream().filter(tag -> !tag.equals("Docker")).toList()) {
       text.heading(3, tag);
       operations.stream()
           .filter(operation -> operation.tag().equals(tag))

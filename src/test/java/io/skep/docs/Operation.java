@@ -1,9 +1,6 @@
 package io.skep.docs;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,12 +8,6 @@ import java.util.Map;
 
 /** A route as {@code openapi.json} describes it. */
 record Operation(String method, String path, JsonNode json) {
-  static final Path FILE = Path.of("src/main/resources/io/skep/api/openapi.json");
-
-  static JsonNode document() throws IOException {
-    return new ObjectMapper().readTree(FILE.toFile());
-  }
-
   static List<Operation> all(JsonNode document) {
     List<Operation> all = new ArrayList<>();
     for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
@@ -36,25 +27,31 @@ record Operation(String method, String path, JsonNode json) {
   List<String> details(JsonNode document) {
     List<String> details = new ArrayList<>();
     List<String> shared = new ArrayList<>();
-    for (JsonNode parameter : json.path("parameters")) {
-      if (parameter.has("$ref")) {
-        JsonNode target = document.at(parameter.path("$ref").asText().substring(1));
-        shared.add("`" + target.path("name").asText() + "`");
+    for (JsonNode entry : json.path("parameters")) {
+      JsonNode parameter = resolved(document, entry);
+      if (entry.has("$ref") && !parameter.path("in").asText().equals("path")) {
+        shared.add("`" + parameter.path("name").asText() + "`");
       } else if (parameter.has("description")) {
         details.add(
             detail(parameter.path("name").asText(), parameter.path("in").asText(), parameter));
       }
     }
-    json.at("/requestBody/content/application~1json/schema/properties")
+    JsonNode body = json.at("/requestBody/content/application~1json/schema");
+    resolved(document, body)
+        .path("properties")
         .properties()
         .forEach(field -> details.add(detail(field.getKey(), "body", field.getValue())));
     if (!shared.isEmpty()) {
-      details.add("Accepts " + String.join(" and ", shared) + ".");
+      details.add("Accepts " + String.join(", ", shared) + ".");
     }
     json.path("responses").properties().stream()
         .filter(response -> response.getKey().startsWith("2"))
         .forEach(ok -> details.add("Response " + ok.getKey() + ": " + description(ok.getValue())));
     return details;
+  }
+
+  private static JsonNode resolved(JsonNode document, JsonNode node) {
+    return node.has("$ref") ? document.at(node.path("$ref").asText().substring(1)) : node;
   }
 
   private static String detail(String name, String place, JsonNode described) {

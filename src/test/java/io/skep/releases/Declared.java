@@ -1,6 +1,7 @@
 package io.skep.releases;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.openapi.OpenApi;
 import io.skep.docs.Labels;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
@@ -51,8 +52,9 @@ final class Declared {
    * The operations of the OpenAPI document, each also with its parameters and its body's fields.
    */
   static SortedSet<String> operations() {
-    JsonNode document =
-        LocalDaemon.json(read(Path.of("src/main/resources/io/skep/api/openapi.json")));
+    // The releases up to 0.2.0 have it as one file.
+    Path single = Path.of("src/main/resources/io/skep/api/openapi.json");
+    JsonNode document = Files.exists(single) ? LocalDaemon.json(read(single)) : OpenApi.tree();
     SortedSet<String> lines = new TreeSet<>();
     for (var path : document.path("paths").properties()) {
       for (String method : METHODS.stream().filter(path.getValue()::has).toList()) {

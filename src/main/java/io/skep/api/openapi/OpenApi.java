@@ -1,23 +1,110 @@
 package io.skep.api.openapi;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skep.api.http.Json;
+import io.skep.api.service.ServiceStatus;
+import io.skep.audit.history.EventJson;
+import io.skep.model.spec.NetworkRequest;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.spec.swarm.SwarmSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
-/** The OpenAPI description of the native API, a resource next to this class. */
+/**
+ * The OpenAPI document of the API.
+ *
+ * <p>Its operations are written in YAML files next to this class, one for each subject. The schemas
+ * of events and specs are derived from their records. For those, the files have only descriptions:
+ * schemas without a {@code type}.
+ */
 public final class OpenApi {
+  private static final List<String> SUBJECTS =
+      List.of(
+          "common",
+          "services",
+          "tasks",
+          "plans",
+          "overview",
+          "health",
+          "output",
+          "networks",
+          "events",
+          "event-types",
+          "history",
+          "what-if",
+          "subscriptions",
+          "proof",
+          "operations",
+          "access",
+          "docker-services",
+          "docker-swarm",
+          "docker-payloads",
+          "docker-networks",
+          "docker-specs");
+
+  /** The records that operations refer to, besides events. */
+  private static final List<Class<?>> SPECS =
+      List.of(
+          ServiceSpec.class,
+          ServiceStatus.class,
+          NodeSpec.class,
+          SwarmSpec.class,
+          NetworkRequest.class);
+
+  private static @Nullable ByteString served;
+
   private OpenApi() {}
 
-  /** Returns the document as JSON. */
-  public static ByteString document() {
-    try (InputStream in = OpenApi.class.getResourceAsStream("/io/skep/api/openapi.json")) {
-      if (in == null) {
-        throw new IllegalStateException("openapi.json is not in the jar");
-      }
-      return ByteString.fromArray(in.readAllBytes());
+  /** Returns the document as JSON. It is put together when it is first needed. */
+  public static synchronized ByteString document() {
+    if (served == null) {
+      served = Json.line(tree());
+    }
+    return served;
+  }
+
+  /** Puts the document together. */
+  public static ObjectNode tree() {
+    YAMLMapper yaml = new YAMLMapper();
+    ObjectNode document = Json.object();
+    SUBJECTS.forEach(subject -> merge(document, read(yaml, subject + ".yaml"), ""));
+
+    ObjectNode schemas = document.withObject("/components/schemas");
+    RecordSchemas records = new RecordSchemas(EventJson.mapper());
+    EventSchemas.addTo(schemas, records);
+    SPECS.forEach(records::reference);
+    merge(schemas, records.all(), "/components/schemas");
+
+    CommonParts.addTo(document);
+    return document;
+  }
+
+  private static JsonNode read(YAMLMapper yaml, String file) {
+    try (InputStream in = Objects.requireNonNull(OpenApi.class.getResourceAsStream(file), file)) {
+      return yaml.readTree(in);
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw new UncheckedIOException(file, e);
+    }
+  }
+
+  private static void merge(ObjectNode whole, JsonNode part, String path) {
+    for (Map.Entry<String, JsonNode> field : part.properties()) {
+      String place = path + "/" + field.getKey();
+      JsonNode known = whole.putIfAbsent(field.getKey(), field.getValue());
+      if (known instanceof ObjectNode object && field.getValue().isObject()) {
+        merge(object, field.getValue(), place);
+      } else if (known != null) {
+        throw new IllegalStateException(place + " is defined twice in the OpenAPI document");
+      }
     }
   }
 }

@@ -87,6 +87,11 @@ public final class EventJson {
     return json;
   }
 
+  /** Returns a mapper like the one that writes {@code data}, to find out which fields it writes. */
+  public static ObjectMapper mapper() {
+    return MAPPER.copy();
+  }
+
   /** Converts a value that is part of an event. */
   static JsonNode tree(Object value) {
     return MAPPER.valueToTree(value);

@@ -1,0 +1,67 @@
+package io.skep.api.openapi;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.Json;
+import io.skep.journal.EventNames;
+import io.skep.model.EntityKind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Turns the schema {@code Event}, which is written with the fields that all events have, into a
+ * choice between one schema for each type of event.
+ */
+final class EventSchemas {
+  private EventSchemas() {}
+
+  static void addTo(ObjectNode schemas, RecordSchemas records) {
+    ArrayNode kinds = schemas.withArray("/ObjectKind/enum");
+    ArrayNode filters = schemas.withArray("/EventSelector/enum");
+    Map<Class<?>, List<String>> types = new LinkedHashMap<>();
+    for (EntityKind kind : EntityKind.values()) {
+      kinds.add(kind.toString());
+      filters.add(kind.toString());
+      for (Class<?> type : EventNames.ofKind(kind).values()) {
+        types.computeIfAbsent(type, first -> new ArrayList<>()).add(kind.toString());
+      }
+    }
+    EventNames.all().forEach(filters::add);
+
+    ObjectNode event = schemas.withObjectProperty("Event");
+    ObjectNode common = event.deepCopy();
+    common.remove("description");
+    common.path("properties").forEach(field -> ((ObjectNode) field).remove("description"));
+    event.putObject("discriminator").put("propertyName", "event");
+    types.forEach(
+        (type, itsKinds) -> {
+          String stem = type.getSimpleName().replaceFirst("Event$", "");
+          ObjectNode data = records.reference(type, stem + "Data");
+          ObjectNode choice = RecordSchemas.to(stem + "Event");
+          schemas.set(stem + "Event", variant(common, type, itsKinds, data));
+          event.withArray("/properties/event/enum").add(type.getSimpleName());
+          event.withArray("/oneOf").add(choice);
+          event.withObject("/discriminator/mapping").set(type.getSimpleName(), choice.get("$ref"));
+        });
+  }
+
+  /** Repeats the common fields, as generators disagree on inheritance. */
+  private static ObjectNode variant(
+      ObjectNode common, Class<?> type, List<String> kinds, ObjectNode data) {
+    ObjectNode variant = common.deepCopy();
+    ObjectNode fields = variant.withObjectProperty("properties");
+    fields.set("kind", oneOf(kinds));
+    fields.set("event", oneOf(List.of(type.getSimpleName())));
+    fields.set("data", data);
+    variant.withArrayProperty("required").add("data");
+    return variant;
+  }
+
+  private static ObjectNode oneOf(List<String> words) {
+    ObjectNode schema = Json.object().put("type", "string");
+    words.forEach(schema.putArray("enum")::add);
+    return schema;
+  }
+}

@@ -1,0 +1,116 @@
+# Descriptions of the data of events. Their fields and types are derived from the records.
+components:
+  schemas:
+    EmptiedData:
+      description: Retention has removed the content of this event.
+      properties:
+        sha256: { description: "the hash of that content, with which it can still be proved" }
+        type: { description: "the type that the event had, such as service-updated" }
+    TermOpenedData: { description: A manager has become the leader. }
+    HistoryRemovedData:
+      description: Retention has moved the point from which the history is complete.
+      properties:
+        index: { description: the event from which on past states are exact }
+    SwarmInitializedData: { description: The swarm was created. }
+    SwarmUpdatedData:
+      description: The spec of the swarm was changed, or the swarm was restored.
+      properties:
+        branch: { description: only after a restore }
+    JoinTokensRotatedData: { description: The join tokens that are named were replaced. }
+    UnlockKeyChangedData:
+      description: The unlock key was replaced, or removed if none is named.
+    RootRotationStartedData: { description: The nodes begin to get certificates of a new root. }
+    RootRotationFinishedData: { description: All nodes have certificates of the new root. }
+    RootKeptData: { description: "The root stays, and any rotation is cancelled." }
+    JoinPassIssuedData: { description: A join token that expires was created. }
+    JoinPassUsedData: { description: A node has joined with such a token. }
+    JoinPassRevokedData: { description: Such a token was revoked. }
+    UpgradeFinishedData: { description: The swarm has switched to a newer format of events. }
+    NodeJoinedData: { description: A node has joined. }
+    NodeDescribedData: { description: "A node has reported other resources, labels or versions." }
+    NodeStatusChangedData: { description: "A node has become ready, down or unknown." }
+    ManagerStatusChangedData:
+      description: A node's place among the managers has changed; a worker has none.
+    NodeUpdatedData: { description: "The role, availability or labels of a node were changed." }
+    NetworksRepairedData:
+      description: A node has restored network settings that another program had changed.
+    NodeRemovedData: { description: A node was removed. }
+    ServiceCreatedData: { description: "A service was created, with revision 1." }
+    ServiceUpdatedData:
+      description: The spec of a service was replaced.
+      properties:
+        automatic:
+          description: set if a schedule, the autoscaler, image tracking or a rebalance did it
+        declared: { description: the replicas that a user has named for an autoscaled service }
+        minor:
+          description: >-
+            set if a user's update of an automated service leaves the application as it is
+    ServiceRolledBackData:
+      description: A service went back to an earlier spec.
+      properties:
+        toRevision:
+          description: the revision that a user has named; missing for the previous spec
+    UpdateStatusChangedData: { description: "A rolling update has begun, paused or ended." }
+    ServiceRemovedData: { description: A service was removed. }
+    TaskCreatedData:
+      description: A task was created, and waits for a node.
+      properties:
+        slot: { description: "from 1 for replicas, from 0 for jobs, and 0 for global tasks" }
+        replaces: { description: the task that had the slot before }
+    TaskAssignedData:
+      description: The scheduler has chosen a node for a task.
+      properties:
+        leftBehind: { description: the volumes of its slot that are on other nodes }
+    TaskStatusChangedData: { description: The observed state of a task has changed. }
+    TaskDesiredData: { description: The desired state of a task has changed. }
+    TaskRemovedData: { description: A task was removed. Its events stay. }
+    SecretCreatedData: { description: A secret was created. }
+    SecretUpdatedData: { description: The labels of a secret were changed. }
+    SecretRemovedData: { description: A secret was removed. }
+    ConfigCreatedData: { description: A config was created. }
+    ConfigUpdatedData: { description: The labels of a config were changed. }
+    ConfigRemovedData: { description: A config was removed. }
+    NetworkCreatedData: { description: A network was created. }
+    ContainerAttachedData: { description: A plain container was connected to a network. }
+    ContainerObservedData:
+      description: Such a container has started, stopped or got another name.
+    ContainerDetachedData: { description: Such a container was disconnected. }
+    NetworkRemovedData: { description: A network was removed. }
+    SubscriptionCreatedData: { description: A subscription was created. }
+    EventsAcknowledgedData: { description: A subscriber has all events up to an index. }
+    DeliveryFailedData: { description: A webhook did not accept an event in time. }
+    DeliveryStoppedData:
+      description: A webhook gets no events until a user asks for a redelivery.
+    RedeliveryStartedData: { description: A user has asked for a redelivery. }
+    RedeliveryFinishedData:
+      description: The undelivered events were sent again.
+      properties:
+        delivered: { description: the indexes of those that the webhook accepted }
+    SubscriptionRemovedData: { description: A subscription was removed. }
+    RequestBegunData: { description: A request with an Idempotency-Key has begun. }
+    RequestAnsweredData:
+      description: Such a request has got the response that repetitions get too.
+    CommandRefusedData:
+      description: A command was refused.
+      properties:
+        target: { description: the object as the client has named it }
+        repeated: { description: how many more such refusals this event stands for }
+    AccessEnabledData: { description: Access control was turned on. }
+    ClientCaReplacedData: { description: The CA of clients was replaced. }
+    RoleDefinedData: { description: "A role has got these rules; without any, it was removed." }
+    RolesGrantedData: { description: A user or group has got exactly these roles. }
+    CredentialIssuedData: { description: An access token or a client certificate was issued. }
+    CredentialRevokedData: { description: An access token or a client certificate was revoked. }
+    ProtectionChangedData:
+      description: The rules that say which requests need an approval were replaced.
+    ApprovalRequestedData: { description: A request was held back for a second person's approval. }
+    RequestApprovedData: { description: A second person has approved a request. }
+    ContainerEnteredData:
+      description: A client was let into a container, or has sent it a signal.
+    RequestRejectedData: { description: A second person has rejected a request. }
+    ApprovalWithdrawnData:
+      description: A request for approval, or the approval, was withdrawn.
+    ApprovalUsedData:
+      description: An approved request was carried out, which uses the approval up.
+    ApprovalReturnedData:
+      description: The engine has refused an approved request, so the approval holds again.

@@ -1,0 +1,163 @@
+# What a change would do: dry runs, drains and rebalancing.
+paths:
+  /skep/v1/nodes/{id}/drain-plan:
+    get:
+      operationId: planDrain
+      tags: [Services and tasks]
+      summary: >-
+        Shows what draining a node would do to each service that has a task on it, and changes
+        nothing
+      parameters:
+        - name: id
+          in: path
+          schema: { type: string }
+          description: the node's host name or ID
+          required: true
+        - { $ref: "#/components/parameters/Stale" }
+      responses:
+        "200":
+          description: what would happen to each service, as in a dry run
+          content: { application/json: { schema: { $ref: "#/components/schemas/DrainPlan" } } }
+        "404":
+          description: there is no such node
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "429": { $ref: "#/components/responses/Busy" }
+  /skep/v1/rebalance:
+    post:
+      operationId: rebalance
+      tags: [Services and tasks]
+      summary: Moves tasks to nodes that have fewer
+      parameters:
+        - name: dryRun
+          in: query
+          description: return the plan and change nothing
+          schema: { type: boolean }
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/RebalanceRequest" } } }
+      responses:
+        "200":
+          description: the tasks that move, and the services that are left alone
+          content: { application/json: { schema: { $ref: "#/components/schemas/Rebalance" } } }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "429": { $ref: "#/components/responses/Busy" }
+components:
+  schemas:
+    Plan:
+      type: object
+      description: The answer to a dry run. Nothing was changed.
+      required:
+        [dryRun, viewIndex, revision, changes, assumes, service, moves, tasks, seconds, whole,
+         differences]
+      properties:
+        dryRun: { type: boolean }
+        viewIndex: { type: integer, description: the last event that the plan knows }
+        revision: { $ref: "#/components/schemas/PlannedRevision" }
+        changes: { type: array, items: { $ref: "#/components/schemas/SpecChange" } }
+        told: { type: string, description: "the changes, for people; missing for a new service" }
+        updateStatus: { type: string, description: the state in which the update would end }
+        assumes: { type: string }
+        service: { $ref: "#/components/schemas/PlannedService" }
+        moves:
+          type: array
+          items: { $ref: "#/components/schemas/PlannedMove" }
+          description: the starts and stops of tasks, in their order
+        tasks:
+          type: array
+          items: { $ref: "#/components/schemas/PlannedTask" }
+          description: the tasks that the service would have in the end
+        seconds:
+          type: number
+          format: double
+          description: how long the configured delays make it take
+        whole: { type: boolean, description: false if the plan was cut short }
+        differences: { type: array, items: { $ref: "#/components/schemas/Difference" } }
+    PlannedService:
+      type: object
+      required: [name]
+      properties:
+        id: { type: string, description: missing for a new service }
+        name: { type: string }
+    PlannedRevision:
+      type: object
+      required: [from, to]
+      properties:
+        from: { type: integer }
+        to: { type: integer }
+    PlannedMove:
+      type: object
+      required: [after, action, slot]
+      properties:
+        after: { type: number, format: double, description: seconds since the change }
+        action: { type: string, enum: [start, stop] }
+        slot: { type: integer }
+        task: { type: string, description: missing for a task that does not exist yet }
+        node: { type: string }
+        hostname: { type: string }
+        name: { type: string, description: the node as commands show it }
+        warning: { type: string }
+        leftBehind:
+          type: array
+          items: { $ref: "#/components/schemas/LeftData" }
+          description: the volumes without which the task would start
+    PlannedTask:
+      type: object
+      required: [slot, action]
+      properties:
+        slot: { type: integer }
+        action: { type: string, enum: [keep, start, wait] }
+        task: { type: string }
+        error: { type: string, description: why it would wait }
+        node: { type: string }
+        hostname: { type: string }
+        name: { type: string, description: the node as commands show it }
+    DrainPlan:
+      type: object
+      required: [node, name, viewIndex, services]
+      properties:
+        node: { type: string }
+        name: { type: string }
+        viewIndex: { type: integer }
+        services: { type: array, items: { $ref: "#/components/schemas/DrainEffect" } }
+    DrainEffect:
+      type: object
+      required: [service, moves, tasks, seconds, whole]
+      properties:
+        service: { $ref: "#/components/schemas/PlannedService" }
+        moves:
+          type: array
+          items: { $ref: "#/components/schemas/PlannedMove" }
+          description: the starts and stops of tasks, in their order
+        tasks:
+          type: array
+          items: { $ref: "#/components/schemas/PlannedTask" }
+          description: the tasks that the service would have in the end
+        seconds:
+          type: number
+          format: double
+          description: how long the configured delays make it take
+        whole: { type: boolean, description: false if the plan was cut short }
+    RebalanceRequest:
+      type: object
+      properties:
+        services:
+          type: array
+          items: { type: string }
+          description: the names of the services; empty for all
+    Rebalance:
+      type: object
+      required: [moves, skipped]
+      properties:
+        moves: { type: array, items: { $ref: "#/components/schemas/RebalanceMove" } }
+        skipped:
+          type: object
+          additionalProperties: { type: string }
+          description: the reason, by the name of the service
+        warnings: { type: array, items: { type: string } }
+    RebalanceMove:
+      type: object
+      required: [task, from, to]
+      properties:
+        task: { type: string }
+        from: { type: string }
+        to: { type: string }
