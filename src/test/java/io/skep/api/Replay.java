@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Facade;
 import io.skep.api.http.RawClient;
+import io.skep.api.openapi.Contract;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -16,12 +17,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Sends recorded requests to the API, and compares the responses with those of Swarm. */
+/**
+ * Sends recorded requests to the API, and compares the responses with those of Swarm and with the
+ * OpenAPI document.
+ */
 final class Replay {
   private static final Pattern UPDATE =
       Pattern.compile("(.*/(?:services|nodes|secrets|configs)/[^/]+|.*/swarm)/update");
   private static final Pattern TASK = Pattern.compile(".*/tasks/[^/]+");
   private static final JsonNode NOTHING = JsonNodeFactory.instance.missingNode();
+  private static final Contract CONTRACT = new Contract();
 
   private final Function<String, Facade> facades;
   private final Runnable settling;
@@ -101,6 +106,13 @@ final class Replay {
             + line.get("method").asText()
             + " "
             + line.get("path").asText();
+    String method = line.get("method").asText();
+    String target = encoded(line.get("path").asText());
+    if (CONTRACT.describes(method, target)) {
+      CONTRACT
+          .faults(method, target, answer)
+          .forEach(fault -> mismatches.add(where + ": " + fault));
+    }
     JsonNode body = swarmOf(line, json(answer.body()));
     int expected = known.status(file, line.get("n").asInt()).orElse(line.get("status").asInt());
     if (answer.status() != expected) {

@@ -1,0 +1,356 @@
+package io.skep.api.openapi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.FakeEngine;
+import io.skep.api.http.RawClient;
+import io.skep.testbed.FreePorts;
+import io.skep.testbed.JsonServer;
+import io.skep.testbed.LocalDaemon;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every operation is sent to real daemons, and every answer is as the document says. */
+@Tag("integration")
+final class AnswersTest {
+  private static final String SKEP = "/skep/v1";
+  private static final String BATCH = "application/cloudevents-batch+json";
+  private static final String WEB =
+      """
+      {'Name':'web','Labels':{'com.docker.stack.namespace':'shop'},
+       'Mode':{'Replicated':{'Replicas':2}},'EndpointSpec':{'Ports':[{'TargetPort':80}]},
+       'UpdateConfig':{'Parallelism':0,'Monitor':1000000},
+       'TaskTemplate':{'Networks':[{'Target':'net'}],
+         'Placement':{'Constraints':['node.role==manager'],
+                      'Preferences':[{'Spread':{'SpreadDescriptor':'node.labels.zone'}}]},
+         'Resources':{'Limits':{'MemoryBytes':9000000},'Reservations':{'NanoCPUs':1000000}},
+         'ContainerSpec':{'Image':'a:1','Env':['PASSWORD=x','TIMEOUT=30'],
+           'Mounts':[{'Type':'volume','Source':'data','Target':'/data'}]}}}""";
+
+  private final Contract contract = new Contract();
+
+  @TempDir Path folder;
+  private LocalDaemon manager;
+  private CheckedClient api;
+
+  @Test
+  void everyOperationAnswersAsDescribed() throws IOException, GeneralSecurityException {
+    try (FakeEngine engine = FakeEngine.start(folder)) {
+      engine.does(AnswersTest::asEngine);
+      String key;
+      try (LocalDaemon first = new LocalDaemon(folder.resolve("manager"), engine.address())) {
+        manager = first;
+        api = new CheckedClient(contract, manager);
+        theRoutesAreTheDaemons();
+        api.refused(503, "GET", "/services", "");
+        String address = "127.0.0.1:" + FreePorts.next();
+        api.post(
+            "/swarm/init", "{'ListenAddr':'%s','AdvertiseAddr':'127.0.0.1'}".formatted(address));
+        payloads();
+        services();
+        tasks();
+        terminal();
+        nodes(address);
+        subscriptions();
+        operations();
+        access();
+        history();
+        api.delete("/services/web");
+        key = autolock();
+      }
+      try (LocalDaemon locked = new LocalDaemon(folder.resolve("manager"), engine.address())) {
+        api.at(locked.host()).refused(503, "GET", SKEP + "/health", "");
+        api.at(locked.host()).post("/swarm/unlock", "{'UnlockKey':'%s'}".formatted(key));
+      }
+    }
+    assertThat(String.join("\n", api.faults())).isEmpty();
+    assertThat(contract.neverSeen()).as("responses that this test must get too").isEmpty();
+  }
+
+  private void theRoutesAreTheDaemons() {
+    List<String> served = manager.routeNames().stream().map(each -> each.replace("*", "")).toList();
+    List<String> described = contract.routes();
+    assertThat(described).filteredOn(route -> !served.contains(route)).as("not served").isEmpty();
+    assertThat(served)
+        .filteredOn(route -> route.contains(" /skep/") && !described.contains(route))
+        .as("not described")
+        .isEmpty();
+    assertThat(api.get(SKEP + "/openapi.json")).isEqualTo(OpenApi.tree());
+  }
+
+  private void payloads() {
+    for (String kind : List.of("/secrets", "/configs")) {
+      api.post(kind + "/create", "{'Name':'old','Data':'eA=='}");
+      api.post(kind + "/create", "{'Name':'kept','Data':'eA=='}");
+      api.refused(409, "POST", kind + "/create", "{'Name':'kept','Data':'eA=='}");
+      api.get(kind);
+      api.post(update(kind + "/old"), "{'Name':'old','Labels':{'a':'b'}}");
+      api.delete(kind + "/old");
+    }
+    api.post("/networks/create", "{'Name':'old','Driver':'overlay'}");
+    api.post("/networks/create", "{'Name':'net','Driver':'overlay'}");
+    api.get("/networks");
+    api.get("/networks/net?verbose=true");
+    api.delete("/networks/old");
+  }
+
+  private void services() {
+    api.post("/services/create?dryRun=true", WEB);
+    api.with("Idempotency-Key", "a").post("/services/create", WEB);
+    api.with("Idempotency-Key", "a").post("/services/create", WEB);
+    api.with("Idempotency-Key", "a").refused(422, "POST", "/services/create", "{'Name':'b'}");
+    manager.awaitRunning(2);
+
+    String next = WEB.replace("TIMEOUT=30", "TIMEOUT=3");
+    api.refused(500, "POST", "/services/web/update?version=1", next);
+    api.post(update("/services/web") + "&dryRun=true", next);
+    api.post(update("/services/web"), next);
+    until(() -> api.get("/services/web").at("/UpdateStatus/State").asText().equals("completed"));
+    api.post(SKEP + "/services/web/rollback?revision=1&dryRun=true");
+    api.post(SKEP + "/services/web/rollback?revision=1");
+    until(
+        () ->
+            api.get("/services/web")
+                .at("/UpdateStatus/State")
+                .asText()
+                .equals("rollback_completed"));
+    api.get(SKEP + "/services/web/revisions");
+    api.get(SKEP + "/services/web/revisions?limit=1&fold=true");
+
+    api.post(
+        "/services/create",
+        """
+        {'Name':'nightly','Mode':{'ReplicatedJob':{}},'Labels':{'io.skep.cron':'0 3 * * *'},
+         'TaskTemplate':{'ContainerSpec':{'Image':'a:1'},
+                         'Placement':{'Constraints':['node.labels.gpu==yes']}}}""");
+    api.post(
+        "/services/create", "{'Name':'broken','TaskTemplate':{'ContainerSpec':{'Image':'none'}}}");
+    until(() -> api.get("/tasks").findValuesAsText("State").contains("rejected"));
+    api.get("/services?status=true");
+    api.get("/services/web?insertDefaults=true");
+    api.refused(404, "GET", "/services/none", "");
+    api.get(SKEP + "/overview");
+    api.follow(SKEP + "/overview?follow=true");
+    api.get(SKEP + "/why/service/broken?told=true");
+    for (String part : List.of("health", "usage?seconds=600", "lines?limit=5", "output")) {
+      api.get(SKEP + "/services/web/" + part);
+      api.get(SKEP + "/services/broken/" + part);
+    }
+    api.get(SKEP + "/services/web/lines?download=true");
+    api.get(SKEP + "/services/nightly/runs");
+    api.get(SKEP + "/resources");
+    api.send("GET", SKEP + "/health", "");
+    api.delete(SKEP + "/services/broken/output");
+    api.delete("/services/broken");
+  }
+
+  private void tasks() {
+    String task = manager.awaitRunning(2).getFirst().path("ID").asText();
+    api.get("/tasks/" + task);
+    api.get("/tasks/" + task + "/logs?stdout=true");
+    api.get("/services/web/logs?stdout=true&tail=5");
+    api.get(SKEP + "/tasks/web.1/explain");
+    api.get(SKEP + "/networks/net/explain");
+    api.get(SKEP + "/networks/check");
+    api.get(SKEP + "/networks/trace?from=web.1&to=web");
+  }
+
+  private void terminal() throws IOException {
+    String container =
+        manager.awaitRunning(2).getFirst().at("/Status/ContainerStatus/ContainerID").asText();
+    manager.post("/containers/" + container + "/exec", "{'Cmd':['sh'],'Tty':true}");
+    String target = SKEP + "/exec/shell/terminal";
+    try (RawClient terminal = api.open("POST", target, "")) {
+      api.check("POST", target, "", new RawClient.Answer(terminal.head(), ""));
+      api.post(SKEP + "/exec/shell/input", "exit");
+    }
+  }
+
+  private void nodes(String address) throws IOException {
+    String first = api.get("/nodes").at("/0/ID").asText();
+    api.get(SKEP + "/nodes/" + first + "/drain-plan");
+    api.get(SKEP + "/nodes/" + first + "/usage");
+    String token =
+        api.post(SKEP + "/tokens", "{'ttlSeconds':3600,'uses':2}").path("token").asText();
+    try (LocalDaemon worker = new LocalDaemon(folder.resolve("worker"))) {
+      api.at(worker.host())
+          .post(
+              "/swarm/join",
+              "{'ListenAddr':'127.0.0.1:%d','AdvertiseAddr':'127.0.0.1','RemoteAddrs':['%s'],'JoinToken':'%s'}"
+                  .formatted(FreePorts.next(), address, token));
+      api.at(worker.host()).post(SKEP + "/address", "{'address':'127.0.0.1'}");
+      api.post(SKEP + "/rebalance?dryRun=true", "{'services':[]}");
+      api.at(worker.host()).post("/swarm/leave?force=true");
+    }
+    for (JsonNode node : api.get("/nodes")) {
+      if (!node.has("ManagerStatus")) {
+        api.delete("/nodes/" + node.path("ID").asText() + "?force=true");
+      }
+    }
+    String labelled = "{'Role':'manager','Availability':'active','Labels':{'zone':'a'}}";
+    // The node's own reports change its version too.
+    until(() -> api.send("POST", update("/nodes/" + first), labelled).status() == 200);
+    api.delete(SKEP + "/tokens/" + api.get(SKEP + "/tokens").at("/tokens/0/id").asText());
+  }
+
+  private void subscriptions() throws IOException {
+    String all = SKEP + "/subscriptions";
+    api.post(all, "{'name':'pull','types':['service'],'service':'web','commands':true,'after':0}");
+    api.messages(all + "/pull/events");
+    JsonNode batch = api.with("Accept", BATCH).get(all + "/pull/events?limit=2&told=true");
+    api.post(all + "/pull/ack?index=" + batch.at("/0/id").asText());
+    try (JsonServer receiver = new JsonServer()) {
+      api.post(all, "{'name':'push','webhook':{'url':'%s'}}".formatted(receiver.url()));
+      api.post(all + "/push/redeliver");
+      api.get(all);
+      api.get(all + "/push");
+      api.delete(all + "/push");
+    }
+  }
+
+  private void operations() throws GeneralSecurityException {
+    until(() -> api.send("GET", SKEP + "/health", "").status() == 200);
+    for (String path : List.of("/metrics", "/doctor", "/upgrade", "/retention", "/export")) {
+      api.get(SKEP + path);
+    }
+    api.post(SKEP + "/upgrade/finish");
+    String recipient = new X25519KeyPairGenerator().generateKeyPair().getPublic().toString();
+    api.post(SKEP + "/backup", "{'recipients':['%s']}".formatted(recipient));
+    for (String path :
+        List.of(
+            "key",
+            "checkpoint",
+            "add-checkpoint?old=0",
+            "events/1",
+            "tile/0/000.p%2F2",
+            "tile/entries/000.p%2F2")) {
+      api.get(SKEP + "/proof/" + path);
+    }
+  }
+
+  private void access() {
+    String access = SKEP + "/access";
+    api.get(access);
+    api.post(access + "/enable");
+    api.post(access + "/roles", "{'role':'reader','rules':['read:service']}");
+    String link = api.post(SKEP + "/ui/links", "{'port':0}").path("url").asText();
+    CheckedClient port = api.at("tcp://" + URI.create(link).getAuthority());
+    CheckedClient alice = user(port, "alice", "admin");
+    CheckedClient bob = user(port, "bob", "admin");
+    user(port, "carol", "reader").refused(403, "DELETE", "/services/web", "");
+    port.refused(401, "GET", access + "/self", "");
+    alice.get(access + "/self");
+
+    api.post(access + "/protection", "{'rules':['delete:service,config']}");
+    bob.post(heldBack(alice, "/services/nightly"));
+    alice.delete("/services/nightly");
+    bob.post(heldBack(alice, "/services/web") + "/reject", "{'reason':'it is needed'}");
+    alice.delete(heldBack(alice, "/configs/kept"));
+    alice.get(access + "/approvals?all=true");
+    api.post(access + "/protection", "{'rules':[]}");
+
+    alice.delete(SKEP + "/ui/session");
+    api.delete(access + "/credentials/" + api.get(access).at("/credentials/0/id").asText());
+    api.post(access + "/rotate-ca?force=true");
+  }
+
+  /** Tries to remove a protected object, and returns the path of the approval that this needs. */
+  private static String heldBack(CheckedClient client, String object) {
+    client.refused(403, "DELETE", object, "");
+    return SKEP
+        + "/access/approvals/"
+        + client.get(SKEP + "/access/approvals").at("/0/id").asText();
+  }
+
+  private CheckedClient user(CheckedClient port, String name, String role) {
+    api.post(SKEP + "/access/grants", "{'subject':'%s','roles':['%s']}".formatted(name, role));
+    JsonNode issued =
+        api.post(
+            SKEP + "/access/credentials", "{'subject':'%s','ttlSeconds':3600}".formatted(name));
+    return port.with("Authorization", "Bearer " + issued.path("token").asText());
+  }
+
+  private void history() {
+    List<JsonNode> events = api.messages(SKEP + "/events?told=true");
+    api.messages(SKEP + "/events?format=cloudevents&type=service-created");
+    api.with("Accept", BATCH).with("Last-Event-ID", "3").get(SKEP + "/events?limit=5");
+    api.follow(SKEP + "/events?follow=true&service=web");
+    api.refused(400, "GET", SKEP + "/events?after=soon", "");
+    for (String object : List.of("service/web", "task/web.1", "swarm/swarm")) {
+      api.get(SKEP + "/history/" + object);
+      api.get(SKEP + "/why/" + object);
+      api.get(SKEP + "/why/" + object + "?told=true");
+    }
+
+    List<JsonNode> commands =
+        events.stream()
+            .filter(event -> event.path("kind").asText().matches("service|network|config|node"))
+            .filter(event -> event.path("cause").asText().matches("command:\\S+ (POST|DELETE) .*"))
+            .toList();
+    for (JsonNode command : commands) {
+      api.send(
+          "GET", SKEP + "/undo?request=" + command.path("cause").asText().split("[: ]")[1], "");
+    }
+    String early = commands.getFirst().path("index").asText();
+    api.get(SKEP + "/diff?from=" + early);
+    api.get("/configs?asOf=" + early);
+    api.with("X-Skep-As-Of", early).with("X-Skep-Stale", "allowed").get(SKEP + "/overview");
+    api.get(SKEP + "/stats?since=" + Instant.now().minus(1, ChronoUnit.DAYS));
+
+    String larger =
+        WEB.replace("'Replicas':2", "'Replicas':3").replace("'NanoCPUs':1", "'NanoCPUs':90000");
+    JsonNode last =
+        api.post(
+            SKEP + "/what-if",
+            "{'from':%s,'addNodes':[{'count':1,'nanoCpus':1000000000,'memoryBytes':1000000000}],'specs':{'web':%s}}"
+                .formatted(early, larger));
+    assertThat(last.has("report")).as("%s", last).isTrue();
+  }
+
+  private String autolock() {
+    ObjectNode spec = api.get("/swarm").withObjectProperty("Spec");
+    spec.putObject("EncryptionConfig").put("AutoLockManagers", true);
+    api.post(update("/swarm"), spec);
+    return api.get("/swarm/unlockkey").path("UnlockKey").asText();
+  }
+
+  private String update(String object) {
+    return object + "/update?version=" + api.get(object).at("/Version/Index");
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().atMost(LocalDaemon.SOON).pollInSameThread().until(condition);
+  }
+
+  /** An engine without objects of its own, in which a shell can be started. */
+  private static void asEngine(FakeEngine.Conversation asked) throws IOException {
+    String path = asked.request().target().replaceFirst("\\?.*", "");
+    asked.body();
+    if (path.endsWith("/exec")) {
+      asked.answer(201, "{\"Id\":\"shell\"}");
+    } else if (path.endsWith("/shell/start")) {
+      asked.head("HTTP/1.1 101 UPGRADED", "Connection: Upgrade", "Upgrade: tcp");
+      asked.send("$ ");
+      asked.rest();
+    } else if (path.endsWith("/networks")) {
+      asked.answer(200, "[]");
+    } else if (path.endsWith("/info")) {
+      asked.answer(200, "{\"ServerVersion\":\"28.0.0\",\"DockerRootDir\":\"/\"}");
+    } else {
+      asked.answer(404, "{\"message\":\"not found\"}");
+    }
+  }
+}
