@@ -4,26 +4,37 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
 import io.skep.audit.history.Revision;
 import io.skep.audit.history.RevisionPage.Line;
 import io.skep.audit.history.RevisionPage.Series;
 import io.skep.audit.history.SpecDiff;
 import io.skep.entity.service.Automatic;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Renders a line in the list of a service's revisions. */
 final class RevisionJson {
   private RevisionJson() {}
 
-  static ObjectNode of(Line line, long newest) {
+  /**
+   * Renders a line.
+   *
+   * @param before the revision to compare with; null if there is none that the client may read
+   */
+  static ObjectNode of(Line line, @Nullable Revision before, long newest, Differences specs) {
     Revision revision = line.revision();
-    Revision before = line.before();
     ObjectNode json = Json.object();
     json.put("revision", revision.number());
     json.put("index", revision.index());
     json.put("time", revision.meta().time().toString());
     json.put("principal", revision.meta().principal().toString());
+    if (revision.meta().approver() != null) {
+      json.put("approver", revision.meta().approver());
+    }
     json.put("cause", revision.meta().cause().toString());
     json.put("origin", revision.origin().name().toLowerCase(Locale.ROOT));
     if (revision.sameAs() != null) {
@@ -46,7 +57,11 @@ final class RevisionJson {
     }
     JsonNode spec = DockerMapper.tree(revision.spec());
     json.set("spec", spec);
-    json.put("changed", changed(line));
+    json.put("changed", changed(line, before, specs));
+    json.set(
+        "differences",
+        Difference.json(
+            before == null ? List.of() : specs.between(before.spec(), revision.spec())));
     json.set(
         "changes",
         SpecDiff.of(before == null ? Json.object() : DockerMapper.tree(before.spec()), spec));
@@ -60,12 +75,11 @@ final class RevisionJson {
     return begun == null ? json : json.put("firstTime", begun.toString());
   }
 
-  private static String changed(Line line) {
+  private static String changed(Line line, @Nullable Revision before, Differences specs) {
     Revision last = line.revision();
-    Revision before = line.before();
     Series series = line.series();
     if (series == null || before == null) {
-      return last.changed(before);
+      return last.changed(before, specs);
     }
     long count = last.number() - series.first() + 1;
     return last.automatic() == Automatic.Kind.RUN

@@ -1,10 +1,13 @@
 package io.skep.api.revision;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Kind;
 import io.skep.api.audit.HistoryLists;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryLookup;
 import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -16,20 +19,32 @@ import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.ServiceRollback;
+import io.skep.audit.difference.Differences;
+import io.skep.audit.history.EventSight;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.audit.history.NamedObject;
 import io.skep.audit.history.Revision;
 import io.skep.audit.history.RevisionPage;
 import io.skep.audit.history.ServiceRevisions;
+import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.service.ServiceRejection.NoSuchRevision;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.SwarmView;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * {@code GET /skep/v1/services/{id}/revisions} and {@code POST /skep/v1/services/{id}/rollback}:
@@ -65,13 +80,23 @@ public final class RevisionRoutes {
     SwarmView view = source.get();
     String asked = request.variable("id");
     Optional<PageQuery> paged = PageQuery.of(request.query());
-    return CompletableFuture.supplyAsync(
-        () -> list(swarm.history().readFor(request), view, asked, paged), reader);
+    return CompletableFuture.supplyAsync(() -> list(swarm, request, view, asked, paged), reader);
   }
 
   private ApiResponse list(
-      SwarmHistory history, SwarmView view, String asked, Optional<PageQuery> paged) {
-    ServiceId id = new ServiceId(id(view, asked));
+      ActiveSwarm swarm,
+      ApiRequest request,
+      SwarmView view,
+      String asked,
+      Optional<PageQuery> paged) {
+    SwarmHistory history = swarm.history().readFor(request);
+    EventSight sight = Sights.of(request, swarm);
+    HistoryLookup lookup = new HistoryLookup(history, view);
+    NamedObject found = lookup.object(EntityKind.SERVICE, asked);
+    if (!sight.hasSeen(found.persistenceId())) {
+      throw LostHistory.notFound(view, "service " + asked + " not found");
+    }
+    ServiceId id = new ServiceId(found.id());
     ServiceRevisions revisions = revisions(history, view, id);
     RevisionPage page =
         paged
@@ -85,11 +110,25 @@ public final class RevisionRoutes {
             .orElse("");
     ObjectNode json = Json.object().put("id", id.value()).put("name", name);
     page.next().ifPresent(next -> json.put("next", next));
-    return new HistoryLists(reader)
-        .within(
-            json,
-            "revisions",
-            page.lines().map(line -> RevisionJson.of(line, revisions.newest())).iterator());
+    Differences specs =
+        new Differences(networks(history, view), Masking.unless(request.query().flag("reveal")));
+    Predicate<Revision> readable = each -> sight.sight().reads(Kind.SERVICE, each.spec().labels());
+    Iterator<ObjectNode> lines =
+        page.lines()
+            .filter(line -> readable.test(line.revision()))
+            .map(
+                line ->
+                    RevisionJson.of(
+                        line,
+                        Optional.ofNullable(line.before()).filter(readable).orElse(null),
+                        revisions.newest(),
+                        specs))
+            .iterator();
+    return lookup.noting(
+        new HistoryLists(reader).within(json, "revisions", lines),
+        found,
+        asked,
+        each -> sight.hasSeen(each.persistenceId()));
   }
 
   private static ServiceRevisions revisions(SwarmHistory history, SwarmView view, ServiceId id) {
@@ -98,16 +137,28 @@ public final class RevisionRoutes {
         .orElseThrow(() -> LostHistory.notFound(view, "service " + id.value() + " not found"));
   }
 
-  /** Finds the service's id. A removed service is found by its full id only. */
-  private static String id(SwarmView view, String asked) {
-    try {
-      return ObjectLookup.service(view, asked).id().value();
-    } catch (ApiException e) {
-      if (e.status() == 404) {
-        return asked;
-      }
-      throw e;
-    }
+  /** Earlier revisions may name networks that are gone, whose first events have their names. */
+  private static UnaryOperator<String> networks(SwarmHistory history, SwarmView view) {
+    Map<String, String> names = new HashMap<>();
+    return network ->
+        names.computeIfAbsent(
+            network,
+            id ->
+                view.shared()
+                    .nameOf(EntityKind.NETWORK, id)
+                    .or(
+                        () ->
+                            history
+                                .eventsOf(EntityKind.NETWORK.persistenceId(id))
+                                .between(1, 1)
+                                .map(stored -> LoggedEvents.of(stored).recorded().event())
+                                .flatMap(
+                                    event ->
+                                        event instanceof NetworkCreated created
+                                            ? Stream.ofNullable(created.spec().name())
+                                            : Stream.empty())
+                                .findFirst())
+                    .orElse(id));
   }
 
   private CompletionStage<ApiResponse> rollBack(ApiRequest request) {

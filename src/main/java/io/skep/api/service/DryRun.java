@@ -11,6 +11,8 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.SpecDiff;
 import io.skep.command.admission.LimitRules;
@@ -25,6 +27,7 @@ import io.skep.model.LeftData;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateStatus;
@@ -84,7 +87,8 @@ public final class DryRun {
                       ErrorResponses.meta(request),
                       () -> new TaskId(swarm.ids().next()),
                       swarm.questions().effort(request));
-              return ApiResponse.json(200, new DryRun(view, id, before, outcome).json());
+              Masking masking = Masking.unless(request.query().flag("reveal"));
+              return ApiResponse.json(200, new DryRun(view, id, before, outcome).json(masking));
             });
   }
 
@@ -92,7 +96,7 @@ public final class DryRun {
   public static ObjectNode effects(SwarmView view, ServiceId id, Forecast.Outcome outcome) {
     Service service = view.service(id).orElseThrow().value();
     return new DryRun(view, id, service, outcome)
-        .json()
+        .json(Masking.ON)
         .retain("service", "moves", "tasks", "seconds", "whole");
   }
 
@@ -111,7 +115,7 @@ public final class DryRun {
     };
   }
 
-  private ObjectNode json() {
+  private ObjectNode json(Masking masking) {
     Service after = outcome.end().service(id).map(Versioned::value).orElseThrow();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("dryRun", true);
@@ -129,7 +133,9 @@ public final class DryRun {
     JsonNode to = DockerMapper.tree(after.spec());
     json.set("changes", SpecDiff.of(from, to));
     if (old != null) {
-      json.put("told", SpecDiff.words(from, to));
+      List<Difference> differences = Differences.in(masking, view).between(from, to);
+      json.put("told", Difference.words(differences));
+      json.set("differences", Difference.json(differences));
     }
     json.set("moves", moves());
     json.set("tasks", tasks());

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.audit.difference.Difference;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
@@ -79,6 +80,9 @@ public final class EventJson {
     json.put("index", event.index());
     json.put("time", event.recorded().meta().time().toString());
     json.put("principal", event.recorded().meta().principal().toString());
+    if (event.recorded().meta().approver() != null) {
+      json.put("approver", event.recorded().meta().approver());
+    }
     json.put("kind", event.kind().toString());
     json.put("id", event.id());
     json.put("event", body.getClass().getSimpleName());
@@ -107,6 +111,10 @@ public final class EventJson {
         .put("by", eventSummary.by())
         .put("subject", eventSummary.subject())
         .put("what", eventSummary.what());
+    if (!eventSummary.differences().isEmpty()) {
+      json.withObjectProperty("told")
+          .set("differences", Difference.json(eventSummary.differences()));
+    }
     return json;
   }
 }

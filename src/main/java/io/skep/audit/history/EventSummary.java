@@ -1,14 +1,19 @@
 package io.skep.audit.history;
 
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterEvent;
+import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
+import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.retention.HistoryRemoved;
+import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
@@ -16,18 +21,25 @@ import io.skep.entity.subscription.SubscriptionEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.journal.TermOpened;
+import io.skep.model.ConfigId;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
+import io.skep.model.display.PlainText;
+import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.model.spec.node.NodeDescription;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,23 +51,51 @@ import org.jspecify.annotations.Nullable;
  * @param subject the object, such as {@code node m1}
  * @param deed the action, such as {@code updated}; empty if the object changed by itself
  * @param detail the change, such as {@code ready -> down (silent for 3.1 s)}; may be empty
+ * @param differences the changes of a spec that {@code detail} names, with their whole values
  */
-public record EventSummary(String by, String subject, String deed, String detail) {
+public record EventSummary(
+    String by, String subject, String deed, String detail, List<Difference> differences) {
   private static final String SERVICE = "service ";
   private static final String REFUSED = "refused";
 
+  /** Keeps the text of users on one line. */
+  public EventSummary {
+    by = PlainText.line(by);
+    subject = PlainText.line(subject);
+    detail = PlainText.line(detail);
+    differences = List.copyOf(differences);
+  }
+
+  /** Creates the summary of an event that changes no spec. */
+  public EventSummary(String by, String subject, String deed, String detail) {
+    this(by, subject, deed, detail, List.of());
+  }
+
   /**
-   * Summarizes an event.
+   * Summarizes an event, with credentials masked.
    *
    * @param before the view before the event
    */
   public static EventSummary of(SwarmView before, LoggedEvent logged) {
+    return of(before, logged, Masking.ON);
+  }
+
+  /** The same, with credentials masked or not. */
+  public static EventSummary of(SwarmView before, LoggedEvent logged, Masking masking) {
+    EventSummary summary = of(before, logged, Differences.in(masking, before));
+    String detail = summary.differences.isEmpty() ? masking.text(summary.detail) : summary.detail;
+    String approver = logged.recorded().meta().approver();
+    return new EventSummary(summary.by, summary.subject, summary.deed, detail, summary.differences)
+        .because(approver == null ? "" : "approved by " + approver);
+  }
+
+  private static EventSummary of(SwarmView before, LoggedEvent logged, Differences specs) {
     SwarmView after = before.apply(logged);
     String by = new DisplayNames(after).who(logged.recorded().meta().principal());
     return switch (logged.recorded().event()) {
-      case NodeEvent event -> node(by, before, after, new NodeId(logged.id()), event);
+      case NodeEvent event -> node(by, before, after, new NodeId(logged.id()), event, specs);
       case ServiceEvent event ->
-          service(by, before, after, new ServiceId(logged.id()), event)
+          service(by, before, after, new ServiceId(logged.id()), event, specs)
               .because(motive(logged.recorded().meta()));
       case TaskEvent event -> task(by, before, after, new TaskId(logged.id()), event);
       case CommandRefused event ->
@@ -67,9 +107,16 @@ public record EventSummary(String by, String subject, String deed, String detail
                   + (event.repeated() == null ? "" : ", " + event.repeated() + " times"));
       case ContainerEntered event ->
           new EventSummary(
-              by, event.container(), event.action(), String.join(" ", event.command()));
-      case AccessEvent event ->
-          new EventSummary(by, "access", deed(logged), AccessSummary.detail(event));
+              by,
+              event.container(),
+              event.action(),
+              String.join(" ", specs.masking().command(event.command())));
+      case AccessEvent event -> {
+        List<Difference> rules = PolicyDifferences.between(before.policy(), after.policy());
+        yield rules.isEmpty()
+            ? new EventSummary(by, "access", deed(logged), AccessSummary.detail(event))
+            : listing(by, "access", deed(logged), rules, "");
+      }
       case EmptiedEvent event ->
           new EventSummary(by, shared(before, after, logged), "removed the event's content", "");
       case HistoryRemoved event ->
@@ -81,10 +128,41 @@ public record EventSummary(String by, String subject, String deed, String detail
       }
       case ClusterEvent.SwarmUpdated(var spec, Branch branch) when branch != null ->
           new EventSummary(by, "swarm", "", "the log branches after event " + branch.after());
+      case ClusterEvent.SwarmUpdated it when before.cluster() != null ->
+          listing(
+              by,
+              "swarm",
+              "updated",
+              specs.between(before.cluster().value().spec(), it.spec()),
+              "");
+      case SecretEvent.SecretUpdated it -> {
+        var old = before.shared().secrets().get(new SecretId(logged.id()));
+        yield relabelled(by, shared(before, after, logged), old, it.spec(), specs);
+      }
+      case ConfigEvent.ConfigUpdated it -> {
+        var old = before.shared().configs().get(new ConfigId(logged.id()));
+        yield relabelled(by, shared(before, after, logged), old, it.spec(), specs);
+      }
       case SubscriptionEvent event ->
           new EventSummary(by, shared(before, after, logged), deed(logged), detail(event));
       default -> new EventSummary(by, shared(before, after, logged), deed(logged), "");
     };
+  }
+
+  private static EventSummary listing(
+      String by, String subject, String deed, List<Difference> differences, String suffix) {
+    return new EventSummary(by, subject, deed, Difference.words(differences) + suffix, differences);
+  }
+
+  private static EventSummary relabelled(
+      String by,
+      String subject,
+      @Nullable Versioned<SealedPayload> old,
+      PayloadSpec spec,
+      Differences specs) {
+    return old == null
+        ? new EventSummary(by, subject, "updated", "")
+        : listing(by, subject, "updated", specs.between(old.value().spec(), spec), "");
   }
 
   /** Why a component has changed a service of its own accord; empty for users and consequences. */
@@ -155,7 +233,7 @@ public record EventSummary(String by, String subject, String deed, String detail
   }
 
   private static EventSummary node(
-      String by, SwarmView before, SwarmView after, NodeId id, NodeEvent event) {
+      String by, SwarmView before, SwarmView after, NodeId id, NodeEvent event, Differences specs) {
     boolean gone = after.node(id).isEmpty();
     String subject = "node " + new DisplayNames(gone ? before : after).node(id);
     Node old = before.node(id).map(Versioned::value).orElse(null);
@@ -169,22 +247,36 @@ public record EventSummary(String by, String subject, String deed, String detail
       case NodeEvent.ManagerStatusChanged changed ->
           change(by, subject, part(old.managerStatus()), part(changed.managerStatus()));
       case NodeEvent.NodeUpdated changed ->
-          new EventSummary(
-              by,
-              subject,
-              "updated",
-              SpecDiff.words(EventJson.tree(old.spec()), EventJson.tree(changed.spec())));
+          listing(by, subject, "updated", specs.between(old.spec(), changed.spec()), "");
       case NodeEvent.NodeDescribed described
           when described.description().onlyReroutes(old.description()) ->
           new EventSummary(by, subject, "", "routes other subnets");
       case NodeEvent.NodeDescribed described ->
-          new EventSummary(by, subject, "", "has other resources, labels or versions");
+          described(by, subject, old.description(), described.description(), specs);
       case NodeEvent.NetworksRepaired repaired ->
           new EventSummary(
               by, subject, "repaired its networks", String.join("; ", repaired.repairs()));
       case NodeEvent.NodeJoined joined -> new EventSummary(by, subject, "joined", "");
       case NodeEvent.NodeRemoved removed -> new EventSummary(by, subject, "removed", "");
     };
+  }
+
+  private static EventSummary described(
+      String by,
+      String subject,
+      @Nullable NodeDescription old,
+      NodeDescription now,
+      Differences specs) {
+    // Certificates and keys say nothing to people.
+    List<Difference> shown =
+        old == null
+            ? List.of()
+            : specs.between(old, now).stream()
+                .filter(each -> !each.field().matches("tls .*|tunnel key"))
+                .toList();
+    return shown.isEmpty()
+        ? new EventSummary(by, subject, "", "has described itself again")
+        : listing(by, subject, "", shown, "");
   }
 
   private static String part(@Nullable ManagerStatus status) {
@@ -200,11 +292,17 @@ public record EventSummary(String by, String subject, String deed, String detail
   private EventSummary because(@Nullable String why) {
     return why == null || why.isEmpty()
         ? this
-        : new EventSummary(by, subject, deed, detail + "  (" + why + ")");
+        : new EventSummary(
+            by, subject, deed, (detail + "  (" + why + ")").stripLeading(), differences);
   }
 
   private static EventSummary service(
-      String by, SwarmView before, SwarmView after, ServiceId id, ServiceEvent event) {
+      String by,
+      SwarmView before,
+      SwarmView after,
+      ServiceId id,
+      ServiceEvent event,
+      Differences specs) {
     Service old = before.service(id).map(Versioned::value).orElse(null);
     Service now = after.service(id).map(Versioned::value).orElse(null);
     String subject = SERVICE + new DisplayNames(now == null ? before : after).service(id);
@@ -216,24 +314,21 @@ public record EventSummary(String by, String subject, String deed, String detail
       return new EventSummary(
           by, subject, "created", SpecDiff.image(EventJson.tree(now.spec())) + revision);
     }
-    String changed = SpecDiff.words(EventJson.tree(old.spec()), EventJson.tree(now.spec()));
+    List<Difference> changed = specs.between(old.spec(), now.spec());
     return switch (event) {
       case ServiceEvent.UpdateStatusChanged status ->
           change(by, subject, state(old.updateStatus()), state(status.status()))
               .because(status.status().message());
       case ServiceEvent.ServiceRolledBack back ->
-          new EventSummary(by, subject, "rolled back", changed + revision)
-              .because(back.status().message());
-      case ServiceEvent.ServiceCreated it ->
-          new EventSummary(by, subject, "created", changed + revision);
+          listing(by, subject, "rolled back", changed, revision).because(back.status().message());
+      case ServiceEvent.ServiceCreated it -> listing(by, subject, "created", changed, revision);
       case ServiceEvent.ServiceUpdated it
           when it.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE ->
           new EventSummary(by, subject, "updated", "only credentials or declared replicas");
       case ServiceEvent.ServiceUpdated it
           when it.automatic() != null && it.automatic().kind() == Automatic.Kind.RUN ->
           new EventSummary(by, subject, "updated", "scheduled run" + revision);
-      case ServiceEvent.ServiceUpdated it ->
-          new EventSummary(by, subject, "updated", changed + revision);
+      case ServiceEvent.ServiceUpdated it -> listing(by, subject, "updated", changed, revision);
       case ServiceEvent.ServiceRemoved it -> new EventSummary(by, subject, "removed", "");
     };
   }

@@ -1,5 +1,7 @@
 package io.skep.audit.history;
 
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
 import io.skep.entity.service.Automatic;
 import io.skep.model.Meta;
 import io.skep.model.Sealed;
@@ -44,10 +46,10 @@ public record Revision(
   }
 
   /** Returns the changes since the previous revision; for the first one, its image. */
-  public String changed(@Nullable Revision before) {
+  public String changed(@Nullable Revision before, Differences specs) {
     return before == null
         ? SpecDiff.image(EventJson.tree(spec))
-        : SpecDiff.words(EventJson.tree(before.spec()), EventJson.tree(spec));
+        : Difference.words(specs.between(before.spec(), spec));
   }
 
   /** Whether a later revision has taken over while this one was being rolled out. */

@@ -1,10 +1,13 @@
 package io.skep.audit.history;
 
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
 import io.skep.entity.node.Node;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -18,7 +21,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +28,11 @@ import org.jspecify.annotations.Nullable;
 public final class ViewDiff {
   private final SwarmView from;
   private final SwarmView to;
+  private final Differences specs;
   private final List<Change> changes = new ArrayList<>();
 
-  private ViewDiff(SwarmView from, SwarmView to) {
+  private ViewDiff(SwarmView from, SwarmView to, Masking masking) {
+    this.specs = Differences.in(masking, to, from);
     this.from = from;
     this.to = to;
   }
@@ -50,27 +54,40 @@ public final class ViewDiff {
    * @param id its id; for a task, that of the newer one in its slot
    * @param name for users, such as {@code web.1}
    * @param words the differences, for users
+   * @param differences those of its spec and state, with whole values; none for a task
    * @param concerns the ids of the services and nodes that it belongs to, or that it is
    */
   public record Change(
-      String kind, String id, String name, How how, String words, Set<String> concerns) {
-    /** Copies the set. */
+      String kind,
+      String id,
+      String name,
+      How how,
+      String words,
+      List<Difference> differences,
+      Set<String> concerns) {
+    /** Copies the collections. */
     public Change {
+      differences = List.copyOf(differences);
       concerns = Set.copyOf(concerns);
     }
   }
 
   /** Returns the differences: the swarm's settings, nodes, services, tasks, and all others. */
   public static List<Change> of(SwarmView from, SwarmView to) {
-    ViewDiff diff = new ViewDiff(from, to);
+    return of(from, to, Masking.ON);
+  }
+
+  /** The same, with credentials masked or not. */
+  public static List<Change> of(SwarmView from, SwarmView to, Masking masking) {
+    ViewDiff diff = new ViewDiff(from, to, masking);
     diff.settings();
     diff.objects(
-        "node", SwarmView::nodes, (view, id) -> new DisplayNames(view).node(id), ViewDiff::node);
+        "node", SwarmView::nodes, (view, id) -> new DisplayNames(view).node(id), diff::node);
     diff.objects(
         "service",
         SwarmView::services,
         (view, id) -> new DisplayNames(view).service(id),
-        (old, now) -> specs(old.spec(), now.spec()));
+        (old, now) -> diff.specs.between(old.spec(), now.spec()));
     diff.tasks();
     diff.payloads("secret", view -> view.shared().secrets());
     diff.payloads("config", view -> view.shared().configs());
@@ -78,16 +95,18 @@ public final class ViewDiff {
         "network",
         view -> view.shared().networks(),
         (view, id) -> Objects.requireNonNull(view.shared().networks().get(id)).value().name(),
-        (old, now) -> specs(old.spec(), now.spec()));
+        (old, now) -> diff.specs.between(old.spec(), now.spec()));
     return List.copyOf(diff.changes);
   }
 
   private void settings() {
     if (from.cluster() != null && to.cluster() != null) {
       String id = to.cluster().value().id().value();
-      String words = specs(from.cluster().value().spec(), to.cluster().value().spec());
-      if (!words.isEmpty()) {
-        changes.add(new Change("swarm", id, "", How.CHANGED, words, Set.of()));
+      List<Difference> found =
+          specs.between(from.cluster().value().spec(), to.cluster().value().spec());
+      if (!found.isEmpty()) {
+        changes.add(
+            new Change("swarm", id, "", How.CHANGED, Difference.words(found), found, Set.of()));
       }
     }
   }
@@ -98,19 +117,19 @@ public final class ViewDiff {
         kind,
         held,
         (view, id) -> Objects.requireNonNull(held.apply(view).get(id)).value().name(),
-        (old, now) -> specs(old.spec(), now.spec()));
+        (old, now) -> specs.between(old.spec(), now.spec()));
   }
 
   /**
    * Compares the objects of one kind.
    *
-   * @param words returns the differences of an object; empty if there are none
+   * @param compare returns the differences of an object; empty if there are none
    */
   private <K, V> void objects(
       String kind,
       Function<SwarmView, Map<K, Versioned<V>>> held,
       BiFunction<SwarmView, K, String> name,
-      BiFunction<V, V, String> words) {
+      BiFunction<V, V, List<Difference>> compare) {
     Map<K, Versioned<V>> before = held.apply(from);
     Map<K, Versioned<V>> after = held.apply(to);
     List<Change> found = new ArrayList<>();
@@ -118,9 +137,9 @@ public final class ViewDiff {
         (id, old) -> {
           Versioned<V> now = after.get(id);
           if (now == null) {
-            found.add(change(kind, id, name.apply(from, id), How.REMOVED, ""));
+            found.add(change(kind, id, name.apply(from, id), How.REMOVED, List.of()));
           } else if (now.index() != old.index()) {
-            String different = words.apply(old.value(), now.value());
+            List<Difference> different = compare.apply(old.value(), now.value());
             if (!different.isEmpty()) {
               found.add(change(kind, id, name.apply(to, id), How.CHANGED, different));
             }
@@ -129,37 +148,32 @@ public final class ViewDiff {
     after.forEach(
         (id, now) -> {
           if (!before.containsKey(id)) {
-            found.add(change(kind, id, name.apply(to, id), How.ADDED, ""));
+            found.add(change(kind, id, name.apply(to, id), How.ADDED, List.of()));
           }
         });
     found.stream().sorted(Comparator.comparing(Change::name)).forEach(changes::add);
   }
 
-  private static Change change(String kind, Object id, String name, How how, String words) {
-    return new Change(kind, id.toString(), name, how, words, Set.of(id.toString()));
+  private static Change change(
+      String kind, Object id, String name, How how, List<Difference> found) {
+    String words = found.isEmpty() ? "" : Difference.words(found);
+    return new Change(kind, id.toString(), name, how, words, found, Set.of(id.toString()));
   }
 
-  private static String specs(Object old, Object now) {
-    return old.equals(now) ? "" : SpecDiff.words(EventJson.tree(old), EventJson.tree(now));
-  }
-
-  private static String node(Node old, Node now) {
-    return Stream.of(
-            specs(old.spec(), now.spec()),
-            arrow("state", old.status().state(), now.status().state()),
-            arrow("manager", part(old), part(now)))
-        .filter(words -> !words.isEmpty())
-        .collect(Collectors.joining(", "));
+  private List<Difference> node(Node old, Node now) {
+    return Stream.concat(
+            specs.between(old.spec(), now.spec()).stream(),
+            Stream.of(
+                    Difference.of("state", old.status().state(), now.status().state()),
+                    Difference.of("manager", part(old), part(now)))
+                .filter(each -> !Objects.equals(each.from(), each.to())))
+        .toList();
   }
 
   private static String part(Node node) {
     return node.managerStatus() == null
         ? "no"
         : node.managerStatus().leader() ? "leader" : node.managerStatus().reachability();
-  }
-
-  private static String arrow(String what, String old, String now) {
-    return old.equals(now) ? "" : what + " " + old + " -> " + now;
   }
 
   /** Compares slots instead of tasks, as each task is replaced sooner or later. */
@@ -177,7 +191,7 @@ public final class ViewDiff {
         changes.add(old.change(name, How.REMOVED, old.words(), old));
       } else if (old != null && now != null) {
         String replaced = old.id().equals(now.id()) ? "" : ", another task";
-        String words = arrow("", old.words(), now.words()).strip();
+        String words = old.words().equals(now.words()) ? "" : old.words() + " -> " + now.words();
         if (!words.isEmpty() || !replaced.isEmpty()) {
           String all = words.isEmpty() ? now.words() : words;
           changes.add(now.change(name, How.CHANGED, all + replaced, old));
@@ -202,7 +216,7 @@ public final class ViewDiff {
           concerns.add(on.value());
         }
       }
-      return new Change("task", id.value(), name, how, words, concerns);
+      return new Change("task", id.value(), name, how, words, List.of(), concerns);
     }
   }
 

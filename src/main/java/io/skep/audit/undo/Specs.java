@@ -2,7 +2,8 @@ package io.skep.audit.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.skep.audit.history.SpecDiff;
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
@@ -10,6 +11,7 @@ import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
+import io.skep.model.display.Masking;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
@@ -80,7 +82,7 @@ record Specs(SwarmView view) {
 
   /** Returns the differences, for users. */
   static String words(Record from, Record to) {
-    return SpecDiff.words(tree(from), tree(to));
+    return Difference.words(Differences.in(Masking.ON).between(from, to));
   }
 
   private static JsonNode tree(@Nullable Record spec) {

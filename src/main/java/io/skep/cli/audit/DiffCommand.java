@@ -5,6 +5,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.Paths;
+import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
 import java.io.PrintWriter;
 import java.time.Clock;
@@ -22,11 +23,10 @@ import picocli.CommandLine.Spec;
     name = "diff",
     description = "Show how nodes, services, tasks and other objects differ between two moments.")
 public final class DiffCommand implements Callable<Integer> {
-  private static final String WHEN =
-      "the first moment: a duration ago (10m, '2 hours ago'), a time"
-          + " (2026-01-31T10:00:00Z) or an event's index";
+  private static final String WHEN = "the first moment: " + PastMoment.FORMS;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final RevealOption reveal = new RevealOption();
 
   @Option(names = "--from", paramLabel = "WHEN", required = true, description = WHEN)
   String from = "";
@@ -52,11 +52,11 @@ public final class DiffCommand implements Callable<Integer> {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       StringBuilder path = new StringBuilder("/skep/v1/diff?from=");
-      path.append(Paths.part(PastMoment.of(from, clock)));
+      path.append(Paths.part(PastMoment.from(from, clock)));
       append(path, "to", to == null ? null : PastMoment.of(to, clock));
       append(path, "service", service);
       append(path, "node", node);
-      JsonNode answer = apiClient.get(path.toString());
+      JsonNode answer = apiClient.get(reveal.in(path.toString()));
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());

@@ -10,6 +10,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Paths;
 import io.skep.cli.client.SpecFile;
+import io.skep.cli.output.RevealOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -54,6 +55,7 @@ public final class PlanCommand {
   @Command(name = "update", description = "Plan an update of a service.")
   int update(
       @Mixin ApiClientOptions apiClientOptions,
+      @Mixin RevealOption reveal,
       @Parameters(paramLabel = "SERVICE", description = "the service's name or ID") String service,
       @Option(names = "--spec", paramLabel = "FILE", description = SPEC) @Nullable Path file,
       @Option(names = "--image", paramLabel = "IMAGE", description = "the new image")
@@ -90,7 +92,7 @@ public final class PlanCommand {
         ObjectNode task = wanted.withObject("/TaskTemplate");
         task.put("ForceUpdate", task.path("ForceUpdate").asLong() + 1);
       }
-      return answer(apiClient, apiClientOptions, update(now), wanted);
+      return answer(apiClient, apiClientOptions, reveal.in(update(now)), wanted);
     }
   }
 
@@ -122,6 +124,7 @@ public final class PlanCommand {
   @Command(name = "rollback", description = "Plan a rollback to an earlier revision.")
   int rollback(
       @Mixin ApiClientOptions apiClientOptions,
+      @Mixin RevealOption reveal,
       @Parameters(paramLabel = "SERVICE", description = "the service's name or ID") String service,
       @Option(
               names = "--revision",
@@ -131,7 +134,7 @@ public final class PlanCommand {
           long revision) {
     try (ApiClient apiClient = api(apiClientOptions)) {
       String path = "/skep/v1/services/" + Paths.part(service) + "/rollback?dryRun=true&revision=";
-      return answer(apiClient, apiClientOptions, path + revision, null);
+      return answer(apiClient, apiClientOptions, reveal.in(path + revision), null);
     }
   }
 

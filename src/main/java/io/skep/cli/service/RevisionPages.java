@@ -3,6 +3,7 @@ package io.skep.cli.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.Paths;
+import io.skep.cli.output.RevealOption;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the revisions of a service a page at a time. A daemon of an earlier release answers with
  * all of them, which then are the only page.
  */
-record RevisionPages(ApiClient apiClient, String service) {
+record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
   /** The most lines that a daemon puts on a page. */
   static final int LARGEST = 1_000;
 
@@ -28,7 +29,7 @@ record RevisionPages(ApiClient apiClient, String service) {
     if (fold) {
       query.add("fold=true");
     }
-    return "/skep/v1/services/" + Paths.part(service) + "/revisions" + query;
+    return reveal.in("/skep/v1/services/" + Paths.part(service) + "/revisions" + query);
   }
 
   /**

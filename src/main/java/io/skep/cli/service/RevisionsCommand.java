@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.output.Moment;
+import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -27,10 +28,11 @@ public final class RevisionsCommand implements Callable<Integer> {
   private static final int USUAL = 50;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final RevealOption reveal = new RevealOption();
 
   @Parameters(
       paramLabel = "SERVICE",
-      description = "the service's name or ID; a removed service needs its full ID")
+      description = "the service's name or ID, also of a removed service")
   String service = "";
 
   @Option(
@@ -62,7 +64,8 @@ public final class RevisionsCommand implements Callable<Integer> {
     }
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      RevisionPages pages = new RevisionPages(apiClient, service);
+      RevisionPages pages = new RevisionPages(apiClient, service, reveal);
+      apiClient.noteNamesakes(service, spec.commandLine().getErr());
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         apiClient.print(pages.path(before, limit, folds()), out);
@@ -105,7 +108,10 @@ public final class RevisionsCommand implements Callable<Integer> {
     return new String[] {
       (first.isNumber() ? first.asText() + "-" : "") + revision.path("revision").asText(),
       Moment.whole(revision.path("time").asText()),
-      who(revision.path("principal").asText()),
+      who(revision.path("principal").asText())
+          + (revision.has("approver")
+              ? " (approved by " + revision.path("approver").asText() + ")"
+              : ""),
       how(revision),
       rollout(revision),
       revision.path("changed").asText()

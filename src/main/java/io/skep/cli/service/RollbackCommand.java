@@ -8,6 +8,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Paths;
+import io.skep.cli.output.RevealOption;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -47,7 +48,9 @@ public final class RollbackCommand implements Callable<Integer> {
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       String path = "/skep/v1/services/" + Paths.part(service);
       long target =
-          revision == null ? lastChange(new RevisionPages(apiClient, service)) - 1 : revision;
+          revision == null
+              ? lastChange(new RevisionPages(apiClient, service, new RevealOption())) - 1
+              : revision;
       try (Response done =
           apiClient.send(Request.Method.POST, path + "/rollback?revision=" + target, "")) {
         PrintWriter out = spec.commandLine().getOut();

@@ -272,9 +272,8 @@ final class CauseReportTest {
         EventSummary.of(
             eventHistory.before(log.view(), drained), eventHistory.get(drained).orElseThrow());
 
-    assertThat(eventSummary)
-        .isEqualTo(
-            new EventSummary("root", "node m1 (n1)", "updated", "availability active -> drain"));
+    assertThat(eventSummary.sentence())
+        .isEqualTo("root updated node m1 (n1): availability active -> drain");
     assertThat(eventSummary.what()).isEqualTo("updated: availability active -> drain");
   }
 }

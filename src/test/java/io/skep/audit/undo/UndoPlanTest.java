@@ -87,7 +87,7 @@ final class UndoPlanTest {
     LoggedEvent tag = edit(spec().withImage("app:2" + OLD));
     LoggedEvent label = edit(spec().withLabel("a", "b"));
     automatic(Kind.IMAGE, spec().withImage("app:2" + NEW));
-    assertThat(undo(label)).containsExactly("UPDATE Labels/a b -> (none)");
+    assertThat(undo(label)).containsExactly("UPDATE label a b -> (none)");
     assertThat(undo(tag)).containsExactly("UPDATE image app:2 -> app:1");
   }
 

@@ -1,0 +1,49 @@
+package io.skep.audit.difference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.EntityKind;
+import io.skep.model.display.Masking;
+import io.skep.model.json.SpecJson;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Compares specs entry by entry: variables and labels by name, mounts by target, and so on.
+ *
+ * @param networks returns the name of a network by its id
+ */
+public record Differences(UnaryOperator<String> networks, Masking masking) {
+  /** {@code docker stack deploy} repeats the image in this label. */
+  private static final String STACK_IMAGE = "com.docker.stack.image";
+
+  /** Returns a comparison that names networks as the first of these views that has them. */
+  public static Differences in(Masking masking, SwarmView... views) {
+    return new Differences(
+        id ->
+            Stream.of(views)
+                .flatMap(view -> view.shared().nameOf(EntityKind.NETWORK, id).stream())
+                .findFirst()
+                .orElse(id),
+        masking);
+  }
+
+  /** Returns what differs between two specs of the same kind. */
+  public List<Difference> between(Record from, Record to) {
+    return from.equals(to) ? List.of() : between(SpecJson.tree(from), SpecJson.tree(to));
+  }
+
+  /** The same for specs in Docker's JSON. */
+  public List<Difference> between(JsonNode from, JsonNode to) {
+    List<Difference> all = Comparison.of(from, to, networks, masking);
+    return all.stream().filter(each -> !repeatsImage(each, all)).toList();
+  }
+
+  private static boolean repeatsImage(Difference label, List<Difference> all) {
+    return label.key().equals(STACK_IMAGE)
+        && all.stream()
+            .filter(each -> each.field().equals("image"))
+            .anyMatch(image -> (image.to() + "@").startsWith(label.to() + "@"));
+  }
+}

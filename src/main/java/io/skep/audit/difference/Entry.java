@@ -1,0 +1,102 @@
+package io.skep.audit.difference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * An entry of a list, such as a mount or a port.
+ *
+ * @param title what people call it
+ * @param identities what makes it the same entry as one in another list, the strongest first
+ * @param rest the fields that the title does not tell
+ */
+record Entry(String title, List<String> identities, JsonNode rest) {
+  /** How many identities an entry has at most. */
+  static final int IDENTITIES = 2;
+
+  /**
+   * Reads an entry.
+   *
+   * @param list the field that holds it
+   * @param networks returns the name of a network by its id
+   */
+  static Entry of(String list, JsonNode entry, UnaryOperator<String> networks) {
+    if (!entry.isObject()) {
+      String text = entry.isArray() ? String.join("=", Fields.words(entry)) : entry.asText();
+      String identity =
+          switch (list) {
+            case "Hosts" -> text.substring(text.indexOf(' ') + 1);
+            case "Constraints", "Options" -> text.split("[!=:]", 2)[0].strip();
+            default -> text;
+          };
+      return new Entry(text, List.of(identity), JsonNodeFactory.instance.objectNode());
+    }
+    ObjectNode rest = entry.deepCopy();
+    return switch (list) {
+      case "Mounts" -> named(take(rest, "Target"), rest);
+      case "Ulimits" -> named(take(rest, "Name"), rest);
+      case "ExternalCAs" -> named(take(rest, "URL"), rest);
+      case "Pools", "Routes" -> named(take(rest, "Subnet"), rest);
+      case "Plugins" -> named(take(rest, "Type") + "/" + take(rest, "Name"), rest);
+      case "Platforms" -> named(take(rest, "OS") + "/" + take(rest, "Architecture"), rest);
+      case "Preferences" -> named("spread=" + take(rest.path("Spread"), "SpreadDescriptor"), rest);
+      case "Networks" -> network(rest, networks);
+      case "Ports" -> port(rest);
+      case "Secrets" -> payload(take(rest, "SecretName"), rest);
+      case "Configs" -> payload(take(rest, "ConfigName"), rest);
+      case "GenericResources" -> resource(rest);
+      default -> named("", rest);
+    };
+  }
+
+  private static Entry named(String title, JsonNode rest) {
+    return new Entry(title, List.of(title), rest);
+  }
+
+  /** A network that was created again has its name, but another id. */
+  private static Entry network(ObjectNode rest, UnaryOperator<String> networks) {
+    String id = take(rest, "Target");
+    return named(networks.apply(id), rest.put("ID", id));
+  }
+
+  private static Entry port(ObjectNode rest) {
+    String published = take(rest, "PublishedPort");
+    String target = take(rest, "TargetPort");
+    String protocol = take(rest, "Protocol");
+    String suffix = protocol.isEmpty() ? "" : "/" + protocol;
+    String title = (published.isEmpty() ? "" : published + ":") + target + suffix;
+    return new Entry(
+        title, List.of(target + suffix, published.isEmpty() ? title : published), rest);
+  }
+
+  private static Entry payload(String name, ObjectNode rest) {
+    return new Entry(name, List.of(rest.at("/File/Name").asText(name), name), rest);
+  }
+
+  private static Entry resource(ObjectNode rest) {
+    JsonNode spec =
+        rest.path(rest.has("NamedResourceSpec") ? "NamedResourceSpec" : "DiscreteResourceSpec");
+    String kind = take(spec, "Kind");
+    return new Entry(kind + "=" + take(spec, "Value"), List.of(kind), rest);
+  }
+
+  private static String take(JsonNode object, String field) {
+    String value = object.path(field).asText("");
+    if (object instanceof ObjectNode fields) {
+      fields.remove(field);
+    }
+    return value;
+  }
+
+  String identity(int rank) {
+    return identities.get(Math.min(rank, identities.size() - 1));
+  }
+
+  /** Returns the rest without the id of the object, which says nothing beside a new name. */
+  JsonNode restWithoutId() {
+    return rest.<ObjectNode>deepCopy().without(List.of("ID", "SecretID", "ConfigID"));
+  }
+}

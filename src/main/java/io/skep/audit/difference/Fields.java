@@ -1,0 +1,115 @@
+package io.skep.audit.difference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.display.Masking;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What people call the fields of specs, mostly after Docker's options, and how they write them. */
+final class Fields {
+  /** By {@code Field} or {@code Parent/Field}. A field with no name only groups others. */
+  private static final Map<String, String> NAMES =
+      table(
+          """
+          TaskTemplate=,ContainerSpec=,Placement=,Resources=,Privileges=,EndpointSpec=,File=
+          Orchestration=,EncryptionConfig=,TaskDefaults=,/Mode=,Replicated=,ReplicatedJob=
+          Labels=label,ContainerSpec/Labels=container label,Limits=limit,Reservations=reserve
+          NanoCPUs=cpu,MemoryBytes=memory,SwapBytes=swap,SizeBytes=size,Dir=workdir
+          UpdateConfig=update,RollbackConfig=rollback,RestartPolicy=restart,Healthcheck=health
+          Test=check,DNSConfig=dns,Nameservers=server,Options=option,DriverOpts=driver option
+          EndpointSpec/Mode=endpoint mode,Mounts=mount,Ports=port,Networks=network,Aliases=alias
+          Secrets=secret,Configs=config,SecretID=id,ConfigID=id,File/Name=target,Hosts=host
+          Sysctls=sysctl,Ulimits=ulimit,Groups=group,Constraints=constraint,Platforms=platform
+          Preferences=placement preference,GenericResources=generic resource,Plugins=plugin
+          BindOptions=bind,VolumeOptions=volume,TmpfsOptions=tmpfs,ImageOptions=image
+          DriverConfig=driver,DriverConfig/Name=,LogDriver/Name=,Driver/Name=,Templating/Name=
+          TaskHistoryRetentionLimit=task history limit,CAConfig=ca,ExternalCAs=external ca
+          SELinuxContext=selinux,AppArmor=apparmor,AutoLockManagers=autolock,IPv6=ipv6
+          Pools=subnet,Routes=route,EngineVersion=version,TLSInfo=tls,PluginSpec=plugin
+          """);
+
+  private static final Set<String> MAPS =
+      Set.of("Labels", "Options", "Sysctls", "DriverOpts", "IpamOptions", "AuxiliaryAddresses");
+
+  private static final Set<String> COMMANDS = Set.of("Command", "Args", "Test");
+
+  private static final Pattern BETWEEN_WORDS =
+      Pattern.compile("(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])");
+
+  private Fields() {}
+
+  private static Map<String, String> table(String text) {
+    Map<String, String> table = new HashMap<>();
+    for (String entry : text.strip().split("[,\n]")) {
+      String[] sides = entry.split("=", -1);
+      table.put(sides[0], sides[1]);
+    }
+    return Map.copyOf(table);
+  }
+
+  static String name(String parent, String field) {
+    return NAMES.getOrDefault(parent + "/" + field, NAMES.getOrDefault(field, words(field)));
+  }
+
+  /** Returns the name by which a value is masked. Only one field of a spec is a credential. */
+  static String credentialName(String field) {
+    return field.equals("SigningCAKey") ? "key" : "";
+  }
+
+  /** Whether a new entry has this value unless the user asks for another. */
+  static boolean isUsual(String name, @Nullable String value) {
+    return Set.of("uid 0", "gid 0", "mode 0444", "publish mode ingress")
+        .contains(name + " " + value);
+  }
+
+  /** Whether users choose the keys of this object. */
+  static boolean isMap(String field) {
+    return MAPS.contains(field);
+  }
+
+  /** Whether this list is one value, in which each word depends on its place. */
+  static boolean isCommand(String field) {
+    return COMMANDS.contains(field);
+  }
+
+  /** Returns a value that is neither an object nor a list of entries. */
+  static String value(String field, JsonNode value, Masking masking) {
+    if (value.isArray()) {
+      return masking.commandLine(words(value));
+    }
+    if (!value.isIntegralNumber()) {
+      return masking.value(credentialName(field), value.asText());
+    }
+    return switch (field) {
+      case "Delay",
+          "Monitor",
+          "Window",
+          "Interval",
+          "Timeout",
+          "StartPeriod",
+          "StartInterval",
+          "StopGracePeriod",
+          "HeartbeatPeriod",
+          "NodeCertExpiry" ->
+          Units.duration(value.asLong());
+      case "MemoryBytes", "SwapBytes", "SizeBytes" -> Units.size(value.asLong());
+      case "NanoCPUs" -> Units.cpus(value.asLong());
+      case "Mode" -> Units.permissions(value.asLong());
+      default -> value.asText();
+    };
+  }
+
+  /** Returns {@code stop signal} for {@code StopSignal}. */
+  static String words(String field) {
+    return BETWEEN_WORDS.matcher(field).replaceAll(" ").toLowerCase(Locale.ROOT);
+  }
+
+  static List<String> words(JsonNode list) {
+    return list.valueStream().map(JsonNode::asText).toList();
+  }
+}

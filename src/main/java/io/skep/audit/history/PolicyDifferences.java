@@ -1,0 +1,37 @@
+package io.skep.audit.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
+import io.skep.entity.access.Policy;
+import io.skep.model.display.Masking;
+import java.util.List;
+
+/** Compares the roles, grants and protections of two policies, rule by rule. */
+final class PolicyDifferences {
+  private PolicyDifferences() {}
+
+  static List<Difference> between(Policy from, Policy to) {
+    if (from.roles().equals(to.roles())
+        && from.grants().equals(to.grants())
+        && from.protection().equals(to.protection())) {
+      return List.of();
+    }
+    return Differences.in(Masking.OFF).between(tree(from), tree(to));
+  }
+
+  /** Each rule and each grant is an entry of one list, with what it belongs to in front. */
+  private static JsonNode tree(Policy policy) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    ArrayNode roles = json.putArray("Role");
+    policy.roles().forEach((role, rules) -> rules.forEach(rule -> roles.add(role + " " + rule)));
+    ArrayNode grants = json.putArray("Grant");
+    policy.grants().forEach((who, all) -> all.forEach(role -> grants.add(role + " to " + who)));
+    ArrayNode protection = json.putArray("Protection");
+    policy.protection().forEach(rule -> protection.add(rule.toString()));
+    return json;
+  }
+}
