@@ -17,6 +17,14 @@ public record Rights(List<Rule> rules) {
     return others.rules.stream().flatMap(Rule::actions).allMatch(this::allow);
   }
 
+  /** Whether these rights let a client read all that the others do. */
+  public boolean readAllOf(Rights others) {
+    return others.rules.stream()
+        .flatMap(Rule::actions)
+        .filter(action -> action.verb() == Verb.READ)
+        .allMatch(this::allow);
+  }
+
   /** Whether there may be an object with which the action is allowed. */
   public boolean allowSome(Action action) {
     return rules.stream().anyMatch(rule -> rule.touches(action));

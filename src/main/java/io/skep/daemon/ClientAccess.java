@@ -63,6 +63,7 @@ final class ClientAccess {
   static void addInternal(Router.Builder routes, SwarmHost host) {
     Gate gate = new Gate(host);
     new AccessLog(gate).addTo(routes);
+    new AccessRoutes(gate).addInternal(routes);
     routes.post(EngineTunnels.ASK, gate.leading(request -> tunnels(host).ask(request)));
     usage(gate, host).addTo(routes);
   }

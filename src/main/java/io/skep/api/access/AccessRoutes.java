@@ -3,7 +3,6 @@ package io.skep.api.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.access.Rights;
 import io.skep.access.Rule;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
@@ -24,11 +23,6 @@ import io.skep.entity.access.AccessEvent.AccessEnabled;
 import io.skep.entity.access.AccessEvent.ClientCaReplaced;
 import io.skep.entity.access.AccessEvent.CredentialIssued;
 import io.skep.entity.access.AccessEvent.CredentialRevoked;
-import io.skep.entity.access.AccessEvent.ProtectionChanged;
-import io.skep.entity.access.AccessEvent.RequestApproved;
-import io.skep.entity.access.AccessEvent.RoleDefined;
-import io.skep.entity.access.AccessEvent.RolesGranted;
-import io.skep.entity.access.Approval;
 import io.skep.entity.access.Policy;
 import io.skep.model.EntityKind;
 import java.security.SecureRandom;
@@ -63,35 +57,22 @@ public final class AccessRoutes {
               return new AccessEnabled(ca.certificate(), gate.manager().secrets().seal(ca.key()));
             }));
     routes.post(PATH + "/rotate-ca", change(this::rotateCa));
+    routes.post(PATH + "/roles", change((request, answer) -> PolicyRequests.role(request.json())));
     routes.post(
-        PATH + "/roles",
-        change(
-            (request, answer) ->
-                new RoleDefined(request.json().path("role").asText(), texts(request, "rules"))));
-    routes.post(
-        PATH + "/grants",
-        change(
-            (request, answer) ->
-                new RolesGranted(
-                    request.json().path("subject").asText(), texts(request, "roles"))));
+        PATH + "/grants", change((request, answer) -> PolicyRequests.grant(request.json())));
     routes.post(
         PATH + "/protection",
-        change((request, answer) -> new ProtectionChanged(texts(request, "rules"))));
+        change((request, answer) -> PolicyRequests.protection(request.json())));
     routes.post(PATH + "/credentials", change(this::issue));
     routes.delete(
         PATH + "/credentials/{id}",
         change((request, answer) -> new CredentialRevoked(request.variable("id"))));
-    routes.post(
-        PATH + "/approvals/{id}",
-        change(
-            (request, answer) -> {
-              policy()
-                  .approval(request.variable("id"), request.receivedAt())
-                  .ifPresent(each -> answer.setAll(json(each)));
-              answer.put("approver", request.principal().subject()).remove("expires");
-              return new RequestApproved(
-                  request.variable("id"), request.principal().subject(), request.receivedAt());
-            }));
+    new ApprovalRoutes(gate).addChanges(routes);
+  }
+
+  /** Adds the leader's route that only other managers can reach. */
+  public void addInternal(Router.Builder routes) {
+    ApprovalLog.addTo(routes, gate);
   }
 
   /** Adds the routes that each manager answers itself. */
@@ -108,9 +89,7 @@ public final class AccessRoutes {
                         identities.rights(request.principal()).rules().stream()
                             .map(Rule::toString)
                             .toList())));
-    routes.get(
-        PATH + "/approvals",
-        view(request -> approvals(request, identities.rights(request.principal()))));
+    new ApprovalRoutes(gate).addViews(routes, identities);
   }
 
   private Policy policy() {
@@ -140,14 +119,6 @@ public final class AccessRoutes {
                       .thenAccept(ErrorResponses::requireDone)
                       .thenApply(done -> ApiResponse.json(200, answer)));
         });
-  }
-
-  private static List<String> texts(ApiRequest request, String field) {
-    JsonNode list = request.json().path(field);
-    if (!list.isArray()) {
-      throw new ApiException(400, field + ": " + list + " (expected: a list, which may be empty)");
-    }
-    return list.valueStream().map(JsonNode::asText).toList();
   }
 
   private AccessEvent rotateCa(ApiRequest request, ObjectNode answer) {
@@ -201,30 +172,6 @@ public final class AccessRoutes {
     } catch (PkiException e) {
       throw new ApiException(400, String.valueOf(e.getMessage()));
     }
-  }
-
-  /** The client's own, and those that it may approve. */
-  private JsonNode approvals(ApiRequest request, Rights rights) {
-    return Json.object()
-        .arrayNode()
-        .addAll(
-            policy().approvals().values().stream()
-                .filter(each -> request.receivedAt().isBefore(each.expiresAt()))
-                .filter(
-                    each ->
-                        each.asked().subject().equals(request.principal().subject())
-                            || each.asked().actions().stream().allMatch(rights::allow))
-                .map(AccessRoutes::json)
-                .toList());
-  }
-
-  private static ObjectNode json(Approval approval) {
-    return Json.object()
-        .put("id", approval.asked().id())
-        .put("subject", approval.asked().subject())
-        .put("request", approval.asked().request())
-        .put("approver", approval.approver())
-        .put("expires", approval.expiresAt().toString());
   }
 
   private static ObjectNode json(Policy policy) {

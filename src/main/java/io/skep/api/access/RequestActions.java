@@ -4,19 +4,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Needs;
+import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.exec.ExecConfig;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
-import io.skep.api.http.AsOf;
+import io.skep.api.http.ApiResponse;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.Versions;
+import io.skep.api.service.ServiceChanges;
 import io.skep.audit.history.SpecDiff;
+import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.model.Immutable;
 import io.skep.model.ObjectRejection.OutOfSequence;
 import io.skep.model.json.DockerJson;
@@ -29,9 +34,12 @@ import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * as their handlers read them.
  */
 final class RequestActions {
-  private static final int SHORT_ID = 12;
-
   private final List<Action> actions = new ArrayList<>();
   private final IncomingRequest request;
   private final RouteRule rule;
@@ -49,6 +55,12 @@ final class RequestActions {
   private String object = "";
   private String detail = "";
   private String outcome = "";
+  private String sentBody = "";
+  private List<String> changes = List.of();
+  private final Map<Action, ViewReferences.Named> names = new HashMap<>();
+  private boolean isHarmless;
+  private boolean isOfEngine;
+  private @Nullable ApiResponse unchanged;
   private @Nullable ApiException missing;
   private @Nullable String judgedId;
   private @Nullable ServiceSpec judgedBody;
@@ -62,37 +74,56 @@ final class RequestActions {
 
   /**
    * Analyzes a request; throws {@link ApiException} if it is malformed, or changes an object that
-   * does not exist.
+   * does not exist. Replaces the names in it by the ids of the objects that were judged, so that
+   * its handler cannot find others.
    *
    * @param container that of a task, if the request is about one
    */
-  static RequestActions of(
-      IncomingRequest request, RouteRule rule, ActiveSwarm swarm, @Nullable TaskContainer container)
+  static RequestActions pinned(
+      IncomingRequest request,
+      RouteRule rule,
+      ActiveSwarm swarm,
+      @Nullable TaskContainer container,
+      Rights rights)
       throws IOException {
-    if (rule.scope() == RouteRule.Scope.OBJECT) {
+    if (rule.scope() == RouteRule.Scope.OBJECT || rule.kind() == Kind.ACCESS) {
       request.body(); // before the view, as a client can delay it
     }
     RequestActions wanted = new RequestActions(request, rule, swarm);
-    wanted.read(container);
+    wanted.read(container, rights);
+    if (wanted.judgedId != null) {
+      request.pin(rule.position(), wanted.judgedId);
+    }
+    if (wanted.judgedBody != null) {
+      request.replaceBody(DockerMapper.tree(wanted.judgedBody));
+    }
     return wanted;
   }
 
-  private void read(@Nullable TaskContainer container) throws IOException {
+  /** For a read that has been judged otherwise. */
+  static RequestActions none(IncomingRequest request, RouteRule rule, ActiveSwarm swarm) {
+    return new RequestActions(request, rule, swarm);
+  }
+
+  private void read(@Nullable TaskContainer container, Rights rights) throws IOException {
     switch (rule.scope()) {
-      case PUBLIC, NAMED, LOCAL, SOME, LIST -> {}
-      case ALL -> all();
+      case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS -> {}
+      case ALL -> all(rights);
       case OBJECT -> object();
       case CONTAINER, EXEC -> container(container);
-      case APPROVAL ->
-          actions.addAll(
-              view.policy()
-                  .approval(rule.asked(request.target()), Instant.now())
-                  .orElseThrow(() -> new ApiException(404, "request not found, or expired"))
-                  .asked()
-                  .actions());
+      case APPROVAL -> approval();
     }
-    if (AsOf.of(request.query(), request.head().headers()).isPresent()) {
-      actions.add(new Action(Verb.READ, Kind.HISTORY));
+  }
+
+  /** Who has asked may take the request back. */
+  private void approval() {
+    ApprovalRequested asked =
+        view.policy()
+            .approval(rule.asked(request.target()), Instant.now())
+            .orElseThrow(() -> new ApiException(404, "request not found, or expired"))
+            .asked();
+    if (!rule.method().equals("DELETE") || !asked.subject().equals(request.principal().subject())) {
+      actions.addAll(asked.actions());
     }
   }
 
@@ -100,17 +131,50 @@ final class RequestActions {
     return actions;
   }
 
+  /** Returns the name of an action's object; that of a foreign one only if the client has it. */
+  String nameOf(Action action, Rights rights) {
+    ViewReferences.Named named = names.get(action);
+    if (named == null) {
+      return action.verb() == Verb.PRIVILEGED && action.kind() == rule.kind() ? object : "";
+    }
+    boolean isKnown =
+        rights.allow(new Action(Verb.READ, action.kind(), action.labels()))
+            || (action.verb() == Verb.USE && sentBody.contains('"' + named.name() + '"'));
+    return isKnown ? named.name() : named.asked();
+  }
+
+  /** What the request would change, entry by entry, without credentials. */
+  List<String> changes() {
+    return changes;
+  }
+
+  /** Whether it only takes rights away, or leaves an object as it is. */
+  boolean isHarmless() {
+    return isHarmless;
+  }
+
+  /** Whether an engine carries it out, although its route is also for objects of the swarm. */
+  boolean isOfEngine() {
+    return isOfEngine || missing != null;
+  }
+
   /**
-   * Replaces the names in the request by the ids of the objects that were judged, so that its
-   * handler cannot find others.
+   * Returns the answer to a request that asks for what is so already. Its handler would store it
+   * all the same, which might undo a change that comes in between.
    */
-  void pinRequest() {
-    if (judgedId != null) {
-      request.pin(rule.position(), judgedId);
+  Optional<ApiResponse> answerIfUnchanged() {
+    if (unchanged != null && judgedId != null) {
+      String version = request.query().text("version");
+      Versions.require(
+          ObjectLookup.service(view, judgedId).entry(),
+          version.isEmpty() ? 0 : Long.parseLong(version));
     }
-    if (judgedBody != null) {
-      request.replaceBody(DockerMapper.tree(judgedBody));
-    }
+    return Optional.ofNullable(unchanged);
+  }
+
+  private void compare(JsonNode before, JsonNode after) {
+    changes = Stream.of(SpecDiff.words(before, after)).filter(words -> !words.isEmpty()).toList();
+    detail = String.join(", ", changes);
   }
 
   /** What the request would do, for a second person. Has no content of secrets, and no keys. */
@@ -125,20 +189,48 @@ final class RequestActions {
   }
 
   private void need(Kind kind, @Nullable Map<String, String> labels) {
-    rule.verbs().forEach(verb -> actions.add(new Action(verb, kind, labels)));
+    String asked = rule.position() < 0 ? object : rule.asked(request.target());
+    for (Verb verb : rule.verbs()) {
+      actions.add(new Action(verb, kind, labels));
+      names.putIfAbsent(actions.getLast(), new ViewReferences.Named(asked, asked));
+    }
   }
 
-  private void all() throws IOException {
-    need(rule.kind(), null);
+  private void all(Rights rights) throws IOException {
+    if (rule.operation().equals("rebalance")) {
+      actions.addAll(RebalanceRequest.judge(request, view, rights, names));
+    } else {
+      need(rule.kind(), null);
+    }
     detail = request.target().rawQuery();
     if (rule.kind() == Kind.ACCESS || rule.kind() == Kind.SERVICE) {
       detail = request.body().utf8String();
+    }
+    if (rule.kind() == Kind.ACCESS
+        && (!request.body().isEmpty() || rule.method().equals("DELETE"))) {
+      PolicyRequests.of(request, rule).ifPresent(this::policy);
     } else if (rule.kind() == Kind.SWARM
         && rule.operation().equals("update")
         && !request.body().isEmpty()) {
       JsonNode spec = DockerMapper.tree(DockerMapper.read(request.json(), SwarmSpec.class));
-      spec.withObjectProperty("CAConfig").remove("SigningCAKey");
-      detail += " " + spec;
+      boolean hasKey = spec.withObjectProperty("CAConfig").remove("SigningCAKey") != null;
+      compare(DockerMapper.tree(Objects.requireNonNull(view.cluster()).value().spec()), spec);
+      changes =
+          Stream.of(
+                  changes,
+                  hasKey ? List.of("a new key of the CA") : List.<String>of(),
+                  List.of(request.target().rawQuery()))
+              .flatMap(List::stream)
+              .toList();
+      detail = String.join(", ", changes);
+    }
+  }
+
+  private void policy(AccessEvent change) {
+    if (PolicyRequests.isInForce(change, view.policy())) {
+      unchanged = ApiResponse.json(200, Json.object());
+    } else {
+      isHarmless = view.policy().isOnlyTightenedBy(change);
     }
   }
 
@@ -165,7 +257,7 @@ final class RequestActions {
       boolean extended = exec != null && exec.privileged();
       actions.addAll(
           Needs.toEnter(
-              service, container.task().spec(), labels, extended, new ViewReferences(view)));
+              service, container.task().spec(), labels, extended, new ViewReferences(view, names)));
     }
   }
 
@@ -174,13 +266,9 @@ final class RequestActions {
       body(null);
       return;
     }
-    if (AsOf.of(request.query(), request.head().headers()).isPresent()) {
-      need(rule.kind(), null);
-      return;
-    }
     Labelled found;
     try {
-      found = find(rule.asked(request.target()));
+      found = AskedObjects.find(view, rule, rule.asked(request.target()));
     } catch (ApiException missing) {
       // The handler may know more: a removed service, a slot, a network of the engine.
       if (!rule.method().equals("GET") && rule.kind() != Kind.NETWORK) {
@@ -223,19 +311,6 @@ final class RequestActions {
     }
   }
 
-  private Labelled find(String asked) {
-    if (rule.path().segments().contains("{task}")) {
-      var task = ObjectLookup.task(view, asked);
-      return Labelled.task(view, task.id().value(), task.value());
-    }
-    Labelled found = Labelled.find(view, rule.kind(), asked);
-    if (rule.kind() == Kind.NETWORK && !found.name().equals(asked) && asked.length() < SHORT_ID) {
-      // The name of a network of the engine comes before the start of an id.
-      throw new ApiException(404, "network " + asked + " not found");
-    }
-    return found;
-  }
-
   /** Adds what the new spec needs; the id is null for a new object. */
   private void body(@Nullable String id) throws IOException {
     switch (rule.kind()) {
@@ -244,13 +319,16 @@ final class RequestActions {
         NodeSpec old = ObjectLookup.node(view, String.valueOf(id)).value().spec();
         NodeSpec spec = DockerMapper.read(request.json(), NodeSpec.class);
         need(Kind.NODE, Immutable.sortedOrEmpty(spec.labels()));
-        detail = SpecDiff.of(DockerMapper.tree(old), DockerMapper.tree(spec)).toString();
+        compare(DockerMapper.tree(old), DockerMapper.tree(spec));
+        isHarmless = old.equals(spec);
         actions.addAll(Needs.toChange(old, spec));
       }
       case NETWORK -> {
         NetworkRequest sent = DockerMapper.read(request.json(), NetworkRequest.class);
         object = String.valueOf(sent.name());
         need(Kind.NETWORK, sent.spec().labels());
+        isOfEngine =
+            !"swarm".equals(sent.scope()) && (!sent.spans() || "local".equals(sent.scope()));
         actions.addAll(
             sent.spans() && !"local".equals(sent.scope())
                 ? Needs.toChange(sent.spec())
@@ -259,8 +337,14 @@ final class RequestActions {
       default -> {
         Named sent = DockerMapper.read(request.json(), Named.class);
         object = String.valueOf(sent.name());
-        detail = "labels " + Immutable.sortedOrEmpty(sent.labels());
-        need(rule.kind(), Immutable.sortedOrEmpty(sent.labels()));
+        Map<String, String> labels = Immutable.sortedOrEmpty(sent.labels());
+        Map<String, String> old =
+            id == null ? Map.of() : Labelled.find(view, rule.kind(), id).labels();
+        compare(
+            DockerMapper.tree(new Named(object, old)),
+            DockerMapper.tree(new Named(object, labels)));
+        isHarmless = id != null && old.equals(labels);
+        need(rule.kind(), labels);
       }
     }
   }
@@ -270,16 +354,25 @@ final class RequestActions {
   record Named(@Nullable String name, @Nullable Map<String, String> labels) {}
 
   private void service(@Nullable String id) throws IOException {
-    ServiceRequest sent = ServiceRequest.read(request, rule, swarm, view, id);
-    judgedBody = sent.body();
-    need(Kind.SERVICE, sent.spec().labels());
-    actions.addAll(Needs.toKeepCredentials(sent.credentialOwners(), sent.spec()));
-    actions.addAll(Needs.toDeploy(sent.old(), sent.spec(), new ViewReferences(view)));
-    JsonNode after = DockerMapper.tree(sent.spec());
-    detail =
-        SpecDiff.of(sent.old() == null ? Json.object() : DockerMapper.tree(sent.old()), after)
-            .toString();
-    outcome = DockerMapper.tree(sent.asked()).toString();
+    sentBody = request.body().utf8String();
+    ServiceRequest wanted = ServiceRequest.read(request, rule, swarm, view, id);
+    judgedBody = wanted.body();
+    if (id == null) {
+      object = Objects.requireNonNullElse(wanted.spec().name(), "");
+    }
+    need(Kind.SERVICE, wanted.spec().labels());
+    actions.addAll(Needs.toKeepCredentials(wanted.credentialOwners(), wanted.spec()));
+    actions.addAll(Needs.toDeploy(wanted.old(), wanted.spec(), new ViewReferences(view, names)));
+    compare(
+        wanted.old() == null ? Json.object() : DockerMapper.tree(wanted.old()),
+        DockerMapper.tree(wanted.spec()));
+    if (wanted.changesNothing()) {
+      unchanged = ServiceChanges.updated();
+    } else if (changes.isEmpty()) {
+      detail = "the same spec, to store registry credentials, resume its update or run it again";
+      changes = List.of(detail);
+    }
+    outcome = DockerMapper.tree(wanted.asked()).toString();
   }
 
   /** All that decides what the request does, but not the version of the object that it has seen. */

@@ -5,6 +5,7 @@ import io.skep.access.Kind;
 import io.skep.access.Needs;
 import io.skep.access.Rights;
 import io.skep.access.Rule;
+import io.skep.access.Sight;
 import io.skep.access.Verb;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.RoutePattern;
@@ -42,10 +43,14 @@ record RouteRule(
      * Open to users of the socket as themselves, so that no token can be turned into a longer one.
      */
     LOCAL,
-    /** To at least one that may exist. */
+    /** One of the verbs to at least one that may exist. */
     SOME,
-    /** The same, and the response shows only those. */
+    /** The response shows only those to which they apply. */
     LIST,
+    /** Open to all who may read any object; the response shows only what is in their sight. */
+    HISTORY,
+    /** To all containers, or the response shows only those of services that the client may read. */
+    TASKS,
     /** To all of the kind. */
     ALL,
     /** To the one in the path, and the one in the body. */
@@ -82,6 +87,9 @@ record RouteRule(
 
   /** Whether the whole response may have objects or join tokens that these rights do not cover. */
   boolean mayShowMoreThan(Rights rights) {
+    if (scope == Scope.HISTORY) {
+      return !rights.allow(Sight.WHOLE_HISTORY);
+    }
     return scope == Scope.LIST
         ? !rights.allow(new Action(Verb.READ, kind))
         : operation().equals("swarm") && !rights.allow(Needs.TO_SEE_JOIN_TOKENS);

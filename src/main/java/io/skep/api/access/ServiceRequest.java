@@ -12,6 +12,11 @@ import io.skep.api.service.ServiceNetworks;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceDecider;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated;
+import io.skep.model.Decision.Accepted;
+import io.skep.model.Sealed;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
@@ -31,13 +36,15 @@ import org.jspecify.annotations.Nullable;
  * @param body the spec as it was sent, but with the ids of its networks; null for a rollback
  * @param credentialOwners the specs whose stored credentials may go with the new one
  * @param keepsReplicas whether it leaves the replicas to the autoscaler
+ * @param changesNothing whether the service would run and be stored as it is
  */
 record ServiceRequest(
     @Nullable ServiceSpec old,
     ServiceSpec spec,
     @Nullable ServiceSpec body,
     List<ServiceSpec> credentialOwners,
-    boolean keepsReplicas) {
+    boolean keepsReplicas,
+    boolean changesNothing) {
   /** Reads a request as its handler does; the id is null for a new service. */
   static ServiceRequest read(
       IncomingRequest request,
@@ -66,7 +73,7 @@ record ServiceRequest(
     ServiceSpec body = ServiceNetworks.resolved(view, sent);
     ServiceSpec stored = ServiceSpecs.stored(body, "");
     if (old == null) {
-      return new ServiceRequest(null, stored, body, List.of(), false);
+      return new ServiceRequest(null, stored, body, List.of(), false, false);
     }
     var update =
         new UpdateService(
@@ -75,7 +82,39 @@ record ServiceRequest(
         AutomatedSpecs.staysAutoscaled(old, stored)
             && AutomatedSpecs.askedReplicas(old, update) == null;
     ServiceSpec spec = keeps ? AutomatedSpecs.restored(old, stored) : stored;
-    return new ServiceRequest(old.spec(), spec, body, credentialOwners(request, old), keeps);
+    return new ServiceRequest(
+        old.spec(),
+        spec,
+        body,
+        credentialOwners(request, old),
+        keeps,
+        keepsCredentials(request, swarm, old) && changesNothing(String.valueOf(id), old, update));
+  }
+
+  private static boolean keepsCredentials(IncomingRequest request, ActiveSwarm swarm, Service old) {
+    String sent = request.head().headers().value("X-Registry-Auth").orElse("");
+    Sealed kept = old.registryAuth();
+    return sent.isEmpty()
+        ? !request.query().text("registryAuthFrom").equals("previous-spec")
+        : kept != null && swarm.secrets().open(kept).equals(sent);
+  }
+
+  /** The same spec still runs a job again, and resumes an update that was paused. */
+  private static boolean changesNothing(String id, Service old, UpdateService update) {
+    UpdateService same =
+        new UpdateService(update.spec(), old.revision(), old.registryAuth(), update.source());
+    ServiceMode mode = old.spec().mode();
+    boolean acts =
+        old.hasPaused()
+            || (mode != null && (mode.replicatedJob() != null || mode.globalJob() != null));
+    return new ServiceDecider(id).decide(old, same) instanceof Accepted<ServiceEvent>(var events)
+        && events.stream()
+            .allMatch(
+                event ->
+                    !acts
+                        && event instanceof ServiceUpdated updated
+                        && updated.minor() != ServiceUpdated.Minor.NOTE
+                        && updated.spec().equals(old.spec()));
   }
 
   private static ServiceRequest back(Service old, ServiceSpec earlier) {
@@ -84,7 +123,8 @@ record ServiceRequest(
         AutomatedSpecs.restored(old, earlier),
         null,
         List.of(),
-        AutomatedSpecs.staysAutoscaled(old, earlier));
+        AutomatedSpecs.staysAutoscaled(old, earlier),
+        false);
   }
 
   /** Returns what an approval is for, which a scaling in between does not change. */

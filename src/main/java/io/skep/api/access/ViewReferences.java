@@ -1,26 +1,59 @@
 package io.skep.api.access;
 
+import io.skep.access.Action;
+import io.skep.access.Kind;
 import io.skep.access.References;
+import io.skep.access.Verb;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.state.SwarmView;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the objects of a view as the handlers do. */
-record ViewReferences(SwarmView view) implements References {
+/**
+ * Finds the objects of a view as the handlers do.
+ *
+ * @param used gets their names, by the action that it takes to use them
+ */
+record ViewReferences(SwarmView view, Map<Action, Named> used) implements References {
+  /** The name of an object, and what the client has called it. */
+  record Named(String name, String asked) {}
+
+  ViewReferences(SwarmView view) {
+    this(view, new HashMap<>());
+  }
+
   @Override
   public NetworkSpec network(String target) {
-    return NetworkRoutes.find(view, target).value().spec();
+    NetworkSpec spec = NetworkRoutes.find(view, target).value().spec();
+    note(Kind.NETWORK, spec.labels(), spec.name(), target);
+    return spec;
   }
 
   @Override
   public PayloadSpec secret(String id) {
-    return Labelled.payload(EntityKind.SECRET, view.shared().secrets(), id).value().spec();
+    PayloadSpec spec =
+        Labelled.payload(EntityKind.SECRET, view.shared().secrets(), id).value().spec();
+    note(Kind.SECRET, spec.labels(), spec.name(), id);
+    return spec;
   }
 
   @Override
   public PayloadSpec config(String id) {
-    return Labelled.payload(EntityKind.CONFIG, view.shared().configs(), id).value().spec();
+    PayloadSpec spec =
+        Labelled.payload(EntityKind.CONFIG, view.shared().configs(), id).value().spec();
+    note(Kind.CONFIG, spec.labels(), spec.name(), id);
+    return spec;
+  }
+
+  private void note(
+      Kind kind, @Nullable Map<String, String> labels, @Nullable String name, String asked) {
+    used.putIfAbsent(
+        new Action(Verb.USE, kind, Immutable.sortedOrEmpty(labels)),
+        new Named(name == null ? asked : name, asked));
   }
 }

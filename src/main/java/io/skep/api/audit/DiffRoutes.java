@@ -3,21 +3,29 @@ package io.skep.api.audit;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Kind;
+import io.skep.access.Topic;
+import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryLookup;
+import io.skep.api.gate.Sights;
+import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.Router;
-import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.LimitedReads;
+import io.skep.audit.history.EventSight;
 import io.skep.audit.history.ViewDiff;
+import io.skep.model.EntityKind;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** {@code GET /skep/v1/diff}: what differs between two moments of the swarm. */
 public final class DiffRoutes {
@@ -30,32 +38,43 @@ public final class DiffRoutes {
 
   /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/diff", gate.reading(this::diff));
+    return routes.get("/skep/v1/diff", LimitedReads.reading(gate, this::diff));
   }
 
   private CompletionStage<ApiResponse> diff(ApiRequest request) {
     AsOf from =
-        moment(request, "from")
+        request
+            .query()
+            .value("from")
+            .map(text -> AsOf.parseStart("from", text))
             .orElseThrow(
                 () -> new ApiException(400, "from: missing (expected: an index or a time)"));
     Optional<AsOf> to = moment(request, "to");
-    return gate.view(from, request)
-        .thenCombine(
+    return gate.start(from, request)
+        .thenCombineAsync(
             to.map(moment -> gate.view(moment, request))
                 .orElseGet(() -> CompletableFuture.completedStage(gate.manager().view().current())),
-            (earlier, later) -> ApiResponse.json(200, json(request, earlier, later)));
+            (earlier, later) -> ApiResponse.json(200, json(request, earlier, later)),
+            Thread::startVirtualThread);
   }
 
   private static Optional<AsOf> moment(ApiRequest request, String parameter) {
     return request.query().value(parameter).map(text -> AsOf.parse(parameter, text));
   }
 
-  private static ObjectNode json(ApiRequest request, SwarmView earlier, SwarmView later) {
-    Optional<String> service =
-        id(request, "service", earlier, later, (v, n) -> ObjectLookup.service(v, n).id().value());
-    Optional<String> node =
-        id(request, "node", earlier, later, (v, n) -> ObjectLookup.node(v, n).id().value());
-    List<ViewDiff.Change> changes = ViewDiff.of(earlier, later);
+  private ObjectNode json(ApiRequest request, SwarmView earlier, SwarmView later) {
+    ActiveSwarm swarm = gate.manager();
+    EventSight sight = Sights.of(request, swarm);
+    SwarmHistory history = swarm.history().readFor(request);
+    List<HistoryLookup> lookups =
+        Stream.of(later, earlier).map(view -> Sights.lookup(history, view, sight)).toList();
+    Optional<String> service = id(request, EntityKind.SERVICE, lookups);
+    Optional<String> node = id(request, EntityKind.NODE, lookups);
+    boolean seesSettings = sight.sight().sees(Topic.of(Kind.SWARM, null));
+    List<ViewDiff.Change> changes =
+        ViewDiff.of(sight.view(earlier), sight.view(later)).stream()
+            .filter(change -> seesSettings || !change.kind().equals("swarm"))
+            .toList();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("from", earlier.index()).put("to", later.index());
     ArrayNode all = json.putArray("changes");
@@ -73,23 +92,18 @@ public final class DiffRoutes {
     return json;
   }
 
-  /** Finds an object in either view, as it may have been created or removed in between. */
+  /** Finds an object at either moment, as the earlier one may be given last. */
   private static Optional<String> id(
-      ApiRequest request,
-      String parameter,
-      SwarmView earlier,
-      SwarmView later,
-      BiFunction<SwarmView, String, String> lookup) {
+      ApiRequest request, EntityKind kind, List<HistoryLookup> lookups) {
     return request
         .query()
-        .value(parameter)
+        .value(kind.toString())
         .map(
-            name -> {
-              try {
-                return lookup.apply(later, name);
-              } catch (ApiException absent) {
-                return lookup.apply(earlier, name);
-              }
-            });
+            name ->
+                lookups
+                    .getFirst()
+                    .find(List.of(kind), name)
+                    .orElseGet(() -> lookups.getLast().object(kind, name))
+                    .id());
   }
 }

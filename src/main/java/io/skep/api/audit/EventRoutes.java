@@ -1,6 +1,7 @@
 package io.skep.api.audit;
 
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.Sights;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -10,15 +11,12 @@ import io.skep.api.http.Router;
 import io.skep.api.subscription.SubscriptionRoutes;
 import io.skep.audit.history.CloudEvents;
 import io.skep.audit.history.EventFilter;
-import io.skep.audit.history.EventTimes;
+import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventTypes;
 import io.skep.audit.history.SubscribedEvents;
 import io.skep.entity.subscription.Subscription;
 import io.skep.model.limit.Limit;
 import io.skep.state.LoggedEvent;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +30,6 @@ import java.util.function.Supplier;
  * events, or as a list of CloudEvents if the client accepts only that.
  */
 final class EventRoutes {
-  private static final Duration APART = Duration.ofMinutes(1);
-
   /** The index of the last event that was read for the response, whether it is in there or not. */
   private static final String CURSOR = "X-Skep-Cursor";
 
@@ -65,19 +61,20 @@ final class EventRoutes {
     Audit source = swarm.get().readFor(request);
     Query query = request.query();
     Optional<String> cause = query.value("request");
+    EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
     EventFilter filter =
         new EventFilter(
             new EventFilter.Query(
                 query.value("service"),
                 query.value("object"),
                 query.value("principal"),
-                query.value("since").map(text -> time("since", text)),
-                query.value("until").map(text -> time("until", text)),
+                Optional.empty(),
+                Optional.empty(),
                 cause,
                 part(query)),
             source.history());
     // The filter comes first, as it remembers what each event led to.
-    Predicate<LoggedEvent> wanted = filter.and(types(query));
+    Predicate<LoggedEvent> wanted = filter.and(range).and(types(query));
     Optional<Long> after =
         lastSeen(request)
             .or(() -> query.value("after").map(this::after))
@@ -85,7 +82,8 @@ final class EventRoutes {
     boolean bare = !query.text("format").equals("cloudevents");
     return CompletableFuture.supplyAsync(
         () -> {
-          long first = after.orElseGet(() -> start(source, query));
+          // What a request led to starts with the request.
+          long first = after.orElseGet(() -> cause.isPresent() ? 0 : range.start(source));
           return answer(request, source, wanted, cause.isPresent() ? 0 : first, first, bare);
         },
         reader);
@@ -116,7 +114,9 @@ final class EventRoutes {
       long start,
       long after,
       boolean bare) {
-    EventStream stream = new EventStream(source, wanted, reader);
+    EventStream stream =
+        new EventStream(
+            source, wanted, new EventSight(Sights.of(request), source.history()::eventsOf), reader);
     boolean asBatch = accepts(request, CloudEvents.BATCH);
     if (request.query().flag("told")) {
       stream.telling(start);
@@ -177,24 +177,6 @@ final class EventRoutes {
     return query.flag("commands") ? EventFilter.Part.COMMANDS : EventFilter.Part.ALL;
   }
 
-  /**
-   * Returns the index after which to start; reads from disk. If a time is given, this is somewhat
-   * earlier, as the managers' clocks differ.
-   */
-  private static long start(Audit source, Query query) {
-    return query
-        .value("since")
-        .filter(text -> query.value("request").isEmpty()) // What it led to starts with the request.
-        .map(text -> time("since", text).minus(APART))
-        .map(
-            time ->
-                EventTimes.lastUntil(
-                    after -> source.history().after(after, 1),
-                    source.lastIndex().getAsLong(),
-                    time))
-        .orElse(0L);
-  }
-
   /** Returns the last event that the client has. A browser that reconnects repeats its URL. */
   private Optional<Long> lastSeen(ApiRequest request) {
     return request.headers().value("Last-Event-ID").map(this::after);
@@ -205,16 +187,5 @@ final class EventRoutes {
       throw new ApiException(400, "after: " + text + " (expected: the index of an event)");
     }
     return Long.parseLong(text);
-  }
-
-  private static Instant time(String parameter, String text) {
-    try {
-      return text.matches("\\d+(\\.\\d+)?")
-          ? Instant.ofEpochMilli((long) (Double.parseDouble(text) * 1000))
-          : Instant.parse(text);
-    } catch (DateTimeParseException unreadable) {
-      throw new ApiException(
-          400, parameter + ": " + text + " (expected: RFC 3339, or seconds since the epoch)");
-    }
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.audit.history.CloudEvents;
 import io.skep.audit.history.EventJson;
+import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventSummary;
 import io.skep.model.limit.Size;
 import io.skep.state.LoggedEvent;
@@ -49,6 +50,7 @@ final class EventStream {
 
   private final Audit audit;
   private final Predicate<LoggedEvent> filter;
+  private final EventSight sight;
   private final Executor reader;
 
   /**
@@ -58,9 +60,10 @@ final class EventStream {
 
   private @Nullable CloudEvents envelope;
 
-  EventStream(Audit audit, Predicate<LoggedEvent> filter, Executor reader) {
+  EventStream(Audit audit, Predicate<LoggedEvent> filter, EventSight sight, Executor reader) {
     this.audit = audit;
     this.filter = filter;
+    this.sight = sight;
     this.reader = reader;
   }
 
@@ -130,7 +133,7 @@ final class EventStream {
         if (batch.size() == limit || bytes >= MOST_BYTES) {
           break;
         }
-        if (filter.test(event) && event.index() > after) {
+        if (filter.test(event) && event.index() > after && sight.sees(event)) {
           batch.add(json(event));
           bytes += Size.of(batch.get(batch.size() - 1)).memory();
         }
@@ -155,7 +158,10 @@ final class EventStream {
               StringBuilder text = new StringBuilder();
               long written = after;
               for (LoggedEvent event : events) {
-                if (filter.test(event) && event.index() > after && event.index() <= end) {
+                if (filter.test(event)
+                    && event.index() > after
+                    && event.index() <= end
+                    && sight.sees(event)) {
                   write(text, event);
                   written = event.index();
                 }
@@ -180,9 +186,12 @@ final class EventStream {
     text.append("data: ").append(json(event)).append("\n\n");
   }
 
-  private ObjectNode json(LoggedEvent event) {
+  private ObjectNode json(LoggedEvent whole) {
+    LoggedEvent event = sight.shown(whole);
     ObjectNode json =
-        told == null ? EventJson.of(event) : EventJson.of(event, EventSummary.of(told, event));
+        told == null
+            ? EventJson.of(event)
+            : EventJson.of(event, EventSummary.of(sight.before(told, event), event));
     return envelope == null ? json : envelope.wrap(event, json);
   }
 }

@@ -3,26 +3,29 @@ package io.skep.api.audit;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryLookup;
 import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
-import io.skep.api.resource.ObjectLookup;
-import io.skep.audit.history.DisplayNames;
+import io.skep.api.resource.LimitedReads;
 import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.EventJson;
+import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventSummary;
 import io.skep.audit.history.LoggedEvents;
+import io.skep.audit.history.NamedObject;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
-import io.skep.state.ObjectName;
 import io.skep.state.SwarmView;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -57,7 +60,7 @@ public final class HistoryRoutes {
 
   /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/history/{kind}/{id}", gate.reading(this::history));
+    return routes.get("/skep/v1/history/{kind}/{id}", LimitedReads.reading(gate, this::history));
   }
 
   private CompletionStage<ApiResponse> history(ApiRequest request) {
@@ -70,34 +73,57 @@ public final class HistoryRoutes {
             .orElseThrow(
                 () -> new ApiException(400, "kind: " + word + " (expected: one of " + KINDS + ")"));
     String asked = request.variable("id");
-    return CompletableFuture.supplyAsync(
-        () -> history(swarm.view(), swarm.history().readFor(request), kind, asked), reader);
+    return CompletableFuture.supplyAsync(() -> history(swarm, request, kind, asked), reader);
   }
 
-  private ApiResponse history(LiveView live, SwarmHistory history, EntityKind kind, String asked) {
-    SwarmView view = live.current();
-    String entity = kind.persistenceId(id(view, kind, asked));
-    EntityEvents events = history.eventsOf(entity);
-    long last = events.last();
-    Summaries summaries = new Summaries(live, history);
+  private ApiResponse history(
+      ActiveSwarm swarm, ApiRequest request, EntityKind kind, String asked) {
+    SwarmHistory history = swarm.history().readFor(request);
+    SwarmView view = swarm.view().current();
+    EventSight sight = Sights.of(request, swarm);
+    HistoryLookup lookup = Sights.lookup(history, view, sight);
+    NamedObject object = kind == EntityKind.SWARM ? null : lookup.object(kind, asked);
+    EntityEvents events =
+        history.eventsOf(object == null ? kind.persistenceId("swarm") : object.persistenceId());
+    long last = lastSeen(events, sight);
+    Summaries summaries = new Summaries(swarm.view(), history, sight);
     Iterator<ObjectNode> newest =
         events
             .between(Math.max(1, last - MOST + 1), last)
-            .map(event -> summaries.json(LoggedEvents.of(event)))
+            .map(LoggedEvents::of)
+            .filter(sight::sees)
+            .map(event -> summaries.json(sight.shown(event)))
             .iterator();
     if (!newest.hasNext()) {
       throw LostHistory.notFound(view, kind + " " + asked + " not found");
     }
-    return new HistoryLists(reader).array(newest);
+    ApiResponse answer = new HistoryLists(reader).array(newest);
+    return object == null
+        ? answer
+        : lookup.noting(answer, object, asked, each -> sight.hasSeen(each.persistenceId()));
+  }
+
+  /** The history of an object that has gone to another team ends there. */
+  private static long lastSeen(EntityEvents events, EventSight sight) {
+    return events
+        .backFrom(
+            events.last(),
+            1,
+            event ->
+                Optional.of(event.sequenceNr()).filter(_ -> sight.sees(LoggedEvents.of(event))))
+        .findFirst()
+        .orElse(0L);
   }
 
   /** Describes events in their order, each with the view before it. */
   private static final class Summaries {
     private final LiveView live;
     private final SwarmHistory history;
+    private final EventSight sight;
     private SwarmView known = SwarmView.empty();
 
-    Summaries(LiveView live, SwarmHistory history) {
+    Summaries(LiveView live, SwarmHistory history, EventSight sight) {
+      this.sight = sight;
       this.live = live;
       this.history = history;
     }
@@ -107,34 +133,7 @@ public final class HistoryRoutes {
         return EventJson.of(event, EventSummary.of(live.current(), event));
       }
       known = live.at(event.index() - 1, known, after -> history.after(after, SwarmHistory.PAGE));
-      return EventJson.of(event, EventSummary.of(known, event));
-    }
-  }
-
-  /**
-   * Finds the id of an object by its name or the start of its id. Removed objects are found by
-   * their full id only.
-   */
-  private static String id(SwarmView view, EntityKind kind, String asked) {
-    try {
-      return switch (kind) {
-        case SERVICE -> ObjectLookup.service(view, asked).id().value();
-        case NODE -> ObjectLookup.node(view, asked).id().value();
-        case TASK ->
-            new DisplayNames(view)
-                .taskIn(asked)
-                .orElseGet(() -> ObjectLookup.task(view, asked).id())
-                .value();
-        case SECRET, CONFIG, NETWORK, SUBSCRIPTION ->
-            view.shared().names().getOrDefault(new ObjectName(kind, asked), asked);
-        case SWARM -> "swarm";
-        case REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> asked;
-      };
-    } catch (ApiException e) {
-      if (e.status() == 404) {
-        return asked;
-      }
-      throw e;
+      return EventJson.of(event, EventSummary.of(sight.before(known, event), event));
     }
   }
 }

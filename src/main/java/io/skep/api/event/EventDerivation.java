@@ -207,6 +207,7 @@ final class EventDerivation {
 
   private static SwarmEvent event(
       String type, String action, LoggedEvent logged, Map<String, String> attributes) {
-    return new SwarmEvent(type, action, logged.id(), attributes, logged.recorded().meta().time());
+    return new SwarmEvent(
+        type, action, logged.id(), attributes, logged.recorded().meta().time(), logged);
   }
 }

@@ -98,9 +98,11 @@ public final class EventsHandler implements Handler {
     EventSpan span = EventSpan.of(request.query());
     SwarmEventFilter filter = new SwarmEventFilter(request.filters(500));
     EventForm form = form(request);
+    VisibleEvents visible = new VisibleEvents(swarm.sight(request));
     Source<ByteString, NotUsed> lines =
-        engines
-            .via(Framing.delimiter(NEWLINE, LONGEST_EVENT, FramingTruncation.ALLOW))
+        visible
+            .ofEngine(
+                engines.via(Framing.delimiter(NEWLINE, LONGEST_EVENT, FramingTruncation.ALLOW)))
             .map(line -> form.engines(line.concat(NEWLINE)));
     Instant now = clock.instant();
     if (span.isPast(now) && part.refusal() != null) {
@@ -108,8 +110,9 @@ public final class EventsHandler implements Handler {
     }
     Source<ByteString, NotUsed> all =
         span.isPast(now)
-            ? sorted(lines, past(span, filter))
-            : lines.merge(live(span, filter, now, part).map(SwarmEvent::line), false);
+            ? sorted(lines, visible.ofSwarm(past(span, filter)))
+            : lines.merge(
+                visible.ofSwarm(live(span, filter, now, part)).map(SwarmEvent::line), false);
     return CompletableFuture.completedFuture(answer(form, all));
   }
 
@@ -135,7 +138,8 @@ public final class EventsHandler implements Handler {
       return CompletableFuture.failedStage(part.refusal());
     }
     Source<SwarmEvent, NotUsed> events =
-        span.isPast(now) ? past(span, filter) : live(span, filter, now, part);
+        new VisibleEvents(swarm.sight(request))
+            .ofSwarm(span.isPast(now) ? past(span, filter) : live(span, filter, now, part));
     return CompletableFuture.completedFuture(answer(form(request), events.map(SwarmEvent::line)));
   }
 

@@ -3,7 +3,10 @@ package io.skep.api.event;
 import io.skep.api.event.SwarmFollower.Change;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.http.ApiRequest;
+import io.skep.audit.history.EventSight;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Instant;
@@ -37,6 +40,14 @@ public final class LoggedSwarmEvents implements SwarmEvents {
   @Override
   public CompletionStage<Void> upToDate() {
     return Gate.upToDate(lifecycle);
+  }
+
+  @Override
+  public EventSight sight(ApiRequest request) {
+    return lifecycle
+        .manager()
+        .map(swarm -> Sights.of(request, swarm))
+        .orElseGet(() -> SwarmEvents.super.sight(request));
   }
 
   @Override

@@ -3,11 +3,13 @@ package io.skep.api.event;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Json;
+import io.skep.state.LoggedEvent;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change of a swarm object, as shown by {@code docker events}.
@@ -16,15 +18,33 @@ import org.apache.pekko.util.ByteString;
  * @param action {@code create}, {@code update} or {@code remove}
  * @param id the object's id
  * @param attributes such as {@code name} and {@code replicas.old}
+ * @param source the event of the log that it stands for; null if there is none
  */
 public record SwarmEvent(
-    String type, String action, String id, Map<String, String> attributes, Instant time) {
+    String type,
+    String action,
+    String id,
+    Map<String, String> attributes,
+    Instant time,
+    @Nullable LoggedEvent source) {
 
   /** The value of the {@code scope} field in all of these events. */
   public static final String SCOPE = "swarm";
 
   public SwarmEvent {
     attributes = Map.copyOf(attributes);
+  }
+
+  /** An event that is in no log. */
+  public SwarmEvent(
+      String type, String action, String id, Map<String, String> attributes, Instant time) {
+    this(type, action, id, attributes, time, null);
+  }
+
+  /** Returns the same with only the object's name. */
+  SwarmEvent withoutChanges() {
+    return new SwarmEvent(
+        type, action, id, Map.of("name", attributes.getOrDefault("name", "")), time, source);
   }
 
   /** The time in nanoseconds since 1970. */

@@ -1,6 +1,11 @@
 package io.skep.api.event;
 
+import io.skep.api.gate.Sights;
+import io.skep.api.http.ApiRequest;
+import io.skep.audit.history.EntityEvents;
+import io.skep.audit.history.EventSight;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +36,11 @@ public interface SwarmEvents {
    * @param since if set, events since that time come first, without a gap
    */
   Source<SwarmEvent, NotUsed> following(Optional<Instant> since);
+
+  /** Returns how much of the events the client of a request may see. */
+  default EventSight sight(ApiRequest request) {
+    return new EventSight(Sights.of(request), id -> EntityEvents.of(List.of()));
+  }
 
   /** An implementation without any events. */
   static SwarmEvents none() {

@@ -5,13 +5,16 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryLookup;
 import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.NamedObject;
 import io.skep.automation.CronPlanner;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
@@ -68,15 +71,24 @@ public final class ExplainRoutes {
   }
 
   private static ObjectNode explain(ActiveSwarm swarm, String asked, ApiRequest request) {
-    SwarmView view = swarm.view().current();
-    DisplayNames displayNames = new DisplayNames(view);
+    SwarmView present = swarm.view().current();
     String id =
-        displayNames
+        new DisplayNames(present)
             .taskIn(asked)
-            .or(() -> TraceEnds.newest(view, asked))
+            .or(() -> TraceEnds.newest(present, asked))
             .map(TaskId::value)
             .orElse(asked);
-    ObjectLookup.Found<TaskId, Task> found = ObjectLookup.task(view, id);
+    SwarmHistory history = swarm.history().readFor(request);
+    NamedObject named = new HistoryLookup(history, present).object(EntityKind.TASK, id);
+    SwarmView view = present;
+    if (named.isRemoved()) {
+      LostHistory.requireKept(present, named.lastIndex() - 1);
+      view =
+          swarm.view().at(named.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE));
+    }
+    long horizon = present.horizon().index();
+    DisplayNames displayNames = new DisplayNames(view);
+    ObjectLookup.Found<TaskId, Task> found = ObjectLookup.task(view, named.id());
     Task task = found.value();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("task", found.id().value());
@@ -94,8 +106,7 @@ public final class ExplainRoutes {
     Optional<LoggedEvent> assigned =
         assigned(swarm, found.id())
             // The next run of a job needs no history, however long ago the last one was.
-            .filter(
-                event -> !json.has("schedule") || decidedAfter(event) >= view.horizon().index());
+            .filter(event -> !json.has("schedule") || decidedAfter(event) >= horizon);
     if (assigned.isEmpty()) {
       json.put("source", "present");
       List<Verdict> now = Scheduler.of(view).explain(task, request.receivedAt());

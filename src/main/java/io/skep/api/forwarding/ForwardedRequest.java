@@ -3,6 +3,7 @@ package io.skep.api.forwarding;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.message.Headers;
 import io.skep.ca.control.ControlClient;
@@ -186,7 +187,9 @@ public final class ForwardedRequest {
     for (Headers.Header header : request.headers().all()) {
       String name = header.name().toLowerCase(Locale.ROOT);
       boolean extension = name.startsWith("x-") && !name.startsWith("x-skep-");
-      if (extension || "idempotency-key".equals(name)) {
+      if (extension
+          || "idempotency-key".equals(name)
+          || ApprovalHeader.NAME.equalsIgnoreCase(name)) {
         http = http.addHeader(RawHeader.create(header.name(), header.value()));
       }
     }

@@ -40,6 +40,7 @@ final class LeaderForwarder {
   private final LongSupplier deadline;
   private final LeaderWaitBudget leaderWait;
   private final HeldRequests held;
+  private final ApprovalUses approvals;
 
   /**
    * Creates a forwarder.
@@ -69,6 +70,7 @@ final class LeaderForwarder {
     this.journal = journal;
     this.deadline = deadline;
     this.leaderWait = leaderWait;
+    this.approvals = new ApprovalUses(view, commands, history);
     this.held =
         new HeldRequests(
             () -> commands.hasLeader() || leaderWait.isOver() || journal.trouble().isPresent());
@@ -83,7 +85,7 @@ final class LeaderForwarder {
     Call call =
         new Call(
             request,
-            here,
+            approvals.guarding(here),
             managers.self() + "-" + request.id(),
             view.current().index(),
             deadline.getAsLong());
@@ -143,7 +145,7 @@ final class LeaderForwarder {
   private CompletionStage<ApiResponse> answer(Call call, @Nullable Lost lost) {
     ApiRequest request = call.request();
     if (lost != null) {
-      return LostAnswer.find(history, request.withId(lost.id()), call.after(), call.here());
+      return recovered(request.withId(lost.id()), call.after(), call);
     }
     long length = journal.length();
     return perform(request, call)
@@ -214,8 +216,12 @@ final class LeaderForwarder {
     return request
         .headers()
         .value(ForwardedApi.AFTER)
-        .map(after -> LostAnswer.find(history, known, Long.parseLong(after), call.here()))
+        .map(after -> recovered(known, Long.parseLong(after), call))
         .orElseGet(() -> attempt(call.here(), known));
+  }
+
+  private CompletionStage<ApiResponse> recovered(ApiRequest request, long after, Call call) {
+    return approvals.noting(request, LostAnswer.find(history, request, after, call.here()));
   }
 
   private static CompletionStage<ApiResponse> attempt(Handler handler, ApiRequest request) {

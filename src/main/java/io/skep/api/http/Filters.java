@@ -11,13 +11,13 @@ import org.apache.pekko.util.ByteString;
  * Parses the {@code filters} parameter in both its forms: {@code {"name":{"x":true}}} from the
  * Docker CLI, and {@code {"name":["x"]}} from other clients.
  */
-final class Filters {
+public final class Filters {
 
   private static final String VALUES = "map[string]bool";
 
   private Filters() {}
 
-  static Map<String, List<String>> parse(String text, int statusWhenBad) {
+  public static Map<String, List<String>> parse(String text, int statusWhenBad) {
     if (text.isEmpty()) {
       return Map.of();
     }

@@ -107,6 +107,22 @@ public final class IncomingRequest {
     head = head.withTarget(target.toString());
   }
 
+  /** Replaces the query, given without the question mark. */
+  public void replaceQuery(String rawQuery) {
+    target = new RequestTarget(target.version(), target.versionText(), target.path(), rawQuery);
+    head = head.withTarget(target.toString());
+  }
+
+  /** Names the request's approval to its handler; null for none, whatever the client has sent. */
+  public void name(@Nullable ApprovalHeader approval) {
+    if (approval != null || head.headers().value(ApprovalHeader.NAME).isPresent()) {
+      var others = head.headers().without(ApprovalHeader.NAME::equalsIgnoreCase);
+      head =
+          head.withHeaders(
+              approval == null ? others : others.with(ApprovalHeader.NAME, approval.value()));
+    }
+  }
+
   /** Has another engine answer than this host's. */
   public void sendTo(PassThrough other) {
     engine = other;

@@ -2,6 +2,7 @@ package io.skep.api.resource;
 
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApprovalHeader;
 import io.skep.entity.CommandResult;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
@@ -18,7 +19,8 @@ public final class ErrorResponses {
     return new Meta(
         request.receivedAt(),
         request.principal(),
-        Cause.command(request.id(), request.method() + " " + request.path()));
+        Cause.command(request.id(), request.method() + " " + request.path()),
+        ApprovalHeader.consent(request.headers()));
   }
 
   /** Returns if the command was carried out; otherwise throws {@link ApiException}. */

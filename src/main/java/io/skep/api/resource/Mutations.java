@@ -5,6 +5,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.model.EntityKind;
+import io.skep.model.Meta;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +32,9 @@ public final class Mutations {
         .whenComplete(
             (answer, failure) -> {
               if (unwrapped(failure) instanceof ApiException refusal && !request.isDryRun()) {
-                swarm.refusals().refused(ErrorResponses.meta(request), kind, id, refusal.words());
+                Meta of = ErrorResponses.meta(request);
+                Meta unapproved = new Meta(of.time(), of.principal(), of.cause());
+                swarm.refusals().refused(unapproved, kind, id, refusal.words());
               }
             });
   }

@@ -1,5 +1,6 @@
 package io.skep.api.service;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
@@ -26,10 +27,15 @@ import io.skep.orchestrator.Effort;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** {@code POST /skep/v1/rebalance}; see {@link Rebalancing}. */
 public final class RebalanceRoutes {
+  /** The field in which the access filter lists the ids of the only services to look at. */
+  public static final String AMONG = "among";
+
   private final Gate gate;
 
   public RebalanceRoutes(Gate gate) {
@@ -63,7 +69,7 @@ public final class RebalanceRoutes {
     ArrayNode moves = result.putArray("moves");
     ObjectNode skipped = result.putObject("skipped");
     SwarmView view = start;
-    for (ServiceId id : named.isEmpty() ? new TreeMap<>(start.serviceNames()).values() : named) {
+    for (ServiceId id : named.isEmpty() ? all(start, request.json().path(AMONG)) : named) {
       request.requireClient();
       Service service = start.service(id).orElseThrow().value();
       Optional<String> obstacle = Rebalancing.obstacle(start, id, !named.isEmpty());
@@ -102,6 +108,12 @@ public final class RebalanceRoutes {
       }
     }
     return ApiResponse.json(200, result);
+  }
+
+  private static List<ServiceId> all(SwarmView view, JsonNode among) {
+    Set<String> ids = among.valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+    return new TreeMap<>(view.serviceNames())
+        .values().stream().filter(id -> !among.isArray() || ids.contains(id.value())).toList();
   }
 
   /** Returns why it was refused, so that the other services can go on. */

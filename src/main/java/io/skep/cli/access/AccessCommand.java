@@ -217,10 +217,14 @@ public final class AccessCommand {
       @Mixin ApiClientOptions options,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access ls' shows")
           String id) {
+    delete(options, "/credentials/", id);
+  }
+
+  private void delete(ApiClientOptions options, String path, String id) {
     try (ApiClient api = options.connect()) {
       options.print(
           spec,
-          api.call(Request.Method.DELETE, PATH + "/credentials/" + Paths.part(id), ""),
+          api.call(Request.Method.DELETE, PATH + path + Paths.part(id), ""),
           out -> out.println(id));
     }
   }
@@ -237,26 +241,47 @@ public final class AccessCommand {
     change(options, "/protection", Map.of("rules", orNone(rules)), "Protected: " + orNone(rules));
   }
 
-  @Command(description = "List the requests that need a second person's approval.")
-  void approvals(@Mixin ApiClientOptions options) {
-    JsonNode all = get(options, "/approvals");
-    options.print(spec, all, Table.of(all, "id", "subject", "approver", "request")::print);
+  @Command(description = "List the requests that wait for a second person, or to be repeated.")
+  void approvals(
+      @Mixin ApiClientOptions options,
+      @Option(
+              names = {"-a", "--all"},
+              description = "also those that were used, withdrawn or rejected")
+          boolean all) {
+    JsonNode list = get(options, all ? "/approvals?all=true" : "/approvals");
+    options.print(spec, list, out -> ApprovalText.print(list, out));
   }
 
-  @Command(description = "Approve another person's request. The approval is valid for an hour.")
+  @Command(
+      description = "Approve another person's request. It may then succeed once, within an hour.")
   void approve(
       @Mixin ApiClientOptions options,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
           String id) {
     JsonNode approved = post(options, "/approvals/" + Paths.part(id), Map.of());
-    options.print(
-        spec,
-        approved,
-        out ->
-            out.println(
-                approved.path("subject").asText()
-                    + " may now: "
-                    + approved.path("request").asText()));
+    options.print(spec, approved, out -> ApprovalText.printApproved(approved, out));
+  }
+
+  @Command(description = "Reject another person's request.")
+  void reject(
+      @Mixin ApiClientOptions options,
+      @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
+          String id,
+      @Option(
+              names = "--reason",
+              paramLabel = "TEXT",
+              defaultValue = "",
+              description = "what to tell that person")
+          String reason) {
+    change(options, "/approvals/" + Paths.part(id) + "/reject", Map.of("reason", reason), id);
+  }
+
+  @Command(description = "Withdraw your request, or an approval that has not been used yet.")
+  void withdraw(
+      @Mixin ApiClientOptions options,
+      @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
+          String id) {
+    delete(options, "/approvals/", id);
   }
 
   /** Who gets a credential, and for how long. */

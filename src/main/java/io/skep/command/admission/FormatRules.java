@@ -71,6 +71,11 @@ public final class FormatRules {
               + " host's tasks, and are not recorded as such: 'skep log' has a refused record for"
               + " them.");
     }
+    if (view.policy().ca() != null && view.format() < AccessEvent.OfApproval.ENDS_FORMAT) {
+      all.add(
+          "Until you run 'skep upgrade finish', an approval holds for its whole hour: it is not used"
+              + " up, and cannot be withdrawn.");
+    }
     if (keepsFirstFormat(view)) {
       all.add("Until you run 'skep upgrade finish', the retention removes no history.");
     }

@@ -1,0 +1,145 @@
+package io.skep.api.access;
+
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.api.access.RouteRule.Scope;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApprovalHeader;
+import io.skep.api.http.ApprovalHeader.Use;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.record.Recording;
+import io.skep.entity.access.AccessEvent.AccessEnabled;
+import io.skep.entity.access.AccessEvent.ApprovalRequested;
+import io.skep.entity.access.AccessEvent.ApprovalReturned;
+import io.skep.entity.access.AccessEvent.ApprovalUsed;
+import io.skep.entity.access.AccessEvent.OfApproval;
+import io.skep.entity.access.Approval;
+import io.skep.entity.access.Policy;
+import io.skep.model.Approved;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds requests back until a second person has agreed. See {@code docs/approvals.md}. */
+record ApprovalFilter(ApprovalLog log) {
+  private static final Logger LOG = LoggerFactory.getLogger(ApprovalFilter.class);
+  private static final int DIGITS = 32;
+  private static final int UNAVAILABLE = 503;
+
+  /** Reads, dry runs and the later steps of an exec need none. */
+  static boolean mayHoldBack(IncomingRequest request, RouteRule rule) {
+    if (rule.scope() == Scope.CONTAINER) {
+      return rule.recording() == Recording.ENTRY;
+    }
+    boolean dry =
+        rule.kind() == Kind.SERVICE
+            && rule.method().equals("POST")
+            && request.query().flag("dryRun");
+    return rule.kind().isShared()
+        && rule.scope() != Scope.SOME
+        && !rule.method().equals("GET")
+        && !dry;
+  }
+
+  /** Returns if the request needs no approval or has one; otherwise asks for one, and throws. */
+  void require(IncomingRequest request, RouteRule rule, ActiveSwarm swarm, RequestActions wanted)
+      throws IOException {
+    Policy policy = swarm.view().current().policy();
+    AccessEnabled ca = policy.ca();
+    if (ca == null || !mayHoldBack(request, rule)) {
+      return;
+    }
+    List<Action> needed =
+        policy.approvalsFor(wanted.actions(), () -> Labelled.all(swarm.view().current()));
+    if (needed.isEmpty() || wanted.isHarmless()) {
+      return;
+    }
+    Optional<ApiResponse> unchanged = wanted.answerIfUnchanged();
+    if (unchanged.isPresent()) {
+      request.answerWith(unchanged.get());
+      return;
+    }
+    // With a secret in it, so that the id tells nothing about the body.
+    String id =
+        Tokens.fingerprint(ClientCaKey.of(swarm, ca) + wanted.identity()).substring(0, DIGITS);
+    Approval known = policy.approval(id, Instant.now()).orElse(null);
+    boolean ends = swarm.view().current().format() >= OfApproval.ENDS_FORMAT;
+    if (known == null || known.state() != Approval.State.APPROVED) {
+      ApiException.await(
+          log.write(
+              request,
+              new ApprovalRequested(
+                  id,
+                  request.principal().subject(),
+                  wanted.words().replaceAll("\\p{Cc}", " "),
+                  needed,
+                  Instant.now(),
+                  ends ? wanted.changes() : null)));
+      throw new ApiException(
+          403,
+          "this needs a second person, who runs 'skep access approve %s'; then repeat the command%s"
+              .formatted(id, known == null ? "" : earlier(known)));
+    }
+    if (ends) {
+      Approved approved = new Approved(id, Objects.requireNonNull(known.approver()));
+      boolean isLogged =
+          (rule.recording() == Recording.EVENTS || rule.recording() == Recording.EITHER)
+              && !wanted.isOfEngine();
+      if (!isLogged) {
+        useInAdvance(request, id, swarm);
+      }
+      request.name(new ApprovalHeader(isLogged ? Use.ON_SUCCESS : Use.IN_ADVANCE, approved));
+    }
+  }
+
+  /** Has a step of an approval wait for a request that is using it. */
+  static void putInLine(IncomingRequest request, RouteRule rule) {
+    String id = rule.asked(request.target());
+    if (id.matches("[0-9a-f]{1,64}")) {
+      request.name(
+          new ApprovalHeader(Use.DECISION, new Approved(id, request.principal().subject())));
+    }
+  }
+
+  private static String earlier(Approval approval) {
+    return switch (approval.state()) {
+      case PENDING, APPROVED -> "";
+      case USED -> " (its last approval is used up)";
+      case WITHDRAWN -> " (" + approval.endedBy() + " withdrew it the last time)";
+      case REJECTED ->
+          " (%s rejected it the last time%s)"
+              .formatted(
+                  approval.endedBy(),
+                  approval.reason().isEmpty()
+                      ? ""
+                      : ": " + approval.reason().replaceAll("\\p{Cc}", " "));
+    };
+  }
+
+  /** What an engine does is in no log, so only a clear refusal gives the approval back. */
+  private void useInAdvance(IncomingRequest request, String id, ActiveSwarm swarm) {
+    String attempt = swarm.ids().next();
+    try {
+      ApiException.await(log.write(request, new ApprovalUsed(id, attempt, Instant.now())));
+    } catch (ApiException unknown) {
+      if (unknown.status() == UNAVAILABLE) {
+        giveBack(request, id, attempt);
+      }
+      throw unknown;
+    }
+  }
+
+  private void giveBack(IncomingRequest request, String id, String attempt) {
+    try {
+      ApiException.await(log.write(request, new ApprovalReturned(id, attempt)));
+    } catch (ApiException lost) {
+      LOG.warn("the approval {} may stay used up although its request failed", id, lost);
+    }
+  }
+}

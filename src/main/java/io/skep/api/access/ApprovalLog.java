@@ -1,0 +1,63 @@
+package io.skep.api.access;
+
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.InternalRequest;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.entity.access.AccessEvent.ApprovalRequested;
+import io.skep.entity.access.AccessEvent.ApprovalReturned;
+import io.skep.entity.access.AccessEvent.ApprovalUsed;
+import io.skep.model.Cause;
+import io.skep.model.Meta;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Has the leader write down the steps of approvals that this manager's filter has taken. */
+record ApprovalLog(Gate gate, AccessLog requests) {
+  private static final String PATH = InternalRequest.PREFIX + "approval";
+
+  /** One of the last two fields is set. */
+  private record Step(
+      String request, @Nullable ApprovalUsed used, @Nullable ApprovalReturned returned) {}
+
+  /** Adds the leader's route to those for other managers. */
+  static void addTo(Router.Builder routes, Gate gate) {
+    routes.post(PATH, gate.leading(request -> store(gate, request)));
+  }
+
+  CompletionStage<Void> write(IncomingRequest request, ApprovalRequested asked) {
+    return requests.asked(request, asked);
+  }
+
+  CompletionStage<Void> write(IncomingRequest request, ApprovalUsed used) {
+    return send(request, new Step(words(request), used, null));
+  }
+
+  CompletionStage<Void> write(IncomingRequest request, ApprovalReturned returned) {
+    return send(request, new Step(words(request), null, returned));
+  }
+
+  private static String words(IncomingRequest request) {
+    return request.head().method() + " " + request.target().path();
+  }
+
+  private CompletionStage<Void> send(IncomingRequest request, Step step) {
+    return InternalRequest.send(gate, request.principal(), PATH, step, here -> store(gate, here));
+  }
+
+  private static CompletionStage<ApiResponse> store(Gate gate, ApiRequest request) {
+    Step step = InternalRequest.read(request, Step.class);
+    Meta meta =
+        new Meta(
+            request.receivedAt(), request.principal(), Cause.command(request.id(), step.request()));
+    return gate.manager()
+        .commands()
+        .access(step.used() != null ? step.used() : Objects.requireNonNull(step.returned()), meta)
+        .thenAccept(ErrorResponses::requireDone)
+        .thenApply(done -> ApiResponse.empty(204));
+  }
+}

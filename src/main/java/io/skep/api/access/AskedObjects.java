@@ -1,0 +1,83 @@
+package io.skep.api.access;
+
+import io.skep.access.Kind;
+import io.skep.access.Sight;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiVersion;
+import io.skep.api.http.AsOf;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
+import io.skep.model.TaskId;
+import io.skep.state.ReadableViews;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import org.apache.pekko.util.ByteString;
+
+/** Finds the object in the path of a request as its handler would. */
+final class AskedObjects {
+  private static final int SHORT_ID = 12;
+
+  private AskedObjects() {}
+
+  /** Throws {@link ApiException} if there is not exactly one. */
+  static Labelled find(SwarmView view, RouteRule rule, String asked) {
+    if (rule.path().segments().contains("{task}")) {
+      var task =
+          ObjectLookup.task(view, rule.operation().equals("explain") ? slot(view, asked) : asked);
+      return Labelled.task(view, task.id().value(), task.value());
+    }
+    Labelled found = Labelled.find(view, rule.kind(), asked);
+    if (rule.kind() == Kind.NETWORK && !found.name().equals(asked) && asked.length() < SHORT_ID) {
+      // The name of a network of the engine comes before the start of an id.
+      throw new ApiException(404, "network " + asked + " not found");
+    }
+    return found;
+  }
+
+  /** An explanation is also asked for by a slot, or by a service for its newest task. */
+  private static String slot(SwarmView view, String asked) {
+    return new DisplayNames(view)
+        .taskIn(asked)
+        .or(
+            () ->
+                view.tasks().entrySet().stream()
+                    .filter(each -> each.getValue().value().serviceName().equals(asked))
+                    .max(Comparator.comparing(each -> each.getValue().value().createdAt()))
+                    .map(Map.Entry::getKey))
+        .map(TaskId::value)
+        .orElse(asked);
+  }
+
+  /**
+   * Finds the object at a past moment, among those that were in the client's sight then, and ties
+   * the request to that object and that moment.
+   */
+  static Labelled pinInPast(
+      Gate gate, IncomingRequest request, RouteRule rule, AsOf moment, Sight sight) {
+    ApiRequest question =
+        new ApiRequest(
+            "",
+            request.principal(),
+            Instant.now(),
+            ApiVersion.MAXIMUM,
+            false,
+            "GET",
+            request.target().path(),
+            Map.of(),
+            request.target().rawQuery(),
+            request.query(),
+            request.head().headers(),
+            ByteString.emptyByteString());
+    SwarmView past = ApiException.await(gate.view(moment, question));
+    Labelled found = find(ReadableViews.of(past, sight), rule, rule.asked(request.target()));
+    request.pin(rule.position(), found.id());
+    // The first value of a parameter counts.
+    request.replaceQuery(AsOf.PARAMETER + "=" + past.index() + "&" + request.target().rawQuery());
+    return found;
+  }
+}

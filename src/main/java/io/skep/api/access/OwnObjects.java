@@ -1,0 +1,98 @@
+package io.skep.api.access;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.exec.TaskContainer;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Filters;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.Json;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.model.NodeId;
+import io.skep.state.SwarmView;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Makes commands that are about all objects work for a client that may read only some. */
+record OwnObjects(SwarmView view, Rights rights) {
+  /** The filters that name another container, and so would tell whether that exists. */
+  private static final Set<String> RELATIVE = Set.of("before", "since");
+
+  /**
+   * {@code docker inspect} tries one kind after another, and goes on only if it hears that there is
+   * no such object. So that is the answer if the name is of another object that the client may
+   * read.
+   */
+  void passInspectOn(IncomingRequest request) {
+    List<String> path = request.target().segments();
+    boolean inspects =
+        request.head().method().equals("GET")
+            && (path.size() == 2 || (path.size() == 3 && path.getLast().equals("json")));
+    if (inspects && mayRead(path.get(1))) {
+      throw new ApiException(
+          404, "No such " + path.getFirst().replaceFirst("s$", "") + ": " + path.get(1));
+    }
+  }
+
+  private boolean mayRead(String asked) {
+    return Stream.of(Kind.SERVICE, Kind.NODE, Kind.NETWORK, Kind.SECRET, Kind.CONFIG)
+            .anyMatch(kind -> mayRead(kind, () -> Labelled.find(view, kind, asked).labels()))
+        || mayRead(
+            Kind.SERVICE, () -> ObjectLookup.labels(view, ObjectLookup.task(view, asked).value()));
+  }
+
+  private boolean mayRead(Kind kind, Supplier<Map<String, String>> labels) {
+    try {
+      return rights.allow(new Action(Verb.READ, kind, labels.get()));
+    } catch (ApiException none) {
+      return false;
+    }
+  }
+
+  /** Limits {@code docker ps} to the containers of the client's tasks, by the engine's filter. */
+  void listOwnContainers(IncomingRequest request, Predicate<NodeId> isLocal) {
+    Map<String, List<String>> filters = Filters.parse(request.query().text("filters"), 400);
+    if (RELATIVE.stream()
+        .anyMatch(name -> filters.containsKey(name) || !request.query().text(name).isEmpty())) {
+      throw new ApiException(403, "authorization denied: before and since need read:container");
+    }
+    List<String> asked = filters.getOrDefault("id", List.of(""));
+    List<String> own =
+        view.nodes().keySet().stream()
+            .filter(isLocal)
+            .flatMap(node -> view.tasksOn(node).stream())
+            .flatMap(task -> TaskContainer.of(view, task).stream())
+            .filter(each -> mayRead(Kind.SERVICE, () -> ObjectLookup.labels(view, each.task())))
+            .map(TaskContainer::id)
+            .filter(id -> asked.stream().anyMatch(id::startsWith))
+            .sorted()
+            .toList();
+    if (own.isEmpty()) {
+      request.answerWith(ApiResponse.json(200, List.of()));
+      return;
+    }
+    ObjectNode limited = Json.object();
+    filters.forEach((name, values) -> values.forEach(limited.putArray(name)::add));
+    own.forEach(limited.putArray("id")::add);
+    StringJoiner query = new StringJoiner("&");
+    for (String name : List.of("all", "limit", "size")) {
+      request.query().value(name).ifPresent(value -> query.add(name + "=" + encoded(value)));
+    }
+    request.replaceQuery(query.add("filters=" + encoded(limited.toString())).toString());
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,65 @@
+package io.skep.api.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.Json;
+import io.skep.api.service.RebalanceRoutes;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Limits a rebalancing to the services that its client may update. */
+final class RebalanceRequest {
+  private static final Action OF_ALL = new Action(Verb.UPDATE, Kind.SERVICE);
+
+  /** Leaders of earlier formats may not know {@link RebalanceRoutes#AMONG}. */
+  private static final int AMONG_FORMAT = 3;
+
+  private RebalanceRequest() {}
+
+  /** Returns the actions that the request needs, and puts the services' ids into its body. */
+  static List<Action> judge(
+      IncomingRequest request,
+      SwarmView view,
+      Rights rights,
+      Map<Action, ViewReferences.Named> names)
+      throws IOException {
+    if (rights.allow(OF_ALL)) {
+      return List.of(OF_ALL);
+    }
+    List<String> asked =
+        request.json().path("services").valueStream().map(JsonNode::asText).toList();
+    if (asked.isEmpty() && view.format() < AMONG_FORMAT) {
+      throw new ApiException(
+          400, "services: none (expected: names, until the upgrade is finished)");
+    }
+    ObjectNode body = Json.object();
+    ArrayNode ids = body.putArray(asked.isEmpty() ? RebalanceRoutes.AMONG : "services");
+    List<Action> actions = new ArrayList<>();
+    for (String name :
+        asked.isEmpty() ? view.serviceNames().keySet().stream().sorted().toList() : asked) {
+      Labelled service = Labelled.find(view, Kind.SERVICE, name);
+      Action update = new Action(Verb.UPDATE, Kind.SERVICE, service.labels());
+      boolean isAllowed = rights.allow(update);
+      if (isAllowed || !asked.isEmpty()) {
+        ids.add(service.id());
+        names.putIfAbsent(update, new ViewReferences.Named(name, name));
+        // A service that its label protects is skipped, so nobody need approve that.
+        if (!isAllowed || !view.policy().protectsServiceBy(service.labels())) {
+          actions.add(update);
+        }
+      }
+    }
+    request.replaceBody(body);
+    return actions;
+  }
+}

@@ -1,0 +1,167 @@
+package io.skep.api.forwarding;
+
+import io.skep.api.gate.SwarmHistory;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApprovalHeader;
+import io.skep.api.http.ApprovalHeader.Use;
+import io.skep.api.http.Handler;
+import io.skep.audit.history.EntityEvents;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.command.Commands;
+import io.skep.entity.access.AccessEvent.ApprovalUsed;
+import io.skep.entity.access.AccessEvent.RequestApproved;
+import io.skep.entity.access.Approval;
+import io.skep.entity.access.Policy;
+import io.skep.model.Approved;
+import io.skep.model.Cause;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.state.LiveView;
+import io.skep.state.LoggedEvent;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Lets one request succeed with each approval; works on the leader.
+ *
+ * <p>The events of an approved request name the approval, so the change itself proves its use, and
+ * {@link ApprovalUsed} only follows. If a leader fails in between, the next one finds the change in
+ * the log before it lets another request have the approval.
+ */
+final class ApprovalUses {
+  private final LiveView view;
+  private final Commands commands;
+  private final SwarmHistory history;
+
+  /** The last request in line for each approval. */
+  private final Map<String, CompletableFuture<ApiResponse>> lines = new ConcurrentHashMap<>();
+
+  ApprovalUses(LiveView view, Commands commands, SwarmHistory history) {
+    this.view = view;
+    this.commands = commands;
+    this.history = history;
+  }
+
+  /** Returns a handler that runs this one only while the request's approval, if any, holds. */
+  Handler guarding(Handler handler) {
+    return request ->
+        ApprovalHeader.of(request.headers())
+            .filter(header -> header.use() != Use.IN_ADVANCE)
+            .map(header -> inTurn(header.approved().id(), () -> answer(header, request, handler)))
+            .orElseGet(() -> handler.handle(request));
+  }
+
+  /** Notes the use by a request that an earlier leader may have carried out. */
+  CompletionStage<ApiResponse> noting(ApiRequest request, CompletionStage<ApiResponse> recovered) {
+    return ApprovalHeader.of(request.headers())
+        .filter(header -> header.use() == Use.ON_SUCCESS)
+        .map(header -> header.approved().id())
+        .map(
+            id ->
+                recovered
+                    .handle((answer, failure) -> id)
+                    .thenCompose(
+                        over ->
+                            inTurn(
+                                id,
+                                () -> {
+                                  settle(id);
+                                  return recovered.toCompletableFuture().join();
+                                })))
+        .orElse(recovered);
+  }
+
+  private CompletionStage<ApiResponse> inTurn(String id, Supplier<ApiResponse> work) {
+    CompletableFuture<ApiResponse> mine = new CompletableFuture<>();
+    CompletableFuture<ApiResponse> before = lines.put(id, mine);
+    Runnable begin = () -> mine.completeAsync(work, Thread::startVirtualThread);
+    if (before == null) {
+      begin.run();
+    } else {
+      var _ = before.whenComplete((answer, failure) -> begin.run());
+    }
+    return mine.whenComplete((answer, failure) -> lines.remove(id, mine));
+  }
+
+  private ApiResponse answer(ApprovalHeader header, ApiRequest request, Handler handler) {
+    String id = header.approved().id();
+    settle(id);
+    if (header.use() == Use.DECISION) {
+      return handler.handle(request).toCompletableFuture().join();
+    }
+    if (!holds(id)) {
+      throw new ApiException(
+          403,
+          "the approval %s is used up, withdrawn or expired; repeat the command to ask for another"
+              .formatted(id));
+    }
+    long begun = view.current().index();
+    try {
+      return handler.handle(request).toCompletableFuture().join();
+    } finally {
+      effect(id, begun).ifPresent(change -> note(id, change));
+    }
+  }
+
+  private boolean holds(String id) {
+    return view.current()
+        .policy()
+        .approval(id, Instant.now())
+        .filter(each -> each.state() == Approval.State.APPROVED)
+        .isPresent();
+  }
+
+  /** Notes a use that the log shows but the policy does not know yet. */
+  private void settle(String id) {
+    Optional<LoggedEvent> change = holds(id) ? effect(id, approvedAt(id)) : Optional.empty();
+    change.ifPresent(found -> note(id, found));
+    if (change.isPresent() && holds(id)) {
+      throw new ApiException(503, "the use of the approval " + id + " cannot be recorded yet");
+    }
+  }
+
+  private long approvedAt(String id) {
+    EntityEvents policy = history.eventsOf(EntityKind.ACCESS.persistenceId(Policy.ID));
+    return policy
+        .backFrom(
+            policy.last(),
+            1,
+            event ->
+                LoggedEvents.of(event).recorded().event() instanceof RequestApproved approved
+                        && approved.id().equals(id)
+                    ? Optional.of(event.index())
+                    : Optional.<Long>empty())
+        .findFirst()
+        .orElse(0L);
+  }
+
+  private Optional<LoggedEvent> effect(String id, long after) {
+    return history
+        .from(after)
+        .filter(event -> event.kind() != EntityKind.REFUSAL && event.kind() != EntityKind.REQUEST)
+        .filter(
+            event -> {
+              Approved approved = event.recorded().meta().approved();
+              return approved != null && approved.id().equals(id);
+            })
+        .findFirst();
+  }
+
+  /** If this fails, the next request for the approval finds the change again. */
+  private void note(String id, LoggedEvent change) {
+    Meta of = change.recorded().meta();
+    commands
+        .access(
+            new ApprovalUsed(id, of.cause().requestId().orElse(""), of.time()),
+            new Meta(Instant.now(), of.principal(), Cause.event(change.index())))
+        .toCompletableFuture()
+        .join();
+  }
+}
