@@ -169,7 +169,7 @@ final class StatisticsTest {
 
     boolean isExpected(Task task) {
       Node node = node(task.nodeId());
-      if (node == null || hasFinished(task)) {
+      if (node == null || node.isDown() || hasFinished(task)) {
         return false;
       }
       boolean failed =
@@ -177,7 +177,7 @@ final class StatisticsTest {
       return !task.desired().isAfter(TaskState.COMPLETE)
           || (task.desired() == TaskState.SHUTDOWN
               && !node.isDrained()
-              && (node.isDown() || failed || task.state() == TaskState.COMPLETE));
+              && (failed || task.state() == TaskState.COMPLETE));
     }
   }
 

@@ -3,19 +3,27 @@ package io.skep.api.audit;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Kind;
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryLookup;
+import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.audit.history.EventSight;
+import io.skep.audit.history.NamedObject;
 import io.skep.audit.stats.Period;
 import io.skep.audit.stats.ServiceWeek;
-import java.time.DateTimeException;
+import io.skep.model.EntityKind;
+import io.skep.model.input.When;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.state.Horizon;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +32,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class StatsRoutes {
   /** By default the present week and the three before it. */
   private static final Duration DEFAULT = Duration.ofDays(21);
+
+  /** A client's "now" may be this far ahead of the manager's. */
+  private static final Duration AHEAD = Duration.ofSeconds(5);
 
   private static final int WAITING = 16;
 
@@ -67,20 +80,19 @@ public final class StatsRoutes {
 
   private CompletionStage<ApiResponse> stats(ApiRequest request) {
     Audit source = audit.get().orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
-    Instant now = request.receivedAt();
-    Instant until = time(request, "until").filter(now::isAfter).orElse(now);
-    Instant since = time(request, "since").orElse(until.minus(DEFAULT));
-    if (since.isAfter(until)) {
-      throw new ApiException(400, "since: %s (expected: a time before %s)".formatted(since, until));
-    }
-    Optional<String> service = request.query().value("service");
+    EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
+    EventSight sight = Sights.of(request, gate.manager());
     request.requireClient(); // From here on the connection is watched.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
             request.requireClient();
-            Period kept = Period.of(since, until, now).after(source.view().current().horizon());
-            return read(source.readFor(request), kept, service);
+            Audit own = source.readFor(request);
+            return read(
+                own,
+                period(own, range, request.receivedAt()),
+                request.query().value("service").map(asked -> service(own, sight, asked)),
+                spec -> sight.sight().reads(Kind.SERVICE, spec.labels()));
           },
           READER);
     } catch (RejectedExecutionException busy) {
@@ -88,31 +100,58 @@ public final class StatsRoutes {
     }
   }
 
-  private static ApiResponse read(Audit source, Period period, Optional<String> service) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("from", period.start().toString()).put("to", period.end().toString());
-    ArrayNode weeks = json.putArray("weeks");
-    if (period.start().isBefore(period.end())) {
-      period.read(source.history(), source.view(), service).forEach(week -> weeks.add(json(week)));
+  private static Period period(Audit source, EventRange range, Instant now) {
+    Instant until =
+        range
+            .until()
+            .flatMap(when -> time(source, when, When.Time::last))
+            .filter(now::isAfter)
+            .orElse(now);
+    Instant since =
+        range
+            .since()
+            .map(when -> time(source, when, When.Time::first).orElse(now))
+            .orElse(until.minus(DEFAULT));
+    if (since.isAfter(until.plus(AHEAD))) {
+      throw new ApiException(400, "since: %s (expected: a time before %s)".formatted(since, until));
     }
-    return ApiResponse.json(200, json);
+    return Period.of(since.isAfter(until) ? until : since, until, now);
   }
 
-  private static Optional<Instant> time(ApiRequest request, String parameter) {
-    return request
-        .query()
-        .value(parameter)
-        .map(
-            text -> {
-              try {
-                return OffsetDateTime.parse(text).toInstant();
-              } catch (DateTimeException e) {
-                throw new ApiException(
-                    400,
-                    "%s: '%s' (expected: a time such as 2026-01-31T10:00:00Z)"
-                        .formatted(parameter, text));
-              }
-            });
+  /** Returns the time of a moment; empty for an event that does not exist yet. */
+  private static Optional<Instant> time(Audit source, When when, Function<When.Time, Instant> end) {
+    return switch (when) {
+      case When.Time time -> Optional.of(end.apply(time));
+      case When.Event(long index) ->
+          source.history().get(Math.max(1, index)).map(event -> event.recorded().meta().time());
+    };
+  }
+
+  /** Returns the id for a part of one. A name stays, as it counts for all who have had it. */
+  private static String service(Audit source, EventSight sight, String asked) {
+    return new HistoryLookup(source.history(), source.view().current(), sight::hasSeen)
+        .find(List.of(EntityKind.SERVICE), asked)
+        .filter(found -> !found.name().equals(asked))
+        .map(NamedObject::id)
+        .orElse(asked);
+  }
+
+  private static ApiResponse read(
+      Audit source, Period asked, Optional<String> service, Predicate<ServiceSpec> visible) {
+    Horizon horizon = source.view().current().horizon();
+    Period period = asked.after(horizon);
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("from", period.start().toString()).put("to", period.end().toString());
+    if (!period.equals(asked)) {
+      json.put("horizon", horizon.time().toString());
+    }
+    ArrayNode weeks = json.putArray("weeks");
+    if (period.start().isBefore(period.end())) {
+      period
+          .read(source.history(), source.view(), service, visible)
+          .forEach(week -> weeks.add(json(week)));
+    }
+    return ApiResponse.json(200, json);
   }
 
   static ObjectNode json(ServiceWeek week) {

@@ -151,7 +151,13 @@ public final class Gate {
    * acknowledged before the request; if the view cannot catch up, the leader answers.
    */
   public Handler reading(Handler handler) {
-    return request -> begun(() -> asked(handler, request, leader -> leader.read(request, handler)));
+    // A request that is passed on to the leader would lose the limits of its client.
+    return request ->
+        begun(
+            () ->
+                request.isLimited()
+                    ? viewing(handler).handle(request)
+                    : asked(handler, request, leader -> leader.read(request, handler)));
   }
 
   /**

@@ -28,8 +28,13 @@ public final class HistoryLookup {
 
   /** Creates it for one request. */
   public HistoryLookup(StoredEvents log, SwarmView view) {
+    this(log, view, persistenceId -> true);
+  }
+
+  /** The same for a client that may know only the objects with some persistence ids. */
+  public HistoryLookup(StoredEvents log, SwarmView view, Predicate<String> visible) {
     this.view = view;
-    this.names = new ObjectNames(log, view);
+    this.names = new ObjectNames(log, view, visible);
   }
 
   /** Returns the object; throws {@link ApiException} 404 if there was none, 400 if several fit. */

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,7 +44,7 @@ public final class ObjectNames {
   private static final int NAMESAKE_NODES = 100;
 
   private static final Pattern ID = Pattern.compile("[0-9a-z]{1,25}");
-  private static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{12,64}");
+  static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{12,64}");
 
   /** As in {@code web.1 (jf7pk0q)}. */
   private static final Pattern WITH_ID = Pattern.compile(".* \\(([0-9a-z]{1,25})\\)");
@@ -51,12 +52,23 @@ public final class ObjectNames {
   private final SwarmView view;
   private final PresentObjects present;
   private final PastObjects past;
+  private final Predicate<NamedObject> visible;
 
   /** Creates it for the objects up to a view, which may be a past one. */
   public ObjectNames(StoredEvents log, SwarmView view) {
+    this(log, view, object -> true);
+  }
+
+  /**
+   * The same for a client that may know only some objects.
+   *
+   * @param visible selects them by their persistence id; the others are as if they never existed
+   */
+  public ObjectNames(StoredEvents log, SwarmView view, Predicate<String> visible) {
     this.view = view;
+    this.visible = object -> visible.test(object.persistenceId());
     this.present = new PresentObjects(view);
-    this.past = new PastObjects(log, view);
+    this.past = new PastObjects(log, view, this.visible);
   }
 
   /**
@@ -73,6 +85,9 @@ public final class ObjectNames {
     Asked asked = Asked.of(among, text);
     String name = asked.text();
     List<EntityKind> kinds = asked.kinds();
+    if (kinds.isEmpty()) {
+      return Optional.empty();
+    }
     boolean isId = ID.matcher(name).matches();
     boolean isLong = isId && name.length() >= DisplayNames.SHORT;
     boolean hasTasks = kinds.contains(EntityKind.TASK);
@@ -151,15 +166,16 @@ public final class ObjectNames {
                 || past.removed(List.of(EntityKind.SERVICE), name.service(), "", view.index(), 1)
                     .findFirst()
                     .isPresent());
-    return isKnown ? past.task(name, 1) : Optional.empty();
+    return isKnown ? past.task(name) : Optional.empty();
   }
 
-  private static Optional<NamedObject> first(
+  private Optional<NamedObject> first(
       List<EntityKind> kinds, String asked, Function<EntityKind, List<NamedObject>> search) {
     return kinds.stream().flatMap(kind -> only(asked, search.apply(kind)).stream()).findFirst();
   }
 
-  private static Optional<NamedObject> only(String asked, List<NamedObject> found) {
+  private Optional<NamedObject> only(String asked, List<NamedObject> all) {
+    List<NamedObject> found = all.stream().filter(visible).toList();
     if (found.size() > 1) {
       throw new AmbiguousNameException(asked, found);
     }

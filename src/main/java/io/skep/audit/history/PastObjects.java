@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +32,21 @@ import org.jspecify.annotations.Nullable;
 final class PastObjects {
   private final StoredEvents log;
   private final SwarmView view;
+  private final Predicate<NamedObject> visible;
   private final Map<NodeId, List<String>> hostnames = new HashMap<>();
 
-  PastObjects(StoredEvents log, SwarmView view) {
+  PastObjects(StoredEvents log, SwarmView view, Predicate<NamedObject> visible) {
+    this.visible = visible;
     this.log = log;
     this.view = view;
   }
 
   /** Returns the object with this id, if it has events up to the view. */
   Optional<NamedObject> get(EntityKind kind, String id) {
+    return read(kind, id).filter(visible);
+  }
+
+  private Optional<NamedObject> read(EntityKind kind, String id) {
     Optional<NamedObject> present = new PresentObjects(view).get(kind, id);
     if (present.isPresent() || id.isEmpty()) {
       return present;
@@ -93,17 +100,17 @@ final class PastObjects {
             .isPresent();
   }
 
-  /** Returns the newest task with a name among those created from an index on. */
-  Optional<NamedObject> task(TaskName name, long lowest) {
-    return log.backFrom(view.index(), lowest)
+  /** Returns the newest task with a name. */
+  Optional<NamedObject> task(TaskName name) {
+    return log.backFrom(view.index(), 1)
         .filter(event -> may(event, "task-created"))
         .filter(
             event ->
                 body(event) instanceof TaskCreated task
                     && task.serviceName().equals(name.service())
                     && name.matches(idOf(event), task.slot(), nodeOf(event, task), this::wasCalled))
-        .findFirst()
-        .flatMap(event -> get(EntityKind.TASK, idOf(event)));
+        .flatMap(event -> get(EntityKind.TASK, idOf(event)).stream())
+        .findFirst();
   }
 
   /** The first task of a replicated job has the slot 0, and is named after its node once placed. */
@@ -127,8 +134,8 @@ final class PastObjects {
             event ->
                 body(event) instanceof TaskStatusChanged changed
                     && PresentObjects.hasContainer(changed.status().containerStatus(), start))
-        .findFirst()
-        .flatMap(event -> get(EntityKind.TASK, idOf(event)));
+        .flatMap(event -> get(EntityKind.TASK, idOf(event)).stream())
+        .findFirst();
   }
 
   /** Returns those of some nodes that have had a hostname at any time. */

@@ -2,6 +2,7 @@ package io.skep.audit.stats;
 
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.EventTimes;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.state.Horizon;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
@@ -13,6 +14,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.TemporalAdjusters;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Whole weeks, of which the last may not be over, and the first may be known only in part.
@@ -36,9 +38,10 @@ public record Period(Instant start, Instant end) {
     return new Period(monday(since), end.isAfter(now) ? now : end);
   }
 
-  /** Returns the part whose events are kept. */
+  /** Returns the part whose events are kept; it is empty if the horizon is after its end. */
   public Period after(Horizon horizon) {
-    return horizon.time().isAfter(start) ? new Period(horizon.time(), end) : this;
+    Instant kept = horizon.time().isAfter(end) ? end : horizon.time();
+    return kept.isAfter(start) ? new Period(kept, end) : this;
   }
 
   /** Returns the start of the week of this time. */
@@ -56,11 +59,20 @@ public record Period(Instant start, Instant end) {
    * @param service the name or id of the only service to look at; empty for all
    */
   public List<ServiceWeek> read(EventHistory history, LiveView view, Optional<String> service) {
+    return read(history, view, service, spec -> true);
+  }
+
+  /** The same for a client to whom a service exists only while its spec is visible. */
+  public List<ServiceWeek> read(
+      EventHistory history,
+      LiveView view,
+      Optional<String> service,
+      Predicate<ServiceSpec> visible) {
     long last = view.current().index();
     long first =
         Math.max(view.current().horizon().index(), lastUntil(history, last, start.minus(APART)));
     SwarmView before = history.before(view, first + 1);
-    ServiceStatistics statistics = new ServiceStatistics(before, this, service);
+    ServiceStatistics statistics = new ServiceStatistics(before, this, service, visible);
     history.forEach(
         first, lastUntil(history, last, end.plus(APART)), statistics::concerns, statistics::next);
     return statistics.end();

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  * the present services, tasks and nodes in memory, and the sums.
  *
  * <p>A task counts as running as in {@code docker service ls}: it runs, should do so, and its node
- * is not down. A global service should run on each node where it has a task that nobody stopped,
- * even while this node is down.
+ * is not down. A global service should run on each node that is not down, where it has a task that
+ * nobody stopped.
  */
 public final class ServiceStatistics {
   private final Weeks weeks;
   private final Optional<String> asked;
+  private final Predicate<ServiceSpec> visible;
   private final Map<String, TrackedService> services = new HashMap<>();
   private final Map<String, TrackedTask> tasks = new HashMap<>();
   private final Map<NodeId, TrackedNode> nodes = new HashMap<>();
@@ -49,6 +51,13 @@ public final class ServiceStatistics {
    * @param service the name or id of the only service that counts; empty for all
    */
   public ServiceStatistics(SwarmView before, Period period, Optional<String> service) {
+    this(before, period, service, spec -> true);
+  }
+
+  /** The same for a client to whom a service exists only while its spec is visible. */
+  public ServiceStatistics(
+      SwarmView before, Period period, Optional<String> service, Predicate<ServiceSpec> visible) {
+    this.visible = visible;
     this.weeks = new Weeks(period);
     this.asked = service;
     before.nodes().forEach((id, node) -> nodes.put(id, tracked(node.value())));
@@ -66,7 +75,7 @@ public final class ServiceStatistics {
 
   private void begin(ServiceId id, Service service) {
     if (isAsked(id.value(), service.spec())) {
-      TrackedService known = new TrackedService(service.spec(), weeks);
+      TrackedService known = new TrackedService(service.spec(), weeks, visible);
       known.updated(service.updateStatus(), weeks.start() - 1);
       services.put(id.value(), known);
     }
@@ -166,7 +175,7 @@ public final class ServiceStatistics {
 
   private void service(String id, ServiceEvent event, long time) {
     if (event instanceof ServiceEvent.ServiceCreated created && isAsked(id, created.spec())) {
-      services.put(id, new TrackedService(created.spec(), weeks));
+      services.put(id, new TrackedService(created.spec(), weeks, visible));
     }
     TrackedService service = services.get(id);
     if (service == null) {

@@ -8,6 +8,7 @@ import io.skep.model.spec.UpdateStatus;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the tasks of a service, and adds up for how long they ran. */
@@ -18,6 +19,8 @@ final class TrackedService {
   private final Weeks weeks;
   private final Map<Slot, TrackedTask> newest = new HashMap<>();
   private @Nullable ServiceMode mode;
+  private final Predicate<ServiceSpec> visible;
+  private boolean isHidden;
   private boolean removed;
   private boolean updating;
 
@@ -29,7 +32,9 @@ final class TrackedService {
   private long since;
   private @Nullable Long failingSince;
 
-  TrackedService(ServiceSpec spec, Weeks weeks) {
+  TrackedService(ServiceSpec spec, Weeks weeks, Predicate<ServiceSpec> visible) {
+    this.visible = visible;
+    this.isHidden = !visible.test(spec);
     this.name = String.valueOf(spec.name());
     this.mode = spec.mode();
     this.weeks = weeks;
@@ -38,6 +43,7 @@ final class TrackedService {
   /** Changes the number of tasks that should run. */
   void specify(ServiceSpec spec) {
     mode = spec.mode();
+    isHidden = !visible.test(spec);
   }
 
   void remove() {
@@ -79,7 +85,9 @@ final class TrackedService {
   }
 
   private long wanted() {
-    if (removed || (mode != null && (mode.replicatedJob() != null || mode.globalJob() != null))) {
+    if (removed
+        || isHidden
+        || (mode != null && (mode.replicatedJob() != null || mode.globalJob() != null))) {
       return 0;
     }
     if (isGlobal()) {
@@ -121,14 +129,14 @@ final class TrackedService {
   }
 
   void restarted(long time) {
-    weeks.at(name, time).restarts++;
+    weeks.at(name, time).restarts += one(!isHidden);
   }
 
   /** Follows the progress of an update. Another update ends it without a result. */
   void updated(@Nullable UpdateStatus status, long time) {
     String state = status == null ? null : status.state();
     boolean failed = UpdateState.PAUSED.is(state) || UpdateState.ROLLBACK_STARTED.is(state);
-    if (updating && (failed || UpdateState.COMPLETED.is(state))) {
+    if (updating && !isHidden && (failed || UpdateState.COMPLETED.is(state))) {
       WeekTally tally = weeks.at(name, time);
       tally.updates++;
       tally.failedUpdates += one(failed);

@@ -83,10 +83,14 @@ final class TrackedTask {
     boolean reached = where != null && !where.isDown();
     boolean finished =
         newest && state == TaskState.COMPLETE && mayFinish && desired != TaskState.REMOVE;
-    boolean lost = desired == TaskState.SHUTDOWN && (hasFailed() || !reached);
+    boolean lost = desired == TaskState.SHUTDOWN && hasFailed();
     return new Counts(
         isWanted() && state == TaskState.RUNNING && reached,
         finished,
-        newest && !finished && where != null && (isWanted() || (lost && !where.isDrained())));
+        newest
+            && !finished
+            && where != null
+            && reached
+            && (isWanted() || (lost && !where.isDrained())));
   }
 }

@@ -71,16 +71,17 @@ public final class StatsCommand implements Callable<Integer> {
         ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
       JsonNode answer = apiClient.get(path());
       PrintWriter out = spec.commandLine().getOut();
-      String from = answer.path("from").asText();
-      if (!apiClientOptions.json && !from.isEmpty() && !from.endsWith("T00:00:00Z")) {
+      String horizon = answer.path("horizon").asText();
+      if (!apiClientOptions.json && !horizon.isEmpty()) {
         PrintWriter err = spec.commandLine().getErr();
-        err.println("The retention has removed the history before " + Moment.whole(from) + ".");
+        err.println("The retention has removed the history before " + Moment.whole(horizon) + ".");
         err.flush();
       }
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());
       } else if (answer.path("weeks").isEmpty()) {
-        out.println("no service ran then");
+        boolean isLost = !horizon.isEmpty() && answer.path("from").equals(answer.path("to"));
+        out.println(isLost ? "nothing is known of that time" : "no service ran then");
       } else {
         Table table =
             new Table(

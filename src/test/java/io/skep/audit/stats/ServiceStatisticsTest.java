@@ -221,7 +221,7 @@ final class ServiceStatisticsTest {
   }
 
   @Test
-  void aGlobalServiceIsMissingOnANodeThatIsDownButNotOnADrainedOne() {
+  void aGlobalServiceIsNotMissedOnANodeThatIsDownAsInTheListOfServices() {
     log(WEB, new ServiceCreated(Specs.globalService("web")));
     runGlobal("a", "n1");
     runGlobal("b", "n2");
@@ -230,7 +230,7 @@ final class ServiceStatisticsTest {
     log("task|a", new TaskDesired(TaskState.SHUTDOWN));
     at(30);
     log("node|n1", new NodeEvent.NodeUpdated(Specs.node("drain")));
-    assertThat(until(100)).isEqualTo(recovered(week(100, 100, 80, 0), 1, 20, 20));
+    assertThat(until(100)).isEqualTo(week(100, 100, 100, 0));
   }
 
   @Test
