@@ -10,7 +10,6 @@ import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
-import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.DataHomes;
@@ -18,7 +17,6 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -49,27 +47,60 @@ public final class CauseChain {
   }
 
   /**
+   * Returns the chain of events for the object with a name.
+   *
+   * @param kind that of an object, container, swarm, refusal, event, or any
+   * @param name whatever {@link ObjectNames} takes; of an event, its index
+   * @return empty if there is no such object, or if the name is ambiguous
+   */
+  public List<LoggedEvent> chain(SwarmView view, String kind, String name) {
+    try {
+      return new ObjectNames(eventHistory, view)
+          .find(kinds(kind), name)
+          .map(object -> chain(view, object))
+          .orElseGet(() -> ofUnnamed(view, kind, name));
+    } catch (AmbiguousNameException several) {
+      return List.of();
+    }
+  }
+
+  /** Returns the kinds of objects with names that a word stands for. */
+  public static List<EntityKind> kinds(String word) {
+    String kind = word.equals("container") ? "task" : word;
+    return ObjectNames.KINDS.stream()
+        .filter(each -> kind.equals("any") || each.toString().equals(kind))
+        .toList();
+  }
+
+  /**
    * Returns the chain of events for an object, starting with its last one and ending with a
    * command. That of a task has the revision of the service for which it exists, even if it is
    * where it is because a node failed or was drained.
-   *
-   * @param kind task, service, node, swarm, refusal, container, or any
-   * @param name an id, a unique prefix of one, the name of a service, or the slot of a task such as
-   *     {@code web.1}; removed objects need their full id
-   * @return empty if there is no such object, or if the prefix is ambiguous
    */
-  public List<LoggedEvent> chain(SwarmView view, String kind, String name) {
+  public List<LoggedEvent> chain(SwarmView view, NamedObject object) {
     CauseOfEvent causes = new CauseOfEvent(eventHistory, view);
-    Optional<NodeId> node = kind.equals("node") ? node(view, name) : Optional.empty();
-    if (node.isPresent()) {
-      Node known = view.node(node.get()).orElseThrow().value();
-      return merged(causes.ofNode(node.get(), known).stream().map(event -> back(causes, event)));
+    if (object.kind() == EntityKind.NODE && !object.isRemoved()) {
+      NodeId node = new NodeId(object.id());
+      Node known = view.node(node).orElseThrow().value();
+      return merged(causes.ofNode(node, known).stream().map(event -> back(causes, event)));
     }
-    return last(view, kind, name)
-        .map(event -> back(causes, event))
-        .map(chain -> withRevision(causes, chain))
-        .map(chain -> withMoves(view, chain, kind.equals("service")))
+    boolean isService = object.kind() == EntityKind.SERVICE;
+    Optional<LoggedEvent> missing =
+        isService ? missing(view, new ServiceId(object.id())) : Optional.empty();
+    return missing
+        .or(() -> eventHistory.get(object.lastIndex()))
+        .map(event -> from(view, event, isService))
         .orElse(List.of());
+  }
+
+  /** Returns the chain for the swarm, a refusal, or an event; empty if there is no such thing. */
+  public List<LoggedEvent> ofUnnamed(SwarmView view, String kind, String name) {
+    return last(view, kind, name).map(event -> from(view, event, false)).orElse(List.of());
+  }
+
+  private List<LoggedEvent> from(SwarmView view, LoggedEvent last, boolean isService) {
+    CauseOfEvent causes = new CauseOfEvent(eventHistory, view);
+    return withMoves(view, withRevision(causes, back(causes, last)), isService);
   }
 
   /**
@@ -127,14 +158,6 @@ public final class CauseChain {
     return List.copyOf(events.values());
   }
 
-  private static Optional<NodeId> node(SwarmView view, String name) {
-    return new DisplayNames(view).nodeNamed(name).or(() -> unique(view.nodes().keySet(), name));
-  }
-
-  private static Optional<ServiceId> service(SwarmView view, String name) {
-    return view.serviceNamed(name).or(() -> unique(view.services().keySet(), name));
-  }
-
   private static List<LoggedEvent> back(CauseOfEvent causes, LoggedEvent from) {
     List<LoggedEvent> chain = new ArrayList<>();
     Optional<LoggedEvent> next = Optional.of(from);
@@ -184,15 +207,16 @@ public final class CauseChain {
 
   private Optional<LoggedEvent> last(SwarmView view, String kind, String name) {
     return switch (kind) {
-      case "task", "node" -> lastOf(view, kind, name);
-      case "service" -> missing(view, name).or(() -> lastOf(view, kind, name));
-      case "container" -> container(view, name).flatMap(task -> lastOf(view, "task", task));
       case "swarm" -> eventHistory.last(EntityKind.SWARM.persistenceId("swarm"));
-      case "any" ->
-          Stream.of("task", "service", "node", "container", "refusal")
-              .flatMap(each -> last(view, each, name).stream())
-              .findFirst();
-      default -> eventHistory.last(kind + "|" + name);
+      case "refusal" -> eventHistory.last(EntityKind.REFUSAL.persistenceId(name));
+      case "event" ->
+          Optional.of(name.replaceFirst("^event[: ]", ""))
+              .filter(text -> text.matches("[1-9][0-9]{0,17}"))
+              .map(Long::parseLong)
+              .filter(index -> index <= view.index())
+              .flatMap(eventHistory::get);
+      case "any" -> last(view, "refusal", name).or(() -> last(view, "event", name));
+      default -> Optional.empty();
     };
   }
 
@@ -200,10 +224,10 @@ public final class CauseChain {
    * Returns the last event of a task that the service misses. If its update has failed, the event
    * of the service says more.
    */
-  private Optional<LoggedEvent> missing(SwarmView view, String name) {
-    return service(view, name)
-        .filter(id -> !hasFailed(view.service(id).orElseThrow().value().updateStatus()))
-        .flatMap(id -> SlotStates.of(view, id).missing().stream().findFirst())
+  private Optional<LoggedEvent> missing(SwarmView view, ServiceId id) {
+    return view.service(id)
+        .filter(service -> !hasFailed(service.value().updateStatus()))
+        .flatMap(service -> SlotStates.of(view, id).missing().stream().findFirst())
         .flatMap(view::task)
         .map(Versioned::index)
         .flatMap(eventHistory::get);
@@ -214,43 +238,5 @@ public final class CauseChain {
     return UpdateState.PAUSED.is(state)
         || UpdateState.ROLLBACK_STARTED.is(state)
         || UpdateState.ROLLBACK_PAUSED.is(state);
-  }
-
-  private Optional<LoggedEvent> lastOf(SwarmView view, String kind, String name) {
-    return living(view, kind, name)
-        .flatMap(eventHistory::get)
-        .or(() -> eventHistory.last(kind + "|" + name));
-  }
-
-  private static Optional<Long> living(SwarmView view, String kind, String name) {
-    return switch (kind) {
-      case "task" ->
-          new DisplayNames(view)
-              .taskIn(name)
-              .or(() -> unique(view.tasks().keySet(), name))
-              .flatMap(view::task)
-              .map(Versioned::index);
-      case "node" -> node(view, name).flatMap(view::node).map(Versioned::index);
-      default -> service(view, name).flatMap(view::service).map(Versioned::index);
-    };
-  }
-
-  private static <I> Optional<I> unique(Collection<I> ids, String prefix) {
-    List<I> fitting = ids.stream().filter(id -> id.toString().startsWith(prefix)).limit(2).toList();
-    return fitting.size() == 1 ? Optional.of(fitting.getFirst()) : Optional.empty();
-  }
-
-  private static Optional<String> container(SwarmView view, String prefix) {
-    return view.tasks().entrySet().stream()
-        .filter(task -> hasContainer(task.getValue(), prefix))
-        .map(task -> task.getKey())
-        .map(TaskId::value)
-        .findFirst();
-  }
-
-  private static boolean hasContainer(Versioned<io.skep.entity.task.Task> task, String prefix) {
-    ContainerStatus container = task.value().status().containerStatus();
-    String id = container == null ? null : container.containerId();
-    return id != null && id.startsWith(prefix);
   }
 }

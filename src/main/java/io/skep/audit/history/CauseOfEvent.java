@@ -11,6 +11,7 @@ import io.skep.entity.node.NodeState;
 import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskDesired;
+import io.skep.entity.task.TaskEvent.TaskRemoved;
 import io.skep.entity.task.TaskEvent.TaskStatusChanged;
 import io.skep.journal.TermOpened;
 import io.skep.model.EntityKind;
@@ -18,6 +19,7 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.node.Availability;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -60,9 +62,15 @@ final class CauseOfEvent {
       case TaskStatusChanged(TaskStatus status)
           when TaskStatus.INTERRUPTED.equals(status.message()) ->
           returnOfNode(event).or(() -> stored(event));
+      // A task is forgotten when newer ones take its place in the history, not because of them.
+      case TaskRemoved removed ->
+          stored(event)
+              .filter(cause -> cause.kind() != EntityKind.TASK)
+              .or(() -> lastBefore(event, event.persistenceId(), earlier -> true));
       case NodeStatusChanged changed when NodeState.READY.is(changed.status().state()) ->
           lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
               .or(() -> stored(event));
+      case NodeStatusChanged changed when isRestore(event) -> Optional.empty();
       case NodeStatusChanged changed when NodeState.DOWN.is(changed.status().state()) ->
           lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
               .filter(CauseOfEvent::isDown) // Only the message has changed since.
@@ -84,9 +92,23 @@ final class CauseOfEvent {
    * tasks.
    */
   private LoggedEvent decisive(LoggedEvent event) {
+    if (event.recorded().event() instanceof NodeUpdated updated
+        && (isRestore(event) || !Availability.DRAIN.is(updated.spec().availability()))) {
+      // The role and the labels of a node that is down make no difference to its tasks.
+      return lastBefore(event, event.persistenceId(), CauseOfEvent::isPresence)
+          .filter(CauseOfEvent::isDown)
+          .orElse(event);
+    }
     return event.kind() == EntityKind.NODE && !isDecisive(event)
-        ? lastBefore(event, event.persistenceId(), CauseOfEvent::isDecisive).orElse(event)
+        ? lastBefore(event, event.persistenceId(), CauseOfEvent::isDecisive)
+            .map(this::decisive)
+            .orElse(event)
         : event;
+  }
+
+  /** Whether {@code skep restore} has written the event. */
+  static boolean isRestore(LoggedEvent event) {
+    return event.recorded().meta().cause().value().matches("command:\\S+ skep restore( .*)?");
   }
 
   /** Whether the event may change which tasks run on the node. */

@@ -6,6 +6,7 @@ import io.skep.entity.node.NodeStatus;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
@@ -57,13 +58,22 @@ public record CauseReport(
   public static CauseReport of(
       SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
     LoggedEvent last = chain.getFirst();
+    if (last.recorded().event() instanceof EmptiedEvent) {
+      return new CauseReport(
+          last.kind() + " " + DisplayNames.brief(last.id()),
+          now.isGone(last.persistenceId()) ? "removed" : "",
+          "the retention has removed the content of its events",
+          List.of(),
+          List.of());
+    }
     if (last.recorded().event() instanceof TaskEvent) {
       TaskId id = new TaskId(last.id());
       SwarmView then = now.task(id).isPresent() ? now : before.apply(last.index());
       Optional<Task> task = then.task(id).map(Versioned::value);
       if (task.isPresent()) {
         String reason = EventSummary.reason(task.get().status());
-        return of(then, id, task.get(), lines(chain, reason, before));
+        CauseReport report = of(then, id, task.get(), lines(chain, reason, before));
+        return now.task(id).isPresent() ? report : report.ofForgotten(task.get());
       }
     }
     EventSummary eventSummary = EventSummary.of(before.apply(last.index()), last);
@@ -84,6 +94,12 @@ public record CauseReport(
         reason(view, task),
         because,
         next(view, id, task));
+  }
+
+  /** A task that is gone does not run, whatever its node last said, and no command helps it. */
+  private CauseReport ofForgotten(Task task) {
+    return new CauseReport(
+        subject, task.state().isTerminal() ? state : "removed", reason, because, List.of());
   }
 
   /** Returns what went wrong with a task; empty if nothing did. */
@@ -114,11 +130,13 @@ public record CauseReport(
     SlotStates slots = SlotStates.of(now, service);
     long all = slots.running() + slots.missing().size();
     String count = slots.running() + " of " + all + (all == 1 ? " task runs" : " tasks run");
+    String summary =
+        JobProgress.words(now, service, slots).orElse(all == 0 ? "no task runs" : count);
     String task = "; " + subject + ": " + state + (reason.isEmpty() ? "" : ", " + reason);
     return new CauseReport(
         "service " + new DisplayNames(now).service(service),
         "",
-        (all == 0 ? "no task runs" : count) + (isOfTask ? task : ""),
+        summary + (isOfTask ? task : ""),
         because,
         next);
   }
@@ -136,7 +154,8 @@ public record CauseReport(
     return switch (last.kind()) {
       case NODE ->
           now.node(new NodeId(last.id())).map(each -> state(each.value())).orElse("removed");
-      case SERVICE -> now.service(new ServiceId(last.id())).isPresent() ? "" : "removed";
+      case SERVICE, TASK, NETWORK, SECRET, CONFIG ->
+          now.isGone(last.persistenceId()) ? "removed" : "";
       default -> "";
     };
   }
@@ -157,7 +176,10 @@ public record CauseReport(
       switch (event.recorded().event()) {
         case TaskEvent.TaskCreated created when created.replaces() != null -> {
           if (replaced++ == 0) {
-            lines.add(new Line(time, replaced(before.apply(event.index()), created, reason)));
+            LoggedEvent last = chain.getFirst();
+            boolean isOther = last.kind() == EntityKind.TASK && !last.id().equals(event.id());
+            String who = isOther ? DisplayNames.brief(event.id()) : "it";
+            lines.add(new Line(time, who + replaced(before.apply(event.index()), created, reason)));
           }
         }
         case TaskEvent quiet
@@ -167,7 +189,11 @@ public record CauseReport(
             lines.add(more(event, replaced));
           }
           replaced = 0;
-          lines.add(new Line(time, EventSummary.of(before.apply(event.index()), event).sentence()));
+          EventSummary summary = EventSummary.of(before.apply(event.index()), event);
+          String restore = CauseOfEvent.isRestore(event) ? " restored the swarm: " : "";
+          lines.add(
+              new Line(
+                  time, (restore.isEmpty() ? "" : summary.by() + restore) + summary.sentence()));
         }
       }
     }
@@ -195,7 +221,7 @@ public record CauseReport(
 
   private static String replaced(SwarmView before, TaskEvent.TaskCreated created, String reason) {
     TaskId old = Objects.requireNonNull(created.replaces());
-    String start = "it replaced " + DisplayNames.brief(old.value());
+    String start = " replaced " + DisplayNames.brief(old.value());
     Optional<Task> was = before.task(old).map(Versioned::value);
     if (was.isEmpty()) {
       return start;

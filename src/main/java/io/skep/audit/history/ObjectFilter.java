@@ -1,16 +1,18 @@
 package io.skep.audit.history;
 
 import io.skep.entity.access.ContainerEntered;
-import io.skep.entity.config.ConfigEvent.ConfigCreated;
-import io.skep.entity.network.NetworkEvent.NetworkCreated;
-import io.skep.entity.node.NodeEvent.NodeJoined;
+import io.skep.entity.node.NodeEvent.NodeDescribed;
 import io.skep.entity.refusal.CommandRefused;
-import io.skep.entity.secret.SecretEvent.SecretCreated;
-import io.skep.entity.service.ServiceEvent.ServiceCreated;
+import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.entity.task.TaskEvent.TaskStatusChanged;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
 import io.skep.state.LoggedEvent;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +24,20 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   private static final int REMEMBERED = 10_000;
 
   private final String wanted;
+  private final List<EntityKind> kinds;
+  private final TaskName task;
   private final boolean isService;
   private final EventHistory eventHistory;
   private final Map<String, Boolean> known = new HashMap<>();
 
-  private ObjectFilter(String wanted, boolean isService, EventHistory eventHistory) {
-    this.wanted = wanted;
+  /** Filters for the hostnames that the name of a task may contain; at most two. */
+  private final Map<String, ObjectFilter> nodes = new HashMap<>();
+
+  private ObjectFilter(String name, boolean isService, EventHistory eventHistory) {
+    ObjectNames.Asked asked = ObjectNames.Asked.of(List.of(EntityKind.values()), name);
+    this.wanted = asked.text();
+    this.kinds = asked.kinds();
+    this.task = TaskName.of(wanted);
     this.isService = isService;
     this.eventHistory = eventHistory;
   }
@@ -35,8 +45,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   /**
    * Selects objects of any kind.
    *
-   * @param name a name, a hostname, a slot such as {@code web.1}, or an id, of which the part that
-   *     the log shows is enough
+   * @param name whatever {@link ObjectNames} takes; all objects that have had it are selected
    */
   static ObjectFilter of(String name, EventHistory eventHistory) {
     return new ObjectFilter(name, false, eventHistory);
@@ -49,6 +58,9 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
 
   @Override
   public boolean test(LoggedEvent event) {
+    if (!isService && givesName(event)) {
+      known.put(event.persistenceId(), true); // It may have had another one when last asked.
+    }
     return event.id().equals(wanted) || isKnown(event.persistenceId());
   }
 
@@ -61,19 +73,67 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   }
 
   private boolean isWanted(String persistenceId) {
-    return eventHistory.of(persistenceId).findFirst().filter(this::isFirst).isPresent();
+    Optional<LoggedEvent> first = eventHistory.of(persistenceId).findFirst();
+    return first.filter(this::isFirst).isPresent()
+        || (first.filter(this::isNamedLater).isPresent()
+            && eventHistory.of(persistenceId).anyMatch(this::givesName));
+  }
+
+  /** Whether another event of this object may give it the name. */
+  private boolean isNamedLater(LoggedEvent first) {
+    return !isService
+        && (first.kind() == EntityKind.NODE
+            || (first.recorded().event() instanceof TaskCreated created
+                && (ObjectNames.CONTAINER.matcher(wanted).matches()
+                    || (created.slot() == 0 && created.serviceName().equals(task.service())))));
+  }
+
+  private boolean givesName(LoggedEvent event) {
+    return kinds.contains(event.kind())
+        && switch (event.recorded().event()) {
+          case NodeDescribed described -> wanted.equals(PastObjects.name(described));
+          case TaskStatusChanged changed ->
+              ObjectNames.CONTAINER.matcher(wanted).matches()
+                  && PresentObjects.hasContainer(changed.status().containerStatus(), wanted);
+          case TaskAssigned assigned ->
+              !task.service().isEmpty()
+                  && eventHistory
+                      .of(event.persistenceId())
+                      .findFirst()
+                      .filter(first -> isTask(first, assigned.nodeId()))
+                      .isPresent();
+          default -> false;
+        };
+  }
+
+  private boolean isTask(LoggedEvent first, @Nullable NodeId node) {
+    return first.recorded().event() instanceof TaskCreated created
+        && created.serviceName().equals(task.service())
+        && task.matches(first.id(), created.slot(), node, this::wasCalled);
+  }
+
+  private boolean wasCalled(NodeId node, String text) {
+    return nodes
+        .computeIfAbsent(text, name -> of(name, eventHistory))
+        .isKnown(EntityKind.NODE.persistenceId(node.value()));
+  }
+
+  private boolean isId(String id) {
+    return ObjectNames.isPrinted(id, wanted);
   }
 
   private boolean isFirst(LoggedEvent first) {
     return switch (first.recorded().event()) {
       case ContainerEntered entered ->
-          entered.service().equals(wanted) || entered.container().startsWith(wanted + ".");
+          isId(entered.service()) || entered.container().startsWith(wanted + ".");
       case CommandRefused refused -> isRefusal(refused);
-      case TaskCreated task when isService ->
-          task.serviceName().equals(wanted) || task.serviceId().value().equals(wanted);
-      case ServiceCreated service when isService -> wanted.equals(service.spec().name());
-      case Object any when isService -> false;
-      case Object any -> wanted.equals(name(any)) || wanted.equals(DisplayNames.brief(first.id()));
+      case TaskCreated created when isService ->
+          created.serviceName().equals(wanted) || isId(created.serviceId().value());
+      case Object any when isService && first.kind() != EntityKind.SERVICE -> false;
+      case Object any when !kinds.contains(first.kind()) -> false;
+      case TaskCreated created -> isId(first.id()) || isTask(first, created.nodeId());
+      case Object any ->
+          isId(first.id()) || (!wanted.isEmpty() && wanted.equals(PastObjects.name(any)));
     };
   }
 
@@ -82,17 +142,5 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
     return (!isService || refused.kind().equals("service"))
         && !refused.target().isEmpty()
         && (refused.target().equals(wanted) || isWanted(refused.kind() + "|" + refused.target()));
-  }
-
-  private static @Nullable String name(Object first) {
-    return switch (first) {
-      case ServiceCreated service -> service.spec().name();
-      case TaskCreated task -> task.serviceName() + "." + task.slot();
-      case NodeJoined node -> node.description() == null ? null : node.description().hostname();
-      case NetworkCreated network -> network.spec().name();
-      case SecretCreated secret -> secret.spec().name();
-      case ConfigCreated config -> config.spec().name();
-      default -> null;
-    };
   }
 }

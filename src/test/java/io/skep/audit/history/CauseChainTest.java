@@ -81,13 +81,13 @@ final class CauseChainTest {
   }
 
   @Test
-  void whatIsGoneIsStillExplainedByItsFullId() {
+  void whatIsGoneIsStillExplained() {
     aServiceWithARunningTask();
     long removed = log.write("service|abc1", new ServiceRemoved(), COMMAND);
     log.write("task|xyz1", new TaskRemoved(), Cause.event(removed));
 
     assertThat(indexes("task", "xyz1")).containsExactly(6L, 5L);
-    assertThat(indexes("task", "xyz")).isEmpty();
+    assertThat(indexes("task", "xyz")).containsExactly(6L, 5L);
     assertThat(indexes("service", "abc1")).containsExactly(5L);
   }
 
