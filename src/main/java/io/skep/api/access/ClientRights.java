@@ -65,6 +65,9 @@ record ClientRights(
     }
     for (Action action : exactly.actions()) {
       if (!rights.allow(action)) {
+        if (!action.kind().isShared()) {
+          own.passInspectOn(request);
+        }
         throw denial(action, exactly.nameOf(action, rights));
       }
     }

@@ -1,6 +1,7 @@
 package io.skep.api.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Needs;
@@ -19,11 +20,13 @@ import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.Versions;
 import io.skep.api.service.ServiceChanges;
-import io.skep.audit.history.SpecDiff;
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.model.Immutable;
 import io.skep.model.ObjectRejection.OutOfSequence;
+import io.skep.model.display.Masking;
 import io.skep.model.json.DockerJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
@@ -173,7 +176,10 @@ final class RequestActions {
   }
 
   private void compare(JsonNode before, JsonNode after) {
-    changes = Stream.of(SpecDiff.words(before, after)).filter(words -> !words.isEmpty()).toList();
+    changes =
+        Differences.in(Masking.ON, view).between(before, after).stream()
+            .map(Difference::text)
+            .toList();
     detail = String.join(", ", changes);
   }
 
@@ -247,7 +253,7 @@ final class RequestActions {
     need(Kind.SERVICE, labels);
     ExecConfig exec = rule.operation().equals("exec") ? ExecConfig.of(request) : null;
     object = container.name();
-    detail = exec == null ? request.target().rawQuery() : DockerMapper.tree(exec).toString();
+    detail = exec == null ? request.target().rawQuery() : words(exec);
     if (rule.method().equals("PUT")) {
       detail += ", with any content";
     }
@@ -259,6 +265,23 @@ final class RequestActions {
           Needs.toEnter(
               service, container.task().spec(), labels, extended, new ViewReferences(view, names)));
     }
+  }
+
+  /** The values of variables are often passwords, and are not stored. */
+  private static String words(ExecConfig exec) {
+    ObjectNode told = (ObjectNode) DockerMapper.tree(exec);
+    List<String> variables =
+        told.path("Env").valueStream().map(each -> each.asText().split("=", 2)[0]).toList();
+    told.remove(
+        List.of("Cmd", "Env", "AttachStdin", "AttachStdout", "AttachStderr", "ConsoleSize"));
+    told.removeIf(
+        value ->
+            value.isNull()
+                || value.asText().equals("false")
+                || (value.isTextual() && value.asText().isEmpty()));
+    return Masking.ON.commandLine(Objects.requireNonNullElse(exec.cmd(), List.of()))
+        + (variables.isEmpty() ? "" : " with the variables " + String.join(", ", variables))
+        + (told.isEmpty() ? "" : " " + told);
   }
 
   private void object() throws IOException {
