@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -364,13 +365,14 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private void answer(AgentMessage.Ask ask) {
+    CompletableFuture<AgentAnswer> answering =
+        switch (ask.question()) {
+          case AgentQuestion.ReadOutput wanted -> tasks.output(wanted);
+          case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
+          case null, default -> calls.free(() -> networks.answer(ask.question()));
+        };
     var _ =
-        calls
-            .free(
-                () ->
-                    ask.question() instanceof AgentQuestion.ReadUsage asked
-                        ? usage.answer(asked)
-                        : networks.answer(ask.question()))
+        answering
             .exceptionally(failure -> new AgentAnswer.Unable(String.valueOf(failure)))
             .thenAccept(
                 answer -> ask.replyTo().tell(new DispatcherMessage.Answer(ask.id(), answer)));

@@ -5,7 +5,9 @@ import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
+import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
+import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.TaskReport;
 import java.util.HashMap;
@@ -75,6 +77,11 @@ final class TaskControllers {
   /** Removes all networks that were created for tasks; completes after one attempt. */
   CompletableFuture<Boolean> leaveNetworks() {
     return steps.leaveNetworks();
+  }
+
+  /** Returns the last output of a failed task, which may have been removed since. */
+  CompletableFuture<AgentAnswer> output(AgentQuestion.ReadOutput question) {
+    return steps.outputs().answer(question);
   }
 
   /** Tells the task's controller that the managers have stored this report. */

@@ -9,6 +9,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.session.Backoff;
 import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.Mount;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.TaskReport;
@@ -42,6 +43,7 @@ final class TaskSteps {
   private final TaskSockets sockets;
   private final TaskWork work;
   private final ImagePuller images;
+  private final FailedOutputs outputs;
   private final EngineCalls calls;
   private final TaskStore store;
   private final AgentSettings settings;
@@ -61,6 +63,7 @@ final class TaskSteps {
     this.sockets = sockets;
     this.work = new TaskWork(engine, networks, clock, new PayloadFiles(memory), sockets);
     this.images = new ImagePuller(engine, calls, settings);
+    this.outputs = new FailedOutputs(engine, calls);
     this.calls = calls;
     this.store = store;
     this.settings = settings;
@@ -70,12 +73,19 @@ final class TaskSteps {
     return work.statuses();
   }
 
+  FailedOutputs outputs() {
+    return outputs;
+  }
+
   Backoff backoff() {
     return new Backoff(settings.retryFirst(), settings.retryMost());
   }
 
   /** Writes the task to the store; only then may the reports be sent. */
   CompletableFuture<TaskMessage> write(StoredTask stored, List<TaskReport> fresh) {
+    if (fresh.stream().anyMatch(report -> report.status().state() == TaskState.FAILED)) {
+      outputs.failed(stored.task());
+    }
     return calls.free(
         () -> {
           store.write(stored);
@@ -198,8 +208,12 @@ final class TaskSteps {
     return stopping(task, () -> new Done(work.shutDown(task)));
   }
 
-  /** Removes the container, then the task from the store. */
+  /** Removes the container once its last output is read, then the task from the store. */
   CompletableFuture<TaskMessage> remove(AssignedTask task) {
+    return outputs.finished(task.id()).thenCompose(read -> removing(task));
+  }
+
+  private CompletableFuture<TaskMessage> removing(AssignedTask task) {
     return stopping(
         task,
         () -> {

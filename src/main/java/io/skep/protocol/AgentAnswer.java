@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "a")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = AgentAnswer.Unable.class, name = "unable"),
+  @JsonSubTypes.Type(value = AgentAnswer.Output.class, name = "output"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsOpen.class, name = "paths-open"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsTried.class, name = "paths-tried"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsClosed.class, name = "paths-closed"),
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 })
 public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
+        AgentAnswer.Output,
         AgentAnswer.PathsOpen,
         AgentAnswer.PathsTried,
         AgentAnswer.PathsClosed,
@@ -31,6 +33,9 @@ public sealed interface AgentAnswer
         UsageReport {
   /** The node could not do what it was asked, for this reason. */
   record Unable(String reason) implements AgentAnswer {}
+
+  /** What a failed task has written last. */
+  record Output(TaskOutput output) implements AgentAnswer {}
 
   /**
    * The node is ready for probes.

@@ -3,6 +3,7 @@ package io.skep.protocol;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.skep.model.TaskId;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
 
@@ -19,8 +20,16 @@ import java.util.List;
   @JsonSubTypes.Type(value = AgentQuestion.ReadPort.class, name = "read-port"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadHost.class, name = "read-host"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadUsage.class, name = "read-usage"),
+  @JsonSubTypes.Type(value = AgentQuestion.ReadOutput.class, name = "read-output"),
 })
 public sealed interface AgentQuestion {
+  /**
+   * What has a failed task written last? Only asked in a swarm of format 3.
+   *
+   * @param container the name of its container
+   */
+  record ReadOutput(TaskId task, String container) implements AgentQuestion {}
+
   /**
    * Get ready to receive probes from these nodes, over the way that containers' packets take.
    *

@@ -6,9 +6,12 @@ import io.skep.agent.engine.Engine;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
+import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.TaskOutput;
 import io.skep.protocol.TaskReport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -157,6 +160,14 @@ public final class TestDispatcher implements AutoCloseable {
       note(dispatcher.receiveMessage(PATIENCE));
     }
     throw new AssertionError("never " + wanted + ": " + seen);
+  }
+
+  /** Asks for the last output of a task, as the leader does. */
+  public TaskOutput output(AssignedTask task) {
+    TestProbe<DispatcherMessage.Answer> leader = kit.createTestProbe();
+    AgentQuestion question = new AgentQuestion.ReadOutput(task.id(), task.name());
+    agent.tell(new AgentMessage.Ask(1, question, leader.getRef()));
+    return ((AgentAnswer.Output) leader.receiveMessage(PATIENCE).answer()).output();
   }
 
   /** Returns all states reported for the task, in order. */

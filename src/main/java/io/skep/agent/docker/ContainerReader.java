@@ -34,7 +34,14 @@ final class ContainerReader {
         state.path("ExitCode").asLong(),
         state.path("Error").asText(),
         config.path("Tty").asBoolean(),
-        ports(json.path("NetworkSettings").path("Ports")));
+        ports(json.path("NetworkSettings").path("Ports")),
+        json.at("/HostConfig/LogConfig/Type").asText(),
+        failedCheck(state.at("/Health/Log")));
+  }
+
+  private static String failedCheck(JsonNode checks) {
+    JsonNode last = checks.path(checks.size() - 1);
+    return last.path("ExitCode").asInt() == 0 ? "" : last.path("Output").asText();
   }
 
   /** Parses one element of {@code /containers/json}. */

@@ -14,6 +14,8 @@ import java.util.Map;
  * @param error the engine's message if it could not be started, or empty
  * @param tty whether it has a TTY, so that its output is a single raw stream
  * @param hostPorts published ports, one entry for each address that a port is bound to
+ * @param logDriver the name of its log driver; empty if it is not known
+ * @param failedCheck what its last health check wrote, if that failed; else empty
  */
 public record ContainerView(
     String id,
@@ -26,7 +28,9 @@ public record ContainerView(
     long exitCode,
     String error,
     boolean tty,
-    List<PortConfig> hostPorts) {
+    List<PortConfig> hostPorts,
+    String logDriver,
+    String failedCheck) {
   /** Copies the collections. */
   public ContainerView {
     labels = Immutable.sortedOrEmpty(labels);

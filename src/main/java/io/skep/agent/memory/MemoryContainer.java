@@ -131,7 +131,9 @@ final class MemoryContainer {
         exitCode,
         error,
         request.spec().tty(),
-        running ? request.hostPorts().stream().map(MemoryContainer::bound).toList() : List.of());
+        running ? request.hostPorts().stream().map(MemoryContainer::bound).toList() : List.of(),
+        "",
+        "");
   }
 
   private static PortConfig bound(PortConfig port) {

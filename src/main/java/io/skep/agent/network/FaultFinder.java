@@ -63,6 +63,7 @@ final class FaultFinder implements AutoCloseable {
         case AgentQuestion.ReadPort wanted -> routes.read(wanted);
         case AgentQuestion.ReadHost wanted -> host.report(wanted);
         case AgentQuestion.ReadUsage _ -> new AgentAnswer.Unable("networks keep no usage");
+        case AgentQuestion.ReadOutput _ -> new AgentAnswer.Unable("networks keep no output");
       };
     } catch (IOException | RuntimeException e) {
       return new AgentAnswer.Unable(String.valueOf(e.getMessage()));

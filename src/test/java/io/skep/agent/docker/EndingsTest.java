@@ -3,6 +3,7 @@ package io.skep.agent.docker;
 import static io.skep.model.spec.TaskState.FAILED;
 import static io.skep.model.spec.TaskState.RUNNING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.AgentSettings;
 import io.skep.agent.Tasks;
@@ -11,10 +12,12 @@ import io.skep.model.spec.Ending;
 import io.skep.model.spec.Ending.Kind;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AssignedTask;
+import io.skep.protocol.TaskOutput.Line;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -87,6 +90,53 @@ final class EndingsTest {
           new Ending(Kind.STOPPED, 28, null));
       assertThat(desk.until(removed, FAILED).ending().kind()).isIn(Kind.KILLED, Kind.REMOVED);
       assertThat(desk.until(sick, FAILED).ending()).isEqualTo(Ending.of(Kind.UNHEALTHY));
+    } finally {
+      host.removeContainers();
+    }
+  }
+
+  @Test
+  void theLastOutputIsReadFromAnyContainerAndOutlivesIt(EngineHost host) throws IOException {
+    AssignedTask many =
+        shell("many", "seq 200; head -c 100000 /dev/zero | tr -c x x; echo; echo end; exit 1", "");
+    AssignedTask terminal = shell("terminal", "echo one; echo two >&2; exit 1", ",\"TTY\":true");
+    AssignedTask broken = Tasks.of("broken", "{\"Image\":\"alpine\",\"Command\":[\"/nowhere\"]}");
+    AssignedTask sick =
+        shell(
+            "ill",
+            "echo oops >&2; sleep 1d",
+            """
+            ,"Healthcheck":{"Test":["CMD-SHELL","echo no database; exit 1"],
+              "Interval":300000000,"Retries":2}
+            """);
+    AssignedTask mute =
+        Tasks.of(
+            "mute",
+            """
+            {"ContainerSpec":{"Image":"alpine","Args":["sh","-c","echo lost; exit 1"]},
+             "LogDriver":{"Name":"none"}}
+            """,
+            List.of());
+    try (DockerEngine engine = new DockerEngine(host.engineUri());
+        TestDispatcher desk =
+            new TestDispatcher(
+                KIT, engine, folder, InstantSource.system(), AgentSettings.defaults())) {
+      desk.open(many, terminal, broken, sick, mute);
+      List.of(many, terminal, broken, sick, mute).forEach(task -> desk.until(task, FAILED));
+      desk.drop(many.id());
+      await().atMost(Duration.ofSeconds(60)).until(() -> engine.inspect(many.name()).isEmpty());
+
+      assertThat(desk.output(many).lines())
+          .extracting(Line::text)
+          .endsWith("199", "200", "x".repeat(999) + "…", "end");
+      assertThat(desk.output(many).cut()).isTrue();
+      assertThat(desk.output(terminal).lines())
+          .extracting(Line::text)
+          .containsExactly("one", "two");
+      assertThat(desk.output(broken).note()).isEqualTo("its container did not start");
+      assertThat(desk.output(sick).healthCheck()).isEqualTo("no database");
+      assertThat(desk.output(sick).lines()).allMatch(Line::stderr);
+      assertThat(desk.output(mute).note()).isEqualTo("the log driver none gave no lines");
     } finally {
       host.removeContainers();
     }

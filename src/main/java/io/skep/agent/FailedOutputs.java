@@ -1,0 +1,121 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.ContainerView;
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.LogRequest;
+import io.skep.model.TaskId;
+import io.skep.model.spec.LastOutputLabel;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AssignedTask;
+import io.skep.protocol.TaskOutput;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the last output of a task when it fails, and holds it in memory until the leader asks. By
+ * then the container may be gone: the reaper is as quick as the leader, and there may be no leader
+ * for a while. Thread-safe.
+ */
+final class FailedOutputs {
+  private static final int MOST = 128;
+  private static final Duration READING = Duration.ofSeconds(10);
+
+  /** How long output is held after it was handed over, in case that leader has just failed. */
+  private static final Duration AFTER_ANSWER = Duration.ofMinutes(1);
+
+  private static final Set<String> READABLE = Set.of("", "json-file", "local", "journald");
+
+  private final Engine engine;
+  private final EngineCalls calls;
+  private final SequencedMap<TaskId, CompletableFuture<TaskOutput>> held = new LinkedHashMap<>();
+
+  FailedOutputs(Engine engine, EngineCalls calls) {
+    this.engine = engine;
+    this.calls = calls;
+  }
+
+  /** Begins to read, and does not wait. */
+  synchronized void failed(AssignedTask task) {
+    if (LastOutputLabel.allows(task.serviceLabels()) && !held.containsKey(task.id())) {
+      held.put(task.id(), reading(task.name()));
+      if (held.size() > MOST) {
+        held.pollFirstEntry();
+      }
+    }
+  }
+
+  /** Completes when the task's container is not being read any more. */
+  CompletableFuture<Boolean> finished(TaskId task) {
+    CompletableFuture<TaskOutput> reading = heldFor(task);
+    return reading == null
+        ? CompletableFuture.completedFuture(false)
+        : reading.handle((output, why) -> why == null);
+  }
+
+  /** Answers from memory, or else from the container. Fails if the engine does not answer. */
+  CompletableFuture<AgentAnswer> answer(AgentQuestion.ReadOutput question) {
+    CompletableFuture<TaskOutput> known = heldFor(question.task());
+    if (known == null) {
+      return reading(question.container()).thenApply(AgentAnswer.Output::new);
+    }
+    CompletableFuture.delayedExecutor(AFTER_ANSWER.toSeconds(), TimeUnit.SECONDS)
+        .execute(() -> forget(question.task()));
+    return known
+        .exceptionallyCompose(why -> reading(question.container()))
+        .thenApply(AgentAnswer.Output::new);
+  }
+
+  private synchronized @Nullable CompletableFuture<TaskOutput> heldFor(TaskId task) {
+    return held.get(task);
+  }
+
+  private synchronized void forget(TaskId task) {
+    held.keySet().remove(task);
+  }
+
+  /** As a long call, so that it takes no turn from the start of the next task. */
+  private CompletableFuture<TaskOutput> reading(String container) {
+    return calls.runLong(
+        READING,
+        () ->
+            engine
+                .inspect(container)
+                .map(this::read)
+                .orElseGet(() -> TaskOutput.missing("its container was removed first")));
+  }
+
+  private TaskOutput read(ContainerView container) {
+    if (!container.started()) {
+      return TaskOutput.missing("its container did not start");
+    }
+    OutputTail tail = new OutputTail();
+    String trouble = null;
+    try {
+      engine.logs(
+          container.id(),
+          new LogRequest(true, true, false, null, null, OutputTail.PIECES, false, container.tty()),
+          tail);
+    } catch (EngineException e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      trouble = "the engine says: " + e.words();
+    }
+    List<TaskOutput.Line> lines = tail.lines();
+    if (trouble == null && !READABLE.contains(container.logDriver())) {
+      trouble = "the log driver " + container.logDriver() + " gave no lines";
+    }
+    String check = container.failedCheck().strip();
+    return new TaskOutput(
+        lines, tail.isCut(), check.isEmpty() ? null : check, lines.isEmpty() ? trouble : null);
+  }
+}

@@ -1,0 +1,79 @@
+package io.skep.protocol;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of what a failed task has written, as plain text of a bounded size. The constructors
+ * enforce both, so a manager does not depend on what a node sends.
+ *
+ * @param lines the oldest first
+ * @param cut whether earlier lines are left out
+ * @param healthCheck what the last health check has written, if it failed
+ * @param note why there are no lines, if it is not that the task wrote none
+ */
+public record TaskOutput(
+    List<Line> lines, boolean cut, @Nullable String healthCheck, @Nullable String note) {
+  public static final int MOST_LINES = 50;
+
+  /** Of the text of all lines together, in UTF-8. */
+  public static final int MOST_BYTES = 8192;
+
+  /** In code points; also of a health check's output and of a note. */
+  public static final int LONGEST_LINE = 1000;
+
+  private static final Pattern COLORS = Pattern.compile("\\e\\[[0-9;]{0,40}m");
+  private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}\\p{Cs}&&[^\\t\\n]]");
+
+  /** A line without its line break. */
+  public record Line(Instant time, boolean stderr, String text) {
+    /** Makes the text plain and short. */
+    public Line {
+      text = plain(text).replace('\n', '\uFFFD');
+    }
+  }
+
+  /** Keeps the last lines that fit. */
+  public TaskOutput {
+    Deque<Line> fitting = new ArrayDeque<>();
+    int bytes = 0;
+    for (Line line : lines.reversed()) {
+      bytes += line.text().getBytes(StandardCharsets.UTF_8).length;
+      if (bytes > MOST_BYTES || fitting.size() == MOST_LINES) {
+        cut = true;
+        break;
+      }
+      fitting.addFirst(line);
+    }
+    lines = List.copyOf(fitting);
+    healthCheck = healthCheck == null ? null : plain(healthCheck.replace("\r\n", "\n"));
+    note = note == null ? null : plain(note);
+  }
+
+  /** No lines, for this reason. */
+  public static TaskOutput missing(String note) {
+    return new TaskOutput(List.of(), false, null, note);
+  }
+
+  /**
+   * Drops colors, and replaces other control characters. Applying it again changes nothing, as
+   * managers compare their copies.
+   */
+  private static String plain(String text) {
+    String plain = CONTROLS.matcher(COLORS.matcher(text).replaceAll("")).replaceAll("\uFFFD");
+    return plain.codePointCount(0, plain.length()) <= LONGEST_LINE
+        ? plain
+        : plain.substring(0, plain.offsetByCodePoints(0, LONGEST_LINE - 1)) + "…";
+  }
+
+  /** Leaves out the text, which may hold passwords. */
+  @Override
+  public String toString() {
+    return "TaskOutput[" + lines.size() + " lines]";
+  }
+}
