@@ -12,6 +12,7 @@ import io.skep.api.http.Router;
 import io.skep.api.idempotency.Idempotency;
 import io.skep.api.node.AddressRoutes;
 import io.skep.api.node.DrainPlanRoutes;
+import io.skep.api.output.OutputRoutes;
 import io.skep.api.revision.RevisionRoutes;
 import io.skep.api.service.RebalanceRoutes;
 import io.skep.api.subscription.SubscriptionRoutes;
@@ -43,6 +44,7 @@ public final class NativeRoutes {
     new UndoRoutes(gate).addTo(routes);
     new WhatIfRoutes(gate, reader).addTo(routes);
     new RetentionRoutes(gate).addTo(routes);
+    new OutputRoutes(gate, reader).addTo(routes);
     new UpgradeRoutes(gate).addTo(routes);
     new AccessRoutes(gate).addChanges(routes);
     new RebalanceRoutes(gate).addTo(routes);

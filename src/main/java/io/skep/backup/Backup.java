@@ -31,10 +31,12 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file with all that a swarm is restored from. It is encrypted with <a
@@ -54,8 +56,13 @@ final class Backup implements PastSource {
    *
    * @param format that of the swarm
    * @param events how many follow
+   * @param output the last output of failed tasks, encrypted; null in backups of earlier releases
    */
-  record Header(int format, long events, NodeKeys.Shared keys) {}
+  record Header(int format, long events, NodeKeys.Shared keys, @Nullable List<String> output) {
+    Header(int format, long events, NodeKeys.Shared keys) {
+      this(format, events, keys, null);
+    }
+  }
 
   private final Path file;
   private final List<String> keys;
@@ -161,6 +168,12 @@ final class Backup implements PastSource {
     }
     keys.replaceJournalKey(random);
     return keys;
+  }
+
+  @Override
+  public List<String> output() {
+    List<String> output = header.output();
+    return output == null ? List.of() : output.stream().filter(Objects::nonNull).toList();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.skep.backup;
 
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.typesafe.config.Config;
+import io.skep.audit.output.OutputStore;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.copy.EventSource;
 import io.skep.node.DataDirectory;
@@ -20,7 +21,8 @@ import java.util.List;
  *
  * @param all the complete configuration
  */
-public record LiveBackup(StoredSwarm stored, Config all, LiveView live, SwarmJournal journal) {
+public record LiveBackup(
+    StoredSwarm stored, Config all, LiveView live, SwarmJournal journal, OutputStore output) {
 
   /**
    * A backup whose file is already deleted.
@@ -48,7 +50,11 @@ public record LiveBackup(StoredSwarm stored, Config all, LiveView live, SwarmJou
     try (EventSource events = stored.events(all, work.resolve("source"))) {
       Path file = work.resolve("backup");
       Backup.write(
-          file, recipients, new Backup.Header(view.format(), last, keys), events, stillWanted);
+          file,
+          recipients,
+          new Backup.Header(view.format(), last, keys, output.exported()),
+          events,
+          stillWanted);
       if (live.current().horizon().index() != view.horizon().index()) {
         throw new IOException("the retention has removed history meanwhile");
       }

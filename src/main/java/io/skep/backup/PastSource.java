@@ -7,6 +7,7 @@ import io.skep.node.NodeKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 
 /** What a swarm is restored from. */
 interface PastSource {
@@ -23,6 +24,11 @@ interface PastSource {
 
   /** Creates the keys of the restored swarm, which is in this directory. */
   NodeKeys keysFor(Path restored, SecureRandom random) throws IOException;
+
+  /** The last output of failed tasks, encrypted with the old swarm's cipher. */
+  default List<String> output() throws IOException {
+    return List.of();
+  }
 
   /** Whether these keys open what the old swarm has encrypted within its events. */
   boolean hasOldKeys();

@@ -1,6 +1,7 @@
 package io.skep.backup;
 
 import com.typesafe.config.Config;
+import io.skep.audit.output.OutputFiles;
 import io.skep.ca.PkiException;
 import io.skep.ca.UnlockKey;
 import io.skep.journal.AesGcmCipher;
@@ -15,6 +16,7 @@ import io.skep.node.SwarmState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -83,6 +85,11 @@ public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implemen
   @Override
   public NodeKeys keysFor(Path restored, SecureRandom random) throws IOException {
     return keys.forRestored(restored, random);
+  }
+
+  @Override
+  public List<String> output() throws IOException {
+    return new OutputFiles(folder, keys.vault()).exported();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.skep.backup;
 
 import com.typesafe.config.Config;
+import io.skep.audit.output.OutputFiles;
 import io.skep.ca.RootCa;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.journal.AesGcmCipher;
@@ -196,6 +197,8 @@ public final class SwarmRestore {
       target.add(commands.events());
       target.complete();
     }
+    new OutputFiles(folder, keys.vault())
+        .restore(old.output(), past.view(), Instant.ofEpochMilli(past.last().writtenAt()));
     List<String> lost = lost(keys);
     if (old.hasOldKeys()) {
       keys.lock(past.cluster().unlockKey());

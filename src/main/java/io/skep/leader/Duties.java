@@ -2,6 +2,7 @@ package io.skep.leader;
 
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventHistory;
+import io.skep.audit.output.LastOutput;
 import io.skep.audit.retention.Retention;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.trail.AuditTrail;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -54,6 +56,7 @@ public final class Duties {
    * @param refusals counts repeated refusals
    * @param trail empty if the audit trail is off
    * @param places where the managers' addresses are kept for other nodes
+   * @param output completes when the manager has opened its copy, which needs the view
    */
   public record Manager(
       SwarmJournal journal,
@@ -63,7 +66,8 @@ public final class Duties {
       RefusalLimit refusals,
       RetentionSettings retention,
       Optional<TrailConfig> trail,
-      List<Discovery> places) {}
+      List<Discovery> places,
+      CompletionStage<LastOutput> output) {}
 
   /**
    * What duties need from the daemon, which outlives its swarms.
@@ -100,6 +104,7 @@ public final class Duties {
     all.add(refusals(term, manager));
     all.add(retention(term, manager));
     all.add(webhooks(term, manager));
+    all.add(lastOutput(manager));
     manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
     if (!manager.places().isEmpty()) {
       all.add(discovery(term, manager));
@@ -243,6 +248,18 @@ public final class Duties {
                   Webhooks webhooks = new Webhooks(context, report::failed);
                   webhooks.lead();
                   return webhooks::follow;
+                }));
+  }
+
+  private static Duty<?> lastOutput(Manager manager) {
+    return Duty.of(
+        "last-output",
+        _ ->
+            OwnThreads.of(
+                failed -> {
+                  CompletionStage<Runnable> end =
+                      manager.output().thenApply(output -> output.lead(failed));
+                  return () -> end.thenAccept(Runnable::run);
                 }));
   }
 

@@ -29,6 +29,10 @@ public final class LocalDaemon implements AutoCloseable {
   public static final Duration SOON = Duration.ofSeconds(90);
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  private final InMemoryEngine containers =
+      new InMemoryEngine(InstantSource.system())
+          .withImage("a", Program.forever())
+          .withImage("a:1", Program.forever());
   private final Daemon daemon;
   private final String host;
 
@@ -49,9 +53,7 @@ public final class LocalDaemon implements AutoCloseable {
                 data,
                 List.of(ListenAddress.parse(host)),
                 engine,
-                new InMemoryEngine(InstantSource.system())
-                    .withImage("a", Program.forever())
-                    .withImage("a:1", Program.forever()),
+                containers,
                 Settings.load(config),
                 null,
                 Optional.empty()));
@@ -59,6 +61,11 @@ public final class LocalDaemon implements AutoCloseable {
 
   public List<String> routeNames() {
     return daemon.routeNames();
+  }
+
+  /** The engine that has its containers. */
+  public InMemoryEngine engine() {
+    return containers;
   }
 
   public String host() {

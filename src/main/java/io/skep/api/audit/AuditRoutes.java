@@ -10,6 +10,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
+import io.skep.api.output.TasksConcerned;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.CauseChain;
 import io.skep.audit.history.CauseReport;
@@ -94,6 +95,7 @@ public final class AuditRoutes {
             line ->
                 because.addObject().put("time", line.time().toString()).put("text", line.text()));
     causeReport.next().forEach(json.putArray("next")::add);
+    TasksConcerned.addTo(json, now, chain, before);
     return json;
   }
 

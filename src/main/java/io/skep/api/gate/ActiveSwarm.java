@@ -1,5 +1,6 @@
 package io.skep.api.gate;
 
+import io.skep.audit.output.LastOutput;
 import io.skep.ca.ExternalAuthorities;
 import io.skep.command.Commands;
 import io.skep.command.RefusalLog;
@@ -9,6 +10,7 @@ import io.skep.model.SecretBox;
 import io.skep.model.limit.Limits;
 import io.skep.protocol.TaskLogs;
 import io.skep.state.LiveView;
+import java.util.Optional;
 
 /** The parts of the daemon that serve the API while this node is a manager. */
 public record ActiveSwarm(
@@ -22,8 +24,9 @@ public record ActiveSwarm(
     RefusalLog refusals,
     LeaderClient leader,
     IdSource ids,
-    Questions questions) {
-  /** A manager with the default limits. */
+    Questions questions,
+    Optional<LastOutput> output) {
+  /** A manager with the default limits, which keeps no output of tasks. */
   public ActiveSwarm(
       LiveView view,
       Commands commands,
@@ -46,7 +49,8 @@ public record ActiveSwarm(
         refusals,
         leader,
         ids,
-        new Questions(Limits.DEFAULT));
+        new Questions(Limits.DEFAULT),
+        Optional.empty());
   }
 
   /** The limits of this manager. */

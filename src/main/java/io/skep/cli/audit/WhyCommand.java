@@ -64,6 +64,7 @@ public final class WhyCommand implements Callable<Integer> {
         out.println(chain.toPrettyString());
       } else {
         print(out, chain);
+        OutputLines.afterWhy(out, apiClient, chain);
       }
       out.flush();
       return 0;

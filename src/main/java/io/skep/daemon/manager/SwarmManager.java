@@ -6,6 +6,7 @@ import io.skep.api.control.AddressChangeRoute;
 import io.skep.api.control.ContainerAttachmentRoute;
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.NetworkCheckRoute;
+import io.skep.api.control.OutputExchange;
 import io.skep.api.control.SessionRoutes;
 import io.skep.api.control.SwarmJoinService;
 import io.skep.api.control.ViewDigests;
@@ -18,6 +19,9 @@ import io.skep.api.gate.Questions;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.audit.history.EventHistory;
+import io.skep.audit.output.LastOutput;
+import io.skep.audit.output.OutputFiles;
+import io.skep.audit.output.OutputSettings;
 import io.skep.audit.replay.ReplayCheck;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.trail.TrailConfig;
@@ -67,6 +71,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -108,6 +113,7 @@ public final class SwarmManager implements AutoCloseable {
   private final RefusalLimit refusals = new RefusalLimit(this::refused);
   private final CompletableFuture<Agents> announcer = new CompletableFuture<>();
   private final Agents agents;
+  private final CompletableFuture<LastOutput> output = new CompletableFuture<>();
   private final ControlRoutes routes;
   private final ControlServer server;
   private final ActiveSwarm active;
@@ -185,6 +191,7 @@ public final class SwarmManager implements AutoCloseable {
     this.questions =
         new SessionQuestions(context.state().nodeId(), context.agent(), gate, node.actors());
     this.networkCheck = new NetworkCheck(system.view(), questions, clocks::apart, readers);
+    output.complete(output(context));
     this.eventHistory = new EventHistory(journal.log());
     this.tree = tree(context, journal);
     this.backups =
@@ -192,7 +199,8 @@ public final class SwarmManager implements AutoCloseable {
             new StoredSwarm(context.folder(), context.state(), context.keys()),
             context.settings().all(),
             system.view(),
-            journal);
+            journal,
+            output.join().store());
     this.webhooks =
         new Webhooks.Context(
             system.view(), eventHistory, system.commands(), box, context.clock(), ids);
@@ -229,7 +237,8 @@ public final class SwarmManager implements AutoCloseable {
             refusals,
             route,
             ids,
-            new Questions(Limits.of(context.settings().all())));
+            new Questions(Limits.of(context.settings().all())),
+            Optional.of(output.join()));
     this.routes = routes(context, node, journal);
     this.server = ControlOpening.open(node.actors(), context, nodeAuthorizer, routes);
     nodeDisconnector.at(server);
@@ -251,7 +260,8 @@ public final class SwarmManager implements AutoCloseable {
             refusals,
             RetentionSettings.of(settings.all().getConfig("skep")),
             TrailConfig.of(settings.all()),
-            settings.discovery());
+            settings.discovery(),
+            output);
     return new TermActors.Dependencies(
         settings.leader(),
         journal,
@@ -259,6 +269,18 @@ public final class SwarmManager implements AutoCloseable {
         ids,
         box,
         term -> Duties.all(term, manager, outside));
+  }
+
+  private LastOutput output(NodeContext context) {
+    return new LastOutput(
+        new LastOutput.Context(
+            context.state().nodeId(),
+            system.view(),
+            questions,
+            new OutputExchange(context.client()),
+            OutputSettings.of(context.settings().all().getConfig("skep")),
+            context.clock()),
+        new OutputFiles(context.folder(), context.keys().vault()));
   }
 
   private ViewCheckpoints checkpoints(NodeContext context, SwarmJournal journal) {
@@ -320,6 +342,7 @@ public final class SwarmManager implements AutoCloseable {
     return JoinRoutes.of(joinService, context.client())
         .and(SessionRoutes.of(node.actors(), gate, logs))
         .and(tunnels.routes())
+        .and(OutputExchange.routes(output.join().store(), readers))
         .and(new NetworkCheckRoute(system, networkCheck).routes())
         .and(new ViewDigests(system.view(), journal.log(), readers).routes())
         .and(
@@ -460,6 +483,7 @@ public final class SwarmManager implements AutoCloseable {
     CompletableFuture<?> stopped = server.stop().toCompletableFuture();
     replayCheck.close();
     system.close();
+    output.join().close();
     checkpoints.close();
     route.close();
     box.close();

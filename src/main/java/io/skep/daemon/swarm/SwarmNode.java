@@ -15,6 +15,7 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.http.ForwardedApi;
+import io.skep.audit.output.OutputFiles;
 import io.skep.ca.Credentials;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlException;
@@ -35,6 +36,7 @@ import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AdvertiseAddress;
+import io.skep.node.DataDirectory;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
 import io.skep.node.OwnAddress;
@@ -197,6 +199,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
       // After a crash, a state with "member" but no journal would start a new Raft group.
       state.as(NodeRole.WORKER, false).write(around.folder());
       JournalPlace.delete(around.folder());
+      DataDirectory.delete(OutputFiles.folder(around.folder()));
     }
     if (!state.isManager()) {
       nodeKeys.forgetShared();

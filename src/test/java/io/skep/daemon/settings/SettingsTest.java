@@ -148,6 +148,8 @@ final class SettingsTest {
                 "checkpoints.distance",
                 "checkpoints.bytes",
                 "checkpoints.rest",
+                "last-output.enabled",
+                "last-output.age",
                 "retention.age",
                 "retention.size",
                 "retention.refused-age",

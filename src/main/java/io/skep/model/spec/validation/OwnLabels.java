@@ -5,6 +5,7 @@ import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LastOutputLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
@@ -46,6 +47,7 @@ public final class OwnLabels {
                   CPU,
                   MEMORY,
                   UpdateDeadline.LABEL,
+                  LastOutputLabel.LABEL,
                   PublishLabels.ADDRESS,
                   "io.skep.autoscale.cooldown",
                   "io.skep.autoscale.max",
@@ -87,7 +89,19 @@ public final class OwnLabels {
         .flatMap(
             key ->
                 OPTIONS.stream().filter(key::startsWith).map(prefix -> unknownOption(key, prefix)))
-        .findFirst();
+        .findFirst()
+        .or(() -> lastOutput(before, spec));
+  }
+
+  private static Optional<SpecFault> lastOutput(@Nullable ServiceSpec before, ServiceSpec spec) {
+    String key = LastOutputLabel.LABEL;
+    return spec.label(key)
+        .filter(value -> !LastOutputLabel.isValid(value))
+        .filter(_ -> before == null || !before.label(key).equals(spec.label(key)))
+        .map(
+            value ->
+                SpecFault.unreadable(
+                    "label %s: %s (expected: on or off)".formatted(key, SpecFaults.quoted(value))));
   }
 
   private static SpecFault unknownOption(String key, String prefix) {

@@ -1,0 +1,56 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.audit.output.KeptOutput;
+import io.skep.audit.output.OtherManagers;
+import io.skep.audit.output.OutputStore;
+import io.skep.ca.control.ControlClient;
+import io.skep.ca.control.ControlJson;
+import io.skep.ca.control.ControlRoutes;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Lets the leader compare and merge its copy of the last output with those of other managers. */
+public record OutputExchange(ControlClient client) implements OtherManagers {
+  private static final String PATH = "/control/v1/output";
+
+  private record Digests(Map<String, String> services) {}
+
+  /**
+   * The routes of a manager with this copy.
+   *
+   * @param disk runs what blocks
+   */
+  public static ControlRoutes routes(OutputStore store, Executor disk) {
+    return ControlRoutes.none()
+        .with(
+            "GET",
+            PATH,
+            Access.MANAGER,
+            request ->
+                CompletableFuture.supplyAsync(
+                    () -> ControlJson.ok(new Digests(store.digests())), disk))
+        .with(
+            "POST",
+            PATH,
+            Access.MANAGER,
+            request ->
+                request
+                    .json(KeptOutput.class)
+                    .thenApplyAsync(kept -> ControlJson.ok(store.merge(kept)), disk));
+  }
+
+  @Override
+  public CompletionStage<Map<String, String>> digests(String address) {
+    return client
+        .get(ControlClient.address(address), PATH, Digests.class)
+        .thenApply(Digests::services);
+  }
+
+  @Override
+  public CompletionStage<KeptOutput> merge(String address, KeptOutput kept) {
+    return client.post(ControlClient.address(address), PATH, kept, KeptOutput.class);
+  }
+}

@@ -1,0 +1,113 @@
+package io.skep.api.output;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
+import io.skep.audit.output.Failure;
+import io.skep.audit.output.KeptOutput;
+import io.skep.audit.output.LastOutput;
+import io.skep.model.ServiceId;
+import io.skep.protocol.TaskOutput;
+import io.skep.state.SwarmView;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** {@code GET} and {@code DELETE /skep/v1/services/{id}/output}, which the leader answers. */
+public final class OutputRoutes {
+  private static final String PATH = "/skep/v1/services/{id}/output";
+  private static final int UNAVAILABLE = 503;
+
+  private final Gate gate;
+  private final Executor disk;
+
+  private interface Work {
+    ObjectNode on(LastOutput output, SwarmView view, ServiceId service);
+  }
+
+  /**
+   * Creates the routes.
+   *
+   * @param disk runs what blocks
+   */
+  public OutputRoutes(Gate gate, Executor disk) {
+    this.gate = gate;
+    this.disk = disk;
+  }
+
+  /** Adds the routes to the table. */
+  public Router.Builder addTo(Router.Builder routes) {
+    return routes
+        .get(PATH, gate.leading(request -> answer(request, OutputRoutes::show)))
+        .delete(PATH, gate.leading(request -> answer(request, OutputRoutes::remove)));
+  }
+
+  private CompletionStage<ApiResponse> answer(ApiRequest request, Work work) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView view = swarm.view().current();
+    ServiceId service = ObjectLookup.service(view, request.variable("id")).id();
+    LastOutput output =
+        swarm.output().orElseThrow(() -> new ApiException(UNAVAILABLE, Gate.NO_MANAGER));
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return ApiResponse.json(200, work.on(output, view, service));
+          } catch (LastOutput.Unavailable | UncheckedIOException e) {
+            throw new ApiException(UNAVAILABLE, e.getMessage() + "; try again");
+          }
+        },
+        disk);
+  }
+
+  private static ObjectNode show(LastOutput output, SwarmView view, ServiceId service) {
+    LastOutput.Shown shown = output.show(service);
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("service", service.value())
+        .put("name", new DisplayNames(view).service(service))
+        .put("off", shown.off().orElse(null));
+    ArrayNode tasks = json.putArray("tasks");
+    shown.entries().forEach(entry -> write(tasks.addObject(), entry));
+    return json;
+  }
+
+  private static void write(ObjectNode json, KeptOutput.Entry entry) {
+    Failure failure = entry.failure();
+    TaskOutput output = entry.output();
+    json.put("task", failure.task().value())
+        .put("name", failure.name())
+        .put("node", failure.node().value())
+        .put("hostname", failure.hostname())
+        .put("revision", failure.revision())
+        .put("time", failure.time().toString())
+        .put("error", failure.error())
+        .put("first", entry.first());
+    ArrayNode lines = json.putArray("lines");
+    for (TaskOutput.Line line : output.lines()) {
+      lines
+          .addObject()
+          .put("time", line.time().toString())
+          .put("stream", line.stderr() ? "stderr" : "stdout")
+          .put("text", line.text());
+    }
+    json.put("cut", output.cut())
+        .put("healthCheck", output.healthCheck())
+        .put("note", output.note());
+  }
+
+  private static ObjectNode remove(LastOutput output, SwarmView view, ServiceId service) {
+    LastOutput.Removed removed = output.remove(service);
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("removed", removed.tasks());
+    ArrayNode pending = json.putArray("pending");
+    removed.pending().stream().map(new DisplayNames(view)::node).sorted().forEach(pending::add);
+    return json;
+  }
+}

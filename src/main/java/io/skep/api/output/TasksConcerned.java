@@ -1,0 +1,60 @@
+package io.skep.api.output;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.TaskId;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+
+/**
+ * Tells a client of {@code why} whose last output it may ask for. The output is not part of that
+ * answer, as it needs another right.
+ */
+public final class TasksConcerned {
+  private TasksConcerned() {}
+
+  /**
+   * Adds {@code service}, and the {@code tasks} of the chain with those that they replaced. Adds
+   * nothing unless the chain is about a service or a task.
+   *
+   * @param chain not empty; its subject comes first
+   * @param before returns the view before the event with an index
+   */
+  public static void addTo(
+      ObjectNode story, SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
+    Optional<String> service = service(now, chain.getFirst(), before);
+    if (service.isEmpty()) {
+      return;
+    }
+    Set<String> ids = new LinkedHashSet<>();
+    for (LoggedEvent event : chain) {
+      if (event.kind() == EntityKind.TASK) {
+        ids.add(event.id());
+      }
+      if (event.recorded().event() instanceof TaskEvent.TaskCreated created
+          && created.replaces() != null) {
+        ids.add(created.replaces().value());
+      }
+    }
+    ArrayNode tasks = story.put("service", service.get()).putArray("tasks");
+    ids.forEach(tasks::add);
+  }
+
+  private static Optional<String> service(
+      SwarmView now, LoggedEvent subject, LongFunction<SwarmView> before) {
+    if (subject.kind() != EntityKind.TASK) {
+      return Optional.of(subject.id()).filter(_ -> subject.kind() == EntityKind.SERVICE);
+    }
+    TaskId id = new TaskId(subject.id());
+    return now.task(id)
+        .or(() -> before.apply(subject.index()).task(id))
+        .map(task -> task.value().serviceId().value());
+  }
+}

@@ -1,0 +1,56 @@
+package io.skep.audit.output;
+
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.LastOutputLabel;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A failed task, with all that is shown of it when the task and its node are gone.
+ *
+ * @param name that of the task and its container
+ * @param time when the managers learned of the failure
+ */
+public record Failure(
+    TaskId task,
+    String name,
+    NodeId node,
+    String hostname,
+    long revision,
+    Instant time,
+    String error) {
+  static final Comparator<Failure> NEWEST_FIRST =
+      Comparator.comparing(Failure::time).thenComparing(each -> each.task().value()).reversed();
+
+  private static final int LONGEST_ERROR = 1000;
+
+  /** Returns the failure of a task; empty if it has not failed, or forbids to keep its output. */
+  static Optional<Failure> of(SwarmView view, TaskId id, Task task) {
+    NodeId node = task.nodeId();
+    Instant time = task.endedAt();
+    if (task.state() != TaskState.FAILED
+        || node == null
+        || time == null
+        || !LastOutputLabel.allows(task.serviceLabels())) {
+      return Optional.empty();
+    }
+    String error = Objects.requireNonNullElse(task.status().err(), "");
+    int length = Math.min(error.codePointCount(0, error.length()), LONGEST_ERROR);
+    return Optional.of(
+        new Failure(
+            id,
+            task.name(id),
+            node,
+            new DisplayNames(view).node(node),
+            task.revision(),
+            time,
+            error.substring(0, error.offsetByCodePoints(0, length))));
+  }
+}

@@ -1,0 +1,112 @@
+package io.skep.audit.output;
+
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.protocol.TaskOutput;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What is kept of one service: the output of its latest failed tasks, and of the one that began the
+ * latest series of failures. Copies converge by {@link #merge}, in whatever order they meet.
+ *
+ * @param created the index of the event that created the service
+ * @param removedUntil no failure up to this time is kept, even if a copy still has it
+ * @param entries the newest first
+ */
+public record KeptOutput(
+    ServiceId service, long created, Instant removedUntil, List<Entry> entries) {
+  /** How many of the latest failures are kept, beside the first of their series. */
+  static final int LATEST = 9;
+
+  /** A failure after such a pause, or of another revision, begins a new series. */
+  private static final Duration PAUSE = Duration.ofHours(1);
+
+  /** Two leaders may have asked for one task, the second when its container was gone. */
+  private static final Comparator<Entry> ORDER =
+      Comparator.comparing(Entry::failure, Failure.NEWEST_FIRST)
+          .thenComparing(entry -> -entry.output().lines().size())
+          .thenComparing(entry -> !entry.first());
+
+  /**
+   * The output of a failed task.
+   *
+   * @param first whether it began a series of failures
+   */
+  public record Entry(Failure failure, boolean first, TaskOutput output) {}
+
+  /** Drops what is removed, doubled or beyond the bound. */
+  public KeptOutput {
+    List<Entry> kept = new ArrayList<>();
+    Set<TaskId> seen = new HashSet<>();
+    for (Entry entry : entries.stream().sorted(ORDER).toList()) {
+      boolean fits =
+          kept.size() < LATEST || (entry.first() && kept.stream().noneMatch(Entry::first));
+      if (seen.add(entry.failure().task())
+          && fits
+          && entry.failure().time().isAfter(removedUntil)) {
+        kept.add(entry);
+      }
+    }
+    entries = List.copyOf(kept);
+  }
+
+  /** Nothing yet of a service; empty if the view does not have it. */
+  static Optional<KeptOutput> none(SwarmView view, ServiceId service) {
+    return view.service(service)
+        .map(found -> new KeptOutput(service, found.createdIndex(), Instant.EPOCH, List.of()));
+  }
+
+  KeptOutput merge(KeptOutput other) {
+    return new KeptOutput(
+            service,
+            created,
+            removedUntil,
+            Stream.concat(entries.stream(), other.entries.stream()).toList())
+        .withoutUntil(other.removedUntil);
+  }
+
+  KeptOutput withoutUntil(Instant time) {
+    return time.isAfter(removedUntil) ? new KeptOutput(service, created, time, entries) : this;
+  }
+
+  /** Removes all up to now, also what a leader with a faster clock has added. */
+  KeptOutput emptied(Instant now) {
+    return withoutUntil(now).withoutUntil(entries.isEmpty() ? now : time(entries.getFirst()));
+  }
+
+  KeptOutput with(Failure failure, TaskOutput output) {
+    boolean first =
+        entries.stream()
+            .filter(entry -> entry.failure().revision() == failure.revision())
+            .noneMatch(
+                entry -> Duration.between(time(entry), failure.time()).abs().compareTo(PAUSE) < 0);
+    Entry added = new Entry(failure, first, output);
+    return new KeptOutput(
+        service, created, removedUntil, Stream.concat(entries.stream(), Stream.of(added)).toList());
+  }
+
+  /** Whether the output of this failure is missing, and would be among the latest. */
+  boolean lacks(Failure failure) {
+    return failure.time().isAfter(removedUntil)
+        && entries.stream().noneMatch(entry -> entry.failure().task().equals(failure.task()))
+        && (entries.size() < LATEST
+            || Failure.NEWEST_FIRST.compare(failure, entries.get(LATEST - 1).failure()) < 0);
+  }
+
+  Optional<Instant> oldest() {
+    return entries.isEmpty() ? Optional.empty() : Optional.of(time(entries.getLast()));
+  }
+
+  private static Instant time(Entry entry) {
+    return entry.failure().time();
+  }
+}

@@ -1,0 +1,176 @@
+package io.skep.audit.output;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.ca.AtomicFile;
+import io.skep.ca.SecretCipher;
+import io.skep.model.Sealed;
+import io.skep.model.ServiceId;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A manager's directory of last output: one file for each service, encrypted with the swarm's
+ * cipher. Content that is replaced or deleted is overwritten. Not thread-safe.
+ */
+public final class OutputFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
+  private static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .addModule(new JavaTimeModule())
+          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .build();
+
+  private final Path folder;
+  private final SecretCipher cipher;
+
+  /** The files in the directory of this swarm. */
+  public OutputFiles(Path swarm, SecretCipher cipher) {
+    this.folder = folder(swarm);
+    this.cipher = cipher;
+  }
+
+  /** Where they are in the directory of a swarm. */
+  public static Path folder(Path swarm) {
+    return swarm.resolve("output");
+  }
+
+  /** The encrypted content of all files, for a backup. */
+  public List<String> exported() throws IOException {
+    List<String> all = new ArrayList<>();
+    for (Path file : list()) {
+      text(file).ifPresent(all::add);
+    }
+    return all;
+  }
+
+  /** Writes what was {@link #exported}, as far as it belongs to this moment of the swarm. */
+  public void restore(List<String> exported, SwarmView view, Instant moment) throws IOException {
+    for (KeptOutput kept : exported.stream().flatMap(text -> open(text).stream()).toList()) {
+      if (view.service(kept.service()).isPresent()) {
+        write(
+            new KeptOutput(
+                kept.service(),
+                kept.created(),
+                kept.removedUntil(),
+                kept.entries().stream()
+                    .filter(entry -> entry.failure().time().toEpochMilli() <= moment.toEpochMilli())
+                    .toList()));
+      }
+    }
+  }
+
+  /** The services that have a file. Deletes other files, such as those that a crash has left. */
+  List<ServiceId> services() throws IOException {
+    List<ServiceId> services = new ArrayList<>();
+    for (Path file : list()) {
+      Optional<ServiceId> service =
+          text(file)
+              .flatMap(this::open)
+              .map(KeptOutput::service)
+              .filter(id -> file(id).equals(file));
+      if (service.isPresent()) {
+        services.add(service.get());
+      } else {
+        erase(file);
+      }
+    }
+    return services;
+  }
+
+  Optional<KeptOutput> read(ServiceId service) throws IOException {
+    return text(file(service)).flatMap(this::open);
+  }
+
+  void write(KeptOutput kept) throws IOException {
+    Path file = file(kept.service());
+    byte[] sealed = cipher.seal(json(kept)).base64().getBytes(StandardCharsets.US_ASCII);
+    if (Files.notExists(file)) {
+      AtomicFile.replace(file, sealed, AtomicFile.PRIVATE);
+      return;
+    }
+    try (FileChannel old = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      AtomicFile.replace(file, sealed, AtomicFile.PRIVATE);
+      overwrite(old);
+    }
+  }
+
+  void delete(ServiceId service) throws IOException {
+    erase(file(service));
+  }
+
+  static String json(KeptOutput kept) throws JsonProcessingException {
+    return JSON.writeValueAsString(kept);
+  }
+
+  private static void erase(Path file) throws IOException {
+    if (Files.isRegularFile(file)) {
+      try (FileChannel old = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        overwrite(old);
+      }
+      Files.delete(file);
+    }
+  }
+
+  private static void overwrite(FileChannel file) throws IOException {
+    ByteBuffer zeros = ByteBuffer.allocate(Math.toIntExact(file.size()));
+    while (zeros.hasRemaining()) {
+      file.write(zeros);
+    }
+    file.force(false);
+  }
+
+  private List<Path> list() throws IOException {
+    if (Files.notExists(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  private static Optional<String> text(Path file) throws IOException {
+    try {
+      return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Damaged content counts as missing: the other managers have copies. */
+  private Optional<KeptOutput> open(String sealed) {
+    try {
+      return Optional.of(JSON.readValue(cipher.open(new Sealed(sealed)), KeptOutput.class));
+    } catch (JsonProcessingException | IllegalStateException | IllegalArgumentException e) {
+      // The message could quote the output.
+      LOG.warn("ignored a damaged file for {}: {}", folder, e.getClass().getSimpleName());
+      return Optional.empty();
+    }
+  }
+
+  private Path file(ServiceId service) {
+    if (!service.value().matches("\\w+")) {
+      throw new IllegalArgumentException("service: " + service + " (expected: an id)");
+    }
+    return folder.resolve(service.value());
+  }
+}

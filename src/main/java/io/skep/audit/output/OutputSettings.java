@@ -1,0 +1,36 @@
+package io.skep.audit.output;
+
+import com.typesafe.config.Config;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.LastOutputLabel;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Settings of {@code skep.last-output}.
+ *
+ * @param age how long output is kept after a failure
+ */
+public record OutputSettings(boolean enabled, Duration age) {
+  /** Earlier releases would neither pass on a removal nor delete their files. */
+  static final int FORMAT = 3;
+
+  public static OutputSettings of(Config skep) {
+    return new OutputSettings(
+        skep.getBoolean("last-output.enabled"), skep.getDuration("last-output.age"));
+  }
+
+  /** Why no output of a service is kept; empty if it is. */
+  Optional<String> off(SwarmView view, ServiceId service) {
+    if (view.format() < FORMAT) {
+      return Optional.of("no output is kept until you run 'skep upgrade finish'");
+    }
+    if (!enabled) {
+      return Optional.of("no output is kept, as the leader has skep.last-output.enabled = off");
+    }
+    return view.service(service)
+        .filter(found -> !LastOutputLabel.allows(found.value().spec().labels()))
+        .map(_ -> "no output is kept, as the service has " + LastOutputLabel.LABEL + "=off");
+  }
+}

@@ -1,0 +1,129 @@
+package io.skep.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import java.io.PrintWriter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep output}: shows or removes the last output of a service's failed tasks. */
+@Command(
+    name = "output",
+    description = {
+      "Show the last lines of failed tasks, even if their containers and nodes are gone.",
+      "With --remove, destroy them on all managers."
+    })
+public final class OutputCommand implements Callable<Integer> {
+  private static final int NOT_FOUND = 404;
+
+  @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+  @Parameters(paramLabel = "ID", description = "the name or ID of a service, or of a task (web.1)")
+  String id = "";
+
+  @Option(names = "--remove", description = "remove all that is kept of the service")
+  boolean remove;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    if (id.isEmpty()) {
+      throw new CommandFailed("ID is empty (expected: a service or a task)");
+    }
+    try (ApiClient apiClient =
+        ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      PrintWriter out = spec.commandLine().getOut();
+      JsonNode answer =
+          remove
+              ? apiClient.call(Request.Method.DELETE, OutputLines.path(encoded(id)), "")
+              : kept(apiClient);
+      if (apiClientOptions.json) {
+        out.println(answer.toPrettyString());
+      } else if (remove) {
+        printRemoval(out, answer);
+      } else {
+        print(out, answer);
+      }
+      out.flush();
+      return 0;
+    }
+  }
+
+  private JsonNode kept(ApiClient apiClient) {
+    boolean isTaskName = id.indexOf('.') > 0; // The names of services have no dots.
+    String service = isTaskName ? id.substring(0, id.indexOf('.')) : id;
+    try {
+      JsonNode kept = apiClient.get(OutputLines.path(encoded(service)));
+      return isTaskName ? only(kept, this::isNamed) : kept;
+    } catch (CommandFailed e) {
+      if (isTaskName || e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return ofTask(apiClient);
+    }
+  }
+
+  /** A slot such as web.1 is not the start of web.12, but a task's id may be shortened. */
+  private boolean isNamed(JsonNode task) {
+    boolean isSlot = id.matches("[^.]+\\.\\d+");
+    return task.path("name").asText().startsWith(isSlot ? id + "." : id);
+  }
+
+  /** Only the history knows the service of a task that was removed. */
+  private JsonNode ofTask(ApiClient apiClient) {
+    JsonNode story;
+    try {
+      story = apiClient.get("/skep/v1/why/task/" + encoded(id) + "?told=true");
+    } catch (CommandFailed e) {
+      throw e.status() == NOT_FOUND
+          ? new CommandFailed("no service or task is called " + id, NOT_FOUND)
+          : e;
+    }
+    return only(
+        apiClient.get(OutputLines.path(story.path("service").asText(encoded(id)))),
+        task -> task.path("task").equals(story.path("tasks").path(0)));
+  }
+
+  private static JsonNode only(JsonNode kept, Predicate<JsonNode> wanted) {
+    List<JsonNode> tasks = kept.path("tasks").valueStream().filter(wanted).toList();
+    ((ObjectNode) kept).putArray("tasks").addAll(tasks);
+    return kept;
+  }
+
+  private void print(PrintWriter out, JsonNode kept) {
+    List<JsonNode> tasks = kept.path("tasks").valueStream().toList();
+    if (tasks.isEmpty()) {
+      out.println(id + ": " + kept.path("off").asText("no output of a failed task is kept"));
+    }
+    for (JsonNode task : tasks.reversed()) {
+      var _ = OutputLines.print(out, "", task, Integer.MAX_VALUE);
+    }
+  }
+
+  private static void printRemoval(PrintWriter out, JsonNode answer) {
+    int tasks = answer.path("removed").asInt();
+    out.println("Removed the output of " + tasks + (tasks == 1 ? " task." : " tasks."));
+    for (JsonNode manager : answer.path("pending")) {
+      out.println(
+          "Manager " + manager.asText() + " does not answer; it removes its copy when it is back.");
+    }
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+}
