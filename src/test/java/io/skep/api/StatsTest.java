@@ -68,7 +68,7 @@ final class StatsTest extends ApiBench {
   void aPeriodThatMakesNoSenseIsRefused() throws IOException {
     assertThat(stats("since=2026-01-05T00:00:00Z&until=2026-01-01T00:00:00Z"))
         .contains("since: 2026-01-05T00:00:00Z (expected: a time before 2026-01-01T00:00:00Z)");
-    assertThat(stats("since=monday")).contains("since: 'monday' (expected: a time such as");
+    assertThat(stats("since=soon")).contains("since: 'soon' (expected: the index of");
   }
 
   private String stats(String query) throws IOException {

@@ -66,31 +66,17 @@ final class CommandLineTest {
   }
 
   @Test
-  void whyFindsTheKindThatHasTheId() {
-    answers.put("/skep/v1/why/node/abc", new Answer(200, "{\"subject\":\"node m1\"}"));
+  void whyLeavesItToTheManagerToFindTheKind() {
+    answers.put("/skep/v1/why/any/abc", new Answer(200, "{\"subject\":\"node m1\"}"));
     assertThat(run("why", "abc")).isEqualTo(new Said(0, "node m1\n", ""));
-    assertThat(asked)
-        .containsExactly(
-            "/services/abc",
-            "/nodes/abc",
-            "/skep/v1/why/task/abc?told=true",
-            "/skep/v1/why/service/abc?told=true",
-            "/skep/v1/why/node/abc?told=true");
-  }
-
-  @Test
-  void whyPrefersAWholeNameToTheStartOfATasksId() {
-    answers.put("/skep/v1/why/task/db", new Answer(200, "{\"subject\":\"web.1 (db7k2ab)\"}"));
-    answers.put("/skep/v1/why/service/db", new Answer(200, "{\"subject\":\"service db\"}"));
-    answers.put("/services/db", new Answer(200, "{\"Spec\":{\"Name\":\"db\"}}"));
-    assertThat(run("why", "db").out()).isEqualTo("service db\n");
+    assertThat(asked).containsExactly("/skep/v1/why/any/abc?told=true");
   }
 
   /** The output must contain names and reasons, and not only status changes between ids. */
   @Test
   void whyTellsWhatIsWrongWhatLedThereAndWhatToDo() {
     answers.put(
-        "/skep/v1/why/task/web.1",
+        "/skep/v1/why/any/web.1",
         new Answer(
             200,
             """
@@ -105,7 +91,7 @@ final class CommandLineTest {
 
   @Test
   void whyPrintsTheChainAsJson() {
-    answers.put("/skep/v1/why/task/abc", new Answer(200, "[" + EVENT + "]"));
+    answers.put("/skep/v1/why/any/abc", new Answer(200, "[" + EVENT + "]"));
     assertThat(run("why", "--json", "abc").out()).startsWith("[").contains("\"index\" : 7");
   }
 
@@ -118,7 +104,7 @@ final class CommandLineTest {
 
   @Test
   void aRefusalIsPrintedInTheDaemonsWords() {
-    answers.put("/skep/v1/why/task/abc", new Answer(503, "{\"message\":\"swarm is locked\"}"));
+    answers.put("/skep/v1/why/any/abc", new Answer(503, "{\"message\":\"swarm is locked\"}"));
     Said said = run("why", "abc");
     assertThat(said).isEqualTo(new Said(1, "", "skep: swarm is locked\n"));
   }
@@ -526,7 +512,8 @@ final class CommandLineTest {
     Said said = run("token", "create", "--ttl", "soon");
 
     assertThat(said.exit()).isEqualTo(1);
-    assertThat(said.err()).isEqualTo("skep: ttl: soon (expected: such as 30m, 1h, 7d)\n");
+    assertThat(said.err())
+        .isEqualTo("skep: ttl: soon (expected: a duration such as 30m, 1h30m or 7d)\n");
     assertThat(asked).isEmpty();
   }
 

@@ -4,19 +4,34 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryLookup;
 import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.health.Verdicts;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.output.TasksConcerned;
-import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.CauseChain;
 import io.skep.audit.history.CauseReport;
+import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventJson;
+import io.skep.audit.history.EventSight;
+import io.skep.audit.history.NamedObject;
+import io.skep.diagnosis.verdict.ConstraintMatches;
+import io.skep.diagnosis.verdict.ServiceHealth;
+import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +43,19 @@ import java.util.function.Supplier;
 /** {@code GET /skep/v1/why/{kind}/{id}}, and {@link EventRoutes}. */
 public final class AuditRoutes {
   private static final List<String> KINDS =
-      List.of("any", "task", "service", "node", "container", "swarm", "refusal");
+      List.of(
+          "any",
+          "task",
+          "service",
+          "node",
+          "container",
+          "swarm",
+          "refusal",
+          "network",
+          "secret",
+          "config",
+          "subscription",
+          "event");
 
   private final Gate gate;
   private final Supplier<Optional<Audit>> audit;
@@ -59,35 +86,69 @@ public final class AuditRoutes {
     if (!KINDS.contains(kind)) {
       throw new ApiException(400, "kind: " + kind + " (expected: one of " + KINDS + ")");
     }
-    return CompletableFuture.supplyAsync(
-        () -> {
-          List<LoggedEvent> chain =
-              new CauseChain(source.history()).chain(source.view().current(), kind, id);
-          if (chain.isEmpty() && kind.equals("node")) {
-            var _ = ObjectLookup.node(source.view().current(), id); // throws if several match
-          }
-          if (chain.isEmpty()) {
-            throw LostHistory.notFound(source.view().current(), kind + " " + id + " not found");
-          }
-          if (request.query().flag("told")) {
-            return ApiResponse.json(200, story(source, kind, chain));
-          }
-          return new HistoryLists(reader).array(chain.stream().map(EventJson::of).iterator());
-        },
-        reader);
+    EventSight sight = Sights.of(request, gate.manager());
+    return CompletableFuture.supplyAsync(() -> why(request, source, sight, kind, id), reader);
   }
 
-  private static ObjectNode story(Audit source, String kind, List<LoggedEvent> chain) {
+  private ApiResponse why(
+      ApiRequest request, Audit source, EventSight sight, String kind, String id) {
     SwarmView now = source.view().current();
-    LongFunction<SwarmView> before = index -> source.history().before(source.view(), index);
+    HistoryLookup lookup = new HistoryLookup(source.history(), now, sight::hasSeen);
+    CauseChain causes = new CauseChain(source.history());
+    // The index of an event is not meant as the start of an id.
+    boolean isIndex = kind.equals("any") && id.matches("[0-9]{1,6}");
+    Optional<NamedObject> object =
+        isIndex ? numbered(lookup, now, id) : lookup.find(CauseChain.kinds(kind), id);
+    List<LoggedEvent> whole =
+        object.map(it -> causes.chain(now, it)).orElseGet(() -> causes.ofUnnamed(now, kind, id));
+    if (whole.isEmpty() || !sight.sees(whole.getFirst())) {
+      throw LostHistory.notFound(now, kind + " " + id + " not found");
+    }
+    List<LoggedEvent> chain = sight.only(whole);
+    ApiResponse answer =
+        request.query().flag("told")
+            ? ApiResponse.json(200, story(source, now, sight, object, chain, request.receivedAt()))
+            : new HistoryLists(reader).array(chain.stream().map(EventJson::of).iterator());
+    return object.map(it -> lookup.noting(answer, it, id, earlier -> true)).orElse(answer);
+  }
+
+  /** Returns the service or node that has a number as its name. */
+  private static Optional<NamedObject> numbered(HistoryLookup lookup, SwarmView now, String name) {
+    return now.serviceNamed(name).isPresent() || new DisplayNames(now).nodeNamed(name).isPresent()
+        ? lookup.find(List.of(EntityKind.SERVICE, EntityKind.NODE), name)
+        : Optional.empty();
+  }
+
+  private static ObjectNode story(
+      Audit source,
+      SwarmView now,
+      EventSight sight,
+      Optional<NamedObject> object,
+      List<LoggedEvent> chain,
+      Instant time) {
+    LongFunction<SwarmView> before =
+        index -> {
+          SwarmView view = source.history().before(source.view(), index);
+          return chain.stream()
+              .filter(event -> event.index() == index)
+              .findFirst()
+              .map(event -> sight.before(view, event))
+              .orElse(view);
+        };
+    Optional<ServiceId> service =
+        object.filter(it -> it.kind() == EntityKind.SERVICE).map(it -> new ServiceId(it.id()));
     CauseReport causeReport =
-        kind.equals("service")
+        service.isPresent()
             ? CauseReport.ofService(now, chain, before)
             : CauseReport.of(now, chain, before);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("subject", causeReport.subject())
         .put("state", causeReport.state())
-        .put("reason", causeReport.reason());
+        .put("reason", causeReport.reason() + unmet(now, chain.getFirst()));
+    service
+        .filter(id -> now.service(id).isPresent())
+        .map(id -> ServiceHealth.of(now, id, time).verdict())
+        .ifPresent(verdict -> json.set("health", Verdicts.json(verdict)));
     ArrayNode because = json.putArray("because");
     causeReport
         .because()
@@ -97,6 +158,27 @@ public final class AuditRoutes {
     causeReport.next().forEach(json.putArray("next")::add);
     TasksConcerned.addTo(json, now, chain, before);
     return json;
+  }
+
+  /** Names the constraints that keep a task, or a global service, from all nodes. */
+  private static String unmet(SwarmView now, LoggedEvent last) {
+    Optional<TaskSpec> spec =
+        switch (last.kind()) {
+          case TASK ->
+              now.task(new TaskId(last.id()))
+                  .map(Versioned::value)
+                  .filter(task -> task.nodeId() == null && task.isRunnable())
+                  .map(Task::spec);
+          case SERVICE ->
+              now.service(new ServiceId(last.id()))
+                  .map(service -> service.value().spec())
+                  .filter(each -> each.mode() != null && each.mode().global() != null)
+                  .map(ServiceSpec::taskTemplate);
+          default -> Optional.empty();
+        };
+    return spec.flatMap(each -> ConstraintMatches.of(now, each).unmet())
+        .map(words -> "; " + words)
+        .orElse("");
   }
 
   private Audit swarm() {

@@ -4,10 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Paths;
 import io.skep.cli.output.Moment;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -33,22 +32,23 @@ import picocli.CommandLine.Spec;
     })
 public final class WhyCommand implements Callable<Integer> {
 
-  private static final List<String> KINDS = List.of("task", "service", "node", "container");
+  private static final List<String> TROUBLED = List.of("failing", "degraded");
   private static final int NOT_FOUND = 404;
-  private static final int UNAVAILABLE = 503;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
   @Parameters(
       paramLabel = "ID",
-      description = "the name or ID of a task (web.1), service, node or container")
+      description =
+          "the name or ID of a task (web.1), service, node, container or other object, also of a"
+              + " removed one, or the index of an event")
   String id = "";
 
   @Option(
       names = "--kind",
       paramLabel = "KIND",
       description =
-          "task, service, node or container (default: the kind with an exact name match,"
+          "task, service, node, container, network, secret, config or event (default: the kind with an exact name match,"
               + " else the first with a matching ID)")
   @Nullable String kind;
 
@@ -58,6 +58,7 @@ public final class WhyCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      apiClient.noteNamesakes(id, spec.commandLine().getErr());
       JsonNode chain = chain(apiClient);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
@@ -78,6 +79,11 @@ public final class WhyCommand implements Callable<Integer> {
         story.path("subject").asText()
             + (state.isEmpty() ? "" : ": " + state)
             + (reason.isEmpty() ? "" : "  " + reason));
+    JsonNode health = story.path("health");
+    if (TROUBLED.contains(health.path("state").asText())) {
+      out.println(
+          "  Health: " + health.path("state").asText() + ", " + health.path("reason").asText());
+    }
     for (JsonNode line : story.path("because")) {
       String time = Moment.brief(line.path("time").asText(), Instant.now(), ZoneId.systemDefault());
       out.println("  " + time + "  " + line.path("text").asText());
@@ -88,39 +94,24 @@ public final class WhyCommand implements Callable<Integer> {
   }
 
   private JsonNode chain(ApiClient apiClient) {
-    String encoded = URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20");
-    List<String> kinds = kind == null ? kinds(apiClient, encoded) : List.of(kind);
-    for (String candidate : kinds) {
-      try {
-        String path = "/skep/v1/why/" + candidate + "/" + encoded;
-        return apiClient.get(apiClientOptions.json ? path : path + "?told=true");
-      } catch (CommandFailed e) {
-        if (e.status() != NOT_FOUND || kind != null) {
-          throw e;
-        }
-      }
-    }
-    throw new CommandFailed("no task, service, node or container is called " + id, NOT_FOUND);
-  }
-
-  /** A short name, such as db, may also be the start of some task's id. */
-  private List<String> kinds(ApiClient apiClient, String encoded) {
-    if (isNamed(apiClient, "/services/" + encoded, "/Spec/Name")) {
-      return List.of("service");
-    }
-    return isNamed(apiClient, "/nodes/" + encoded, "/Description/Hostname")
-        ? List.of("node")
-        : KINDS;
-  }
-
-  private boolean isNamed(ApiClient apiClient, String path, String field) {
+    String path =
+        "/skep/v1/why/"
+            + Paths.part(kind == null ? "any" : kind)
+            + "/"
+            + Paths.part(id.replaceFirst("^/", ""));
     try {
-      return apiClient.get(path).at(field).asText().equals(id);
+      return apiClient.get(apiClientOptions.json ? path : path + "?told=true");
     } catch (CommandFailed e) {
-      if (e.status() == UNAVAILABLE) {
-        throw e; // Each further question would wait for a leader again.
+      if (e.status() != NOT_FOUND || kind != null) {
+        throw e;
       }
-      return false;
+      String said = String.valueOf(e.getMessage());
+      String lost =
+          said.contains(" (what was") ? said.substring(said.lastIndexOf(" (what was")) : "";
+      String hint =
+          id.matches("[0-9a-z]{8}-[0-9]+") ? "; for a request, use 'skep log --request'" : "";
+      throw new CommandFailed(
+          "no task, service, node or container is called " + id + lost + hint, NOT_FOUND);
     }
   }
 }
