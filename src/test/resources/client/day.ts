@@ -84,8 +84,7 @@ async function deploy() {
 async function scale() {
   const three = (spec: Schemas["ServiceSpec"]) => (spec.Mode = { Replicated: { Replicas: 3 } });
   const { answer: plan } = await update(three, true);
-  assert("dryRun" in plan);
-  assert.deepEqual(plan.tasks.map((task) => task.action).sort(), ["keep", "keep", "start"]);
+  assert.deepEqual(plan.tasks?.map((task) => task.action).sort(), ["keep", "keep", "start"]);
 
   await update(three);
   await running(3);

@@ -18,7 +18,6 @@ servers:
     description: the daemon that serves this document, on its unix socket or its TLS port
 security:
   - { token: [] }
-  - { certificate: [] }
   - {}
 tags:
   - name: Services and tasks
@@ -38,10 +37,8 @@ components:
       type: http
       scheme: bearer
       description: >-
-        An access token from `skep access token`. A user of the unix socket needs no credential.
-    certificate:
-      type: mutualTLS
-      description: A client certificate from `skep access certificate`.
+        An access token from `skep access token`. A client needs none on the unix socket, or if it
+        shows a certificate from `skep access certificate` in the TLS handshake.
   parameters:
     Stale:
       name: X-Skep-Stale
@@ -79,7 +76,7 @@ components:
       required: true
       schema: { type: string }
       description: the node's host name or ID
-    Object:
+    Id:
       name: id
       in: path
       required: true

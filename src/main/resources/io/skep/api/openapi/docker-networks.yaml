@@ -44,7 +44,7 @@ paths:
       tags: [Docker]
       summary: Shows a network
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
         - name: verbose
           in: query
           schema: { type: boolean }
@@ -64,7 +64,7 @@ paths:
       tags: [Docker]
       summary: Removes a network
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
       responses:
         "204": { description: the network was removed }
         "404": { $ref: "#/components/responses/NotFound" }

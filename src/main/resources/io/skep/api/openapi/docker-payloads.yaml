@@ -43,7 +43,7 @@ paths:
       tags: [Docker]
       summary: Shows a secret
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
         - { $ref: "#/components/parameters/AsOf" }
         - { $ref: "#/components/parameters/AsOfHeader" }
         - { $ref: "#/components/parameters/Stale" }
@@ -58,7 +58,7 @@ paths:
       tags: [Docker]
       summary: Removes a secret
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
       responses:
         "204": { description: the secret was removed }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -68,7 +68,7 @@ paths:
       tags: [Docker]
       summary: Replaces the labels of a secret
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
         - { $ref: "#/components/parameters/Version" }
         - { $ref: "#/components/parameters/IdempotencyKey" }
       requestBody:
@@ -122,7 +122,7 @@ paths:
       tags: [Docker]
       summary: Shows a config
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
         - { $ref: "#/components/parameters/AsOf" }
         - { $ref: "#/components/parameters/AsOfHeader" }
         - { $ref: "#/components/parameters/Stale" }
@@ -137,7 +137,7 @@ paths:
       tags: [Docker]
       summary: Removes a config
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
       responses:
         "204": { description: the config was removed }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -147,7 +147,7 @@ paths:
       tags: [Docker]
       summary: Replaces the labels of a config
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
         - { $ref: "#/components/parameters/Version" }
         - { $ref: "#/components/parameters/IdempotencyKey" }
       requestBody:

@@ -44,10 +44,10 @@ paths:
       responses:
         "200":
           description: the plan of a dry run
-          content: { application/json: { schema: { $ref: "#/components/schemas/Plan" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangeResult" } } }
         "201":
           description: the service was created
-          content: { application/json: { schema: { $ref: "#/components/schemas/CreatedService" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangeResult" } } }
         "404": { $ref: "#/components/responses/NotFound" }
         "409": { $ref: "#/components/responses/Conflict" }
         "422": { $ref: "#/components/responses/KeyReused" }
@@ -115,7 +115,7 @@ paths:
       responses:
         "200":
           description: the update has begun; for a dry run, the plan
-          content: { application/json: { schema: { $ref: "#/components/schemas/UpdateResult" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangeResult" } } }
         "404": { $ref: "#/components/responses/NotFound" }
         "409": { $ref: "#/components/responses/Conflict" }
         "422": { $ref: "#/components/responses/KeyReused" }
@@ -179,7 +179,7 @@ paths:
       tags: [Docker]
       summary: Shows a task
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
         - { $ref: "#/components/parameters/AsOf" }
         - { $ref: "#/components/parameters/AsOfHeader" }
         - { $ref: "#/components/parameters/Stale" }
@@ -195,7 +195,7 @@ paths:
       tags: [Docker]
       summary: Streams the output of a task
       parameters:
-        - { $ref: "#/components/parameters/Object" }
+        - { $ref: "#/components/parameters/Id" }
         - { name: stdout, in: query, schema: { type: boolean } }
         - { name: stderr, in: query, schema: { type: boolean } }
         - { name: follow, in: query, schema: { type: boolean } }
@@ -260,21 +260,6 @@ components:
       type: object
       properties:
         Index: { type: integer, description: missing for the first run }
-    CreatedService:
-      type: object
-      required: [ID]
-      properties:
-        ID: { type: string }
-        Warnings: { type: array, items: { type: string } }
-    UpdatedService:
-      type: object
-      required: [Warnings]
-      properties:
-        Warnings: { type: [array, "null"], items: { type: string } }
-    UpdateResult:
-      oneOf:
-        - { $ref: "#/components/schemas/UpdatedService" }
-        - { $ref: "#/components/schemas/Plan" }
     Task:
       type: object
       required: [ID, Version, CreatedAt, UpdatedAt, Labels, Spec, ServiceID, Status, DesiredState]

@@ -1,4 +1,5 @@
-# The stream of events. EventSchemas.java adds the kinds, the types and their data.
+# The stream of events. EventSchemas.java adds the kinds, the types and their data. The list stands
+# before the stream, as generators make a method for the first content type only.
 paths:
   /skep/v1/events:
     get:
@@ -80,13 +81,13 @@ paths:
             messages with the index as `id` and an event as `data`; a message without data only
             reports progress. A client that accepts `application/cloudevents-batch+json` gets a list
           content:
+            application/cloudevents-batch+json:
+              schema: { type: array, items: { $ref: "#/components/schemas/CloudEvent" } }
             text/event-stream:
               schema:
                 oneOf:
                   - { $ref: "#/components/schemas/Event" }
                   - { $ref: "#/components/schemas/CloudEvent" }
-            application/cloudevents-batch+json:
-              schema: { type: array, items: { $ref: "#/components/schemas/CloudEvent" } }
           headers: { X-Skep-Cursor: { $ref: "#/components/headers/X-Skep-Cursor" } }
         "404": { $ref: "#/components/responses/NotFound" }
         "410": { $ref: "#/components/responses/Gone" }

@@ -43,13 +43,14 @@ paths:
         "429": { $ref: "#/components/responses/Busy" }
 components:
   schemas:
-    Plan:
+    ChangeResult:
       type: object
-      description: The answer to a dry run. Nothing was changed.
-      required:
-        [dryRun, viewIndex, revision, changes, assumes, service, moves, tasks, seconds, whole,
-         differences]
+      description: >-
+        The answer to a change of a service. For a dry run it has `dryRun` and the plan; otherwise
+        only `ID` and `Warnings`.
       properties:
+        ID: { type: string, description: only for a service that was created }
+        Warnings: { type: [array, "null"], items: { type: string } }
         dryRun: { type: boolean }
         viewIndex: { type: integer, description: the last event that the plan knows }
         revision: { $ref: "#/components/schemas/PlannedRevision" }
@@ -72,6 +73,10 @@ components:
           description: how long the configured delays make it take
         whole: { type: boolean, description: false if the plan was cut short }
         differences: { type: array, items: { $ref: "#/components/schemas/Difference" } }
+      dependentRequired:
+        dryRun:
+          [viewIndex, revision, changes, assumes, service, moves, tasks, seconds, whole,
+           differences]
     PlannedService:
       type: object
       required: [name]

@@ -65,7 +65,7 @@ paths:
       responses:
         "200":
           description: the same as for an update; for a dry run, the plan
-          content: { application/json: { schema: { $ref: "#/components/schemas/UpdateResult" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangeResult" } } }
         "404": { $ref: "#/components/responses/NotFound" }
         "409": { $ref: "#/components/responses/Conflict" }
         "410": { $ref: "#/components/responses/Gone" }

@@ -1,4 +1,5 @@
-# Subscriptions and webhooks.
+# Subscriptions and webhooks. The list stands before the stream, as generators make a method for the
+# first content type only.
 paths:
   /skep/v1/subscriptions:
     get:
@@ -86,9 +87,9 @@ paths:
         "200":
           description: the same as for /skep/v1/events?format=cloudevents
           content:
-            text/event-stream: { schema: { $ref: "#/components/schemas/CloudEvent" } }
             application/cloudevents-batch+json:
               schema: { type: array, items: { $ref: "#/components/schemas/CloudEvent" } }
+            text/event-stream: { schema: { $ref: "#/components/schemas/CloudEvent" } }
           headers: { X-Skep-Cursor: { $ref: "#/components/headers/X-Skep-Cursor" } }
         "404": { $ref: "#/components/responses/NotFound" }
   /skep/v1/subscriptions/{id}/ack:
