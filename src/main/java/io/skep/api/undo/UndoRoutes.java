@@ -7,24 +7,33 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.LostHistory;
 import io.skep.api.gate.Questions;
+import io.skep.api.gate.Sights;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Query;
 import io.skep.api.http.Router;
+import io.skep.audit.difference.Difference;
+import io.skep.audit.history.EventSight;
+import io.skep.audit.undo.StackCommand;
+import io.skep.audit.undo.StackRequest;
 import io.skep.audit.undo.UndoPlan;
+import io.skep.model.display.Masking;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code GET /skep/v1/undo?request=ID}: the requests that take back what earlier ones changed. The
- * client sends them, so they are checked and logged like all others.
+ * {@code GET /skep/v1/undo?request=ID} or {@code ?stack=NAME}: the requests that take back what
+ * earlier ones changed. The client sends them, so they are checked and logged like all others.
  */
 public final class UndoRoutes {
   private final Gate gate;
@@ -40,8 +49,9 @@ public final class UndoRoutes {
   }
 
   private CompletionStage<ApiResponse> plan(ApiRequest request) {
-    Set<String> ids = new TreeSet<>(request.query().all("request"));
-    if (ids.isEmpty()) {
+    Query query = request.query();
+    Optional<Instant> since = query.value("since").map(UndoRoutes::since);
+    if (since.isEmpty() && query.all("request").isEmpty() && query.all("stack").isEmpty()) {
       throw new ApiException(
           400, "request: missing (expected: the id of a request, see the cause of its events)");
     }
@@ -49,32 +59,96 @@ public final class UndoRoutes {
     return swarm
         .questions()
         .answer(
-            Questions.Kind.PLANS, request, () -> ApiResponse.json(200, plan(swarm, ids, request)));
+            Questions.Kind.PLANS,
+            request,
+            () -> ApiResponse.json(200, plan(swarm, request, since)));
   }
 
-  private static ObjectNode plan(ActiveSwarm swarm, Set<String> ids, ApiRequest request) {
-    SwarmHistory history = swarm.history().readFor(request);
-    List<Long> indexes = new ArrayList<>();
-    for (String id : ids) {
-      List<Long> found = eventsOf(history, swarm.view().current().index(), id);
-      if (found.isEmpty()) {
-        throw LostHistory.notFound(
-            swarm.view().current(), "request " + id + " changed nothing, or does not exist");
-      }
-      LostHistory.requireKept(swarm.view().current(), found.getFirst() - 1);
-      indexes.addAll(found);
+  private static Instant since(String seconds) {
+    if (!seconds.matches("[0-9]{1,11}")) {
+      throw new ApiException(400, "since: '" + seconds + "' (expected: seconds since 1970)");
     }
-    indexes.sort(Comparator.reverseOrder());
+    return Instant.ofEpochSecond(Long.parseLong(seconds));
+  }
+
+  private static ObjectNode plan(ActiveSwarm swarm, ApiRequest request, Optional<Instant> since) {
+    SwarmHistory history = swarm.history().readFor(request);
+    SwarmView now = swarm.view().current();
+    EventSight sight = Sights.of(request, swarm);
+    StackHistory stacks = new StackHistory(history, sight, now.index());
+    List<StackCommand> commands = commands(request.query(), stacks, now);
+    NavigableSet<Long> indexes = new TreeSet<>();
+    commands.forEach(command -> command.requests().forEach(each -> indexes.add(each.index())));
+    for (String id : new TreeSet<>(request.query().all("request"))) {
+      if (id.indexOf(StackCommand.AT) < 0) {
+        List<Long> found =
+            eventsOf(history, now.index(), id).stream()
+                .filter(index -> sight.seesWholly(history.after(index - 1, 1).getFirst()))
+                .toList();
+        if (found.isEmpty()) {
+          throw LostHistory.notFound(now, "request " + id + " changed nothing, or does not exist");
+        }
+        indexes.addAll(found);
+      }
+    }
+    if (!indexes.isEmpty()) {
+      LostHistory.requireKept(now, indexes.first() - 1);
+    }
     UndoPlan plan =
         UndoPlan.of(
-            indexes.stream().map(index -> history.after(index - 1, 1).getFirst()),
+            indexes.reversed().stream().map(index -> history.after(index - 1, 1).getFirst()),
             index -> swarm.view().at(index - 1, after -> history.after(after, SwarmHistory.PAGE)),
-            swarm.view().current());
+            now,
+            sight.view(now),
+            Masking.unless(request.query().flag("reveal")));
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode steps = json.putArray("steps");
     plan.steps().forEach(step -> steps.add(json(step)));
-    ArrayNode conflicts = json.putArray("conflicts");
-    plan.conflicts().forEach(conflicts::add);
+    plan.conflicts().forEach(json.putArray("conflicts")::add);
+    plan.notes().forEach(json.putArray("notes")::add);
+    ArrayNode listed = json.putArray("stacks");
+    since.map(stacks::since).orElse(commands).forEach(command -> listed.add(json(command)));
+    return json;
+  }
+
+  /** Finds the commands for stacks that the client has named, by their stack or by their id. */
+  private static List<StackCommand> commands(Query query, StackHistory stacks, SwarmView now) {
+    List<StackCommand> commands = new ArrayList<>();
+    for (String stack : query.all("stack")) {
+      commands.add(
+          stacks
+              .newest(stack, command -> true)
+              .orElseThrow(
+                  () -> LostHistory.notFound(now, "stack " + stack + " was never deployed")));
+    }
+    for (String id : query.all("request")) {
+      int at = id.lastIndexOf(StackCommand.AT);
+      if (at >= 0) {
+        String first = id.substring(at + 1);
+        commands.add(
+            stacks
+                .newest(
+                    id.substring(0, at),
+                    command ->
+                        command.requests().stream().anyMatch(each -> each.id().equals(first)))
+                .orElseThrow(
+                    () ->
+                        LostHistory.notFound(
+                            now, "request " + id + " changed nothing, or does not exist")));
+      }
+    }
+    return commands;
+  }
+
+  private static ObjectNode json(StackCommand command) {
+    StackRequest first = command.requests().getFirst();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("id", command.id())
+        .put("stack", command.stack())
+        .put("action", command.action())
+        .put("principal", first.principal())
+        .put("time", first.time().toString());
+    command.requests().stream().map(StackRequest::id).forEach(json.putArray("requests")::add);
     return json;
   }
 
@@ -121,6 +195,7 @@ public final class UndoRoutes {
         .put("changed", step.changed())
         .put("method", request.method())
         .put("path", request.path());
+    json.set("differences", Difference.json(step.differences()));
     if (!request.body().isMissingNode()) {
       json.set("body", request.body());
     }

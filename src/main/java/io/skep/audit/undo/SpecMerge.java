@@ -1,6 +1,8 @@
 package io.skep.audit.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.model.json.SpecJson;
 import java.util.ArrayList;
@@ -9,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Takes a change back in a spec that may have changed again since: a three-way merge of JSON. Lists
- * are compared as a whole.
+ * Takes a change back in a spec that may have changed again since: a three-way merge of JSON.
+ * Variables are merged by name, and other lists are compared as a whole.
  */
 final class SpecMerge {
   private final List<String> conflicts = new ArrayList<>();
@@ -40,6 +42,11 @@ final class SpecMerge {
     if (now.equals(changed)) {
       return old;
     }
+    if (path.endsWith("/ContainerSpec/Env") && !now.isObject()) {
+      ArrayNode variables = JsonNodeFactory.instance.arrayNode();
+      without(path, byName(now), byName(old), byName(changed)).forEach(variables::add);
+      return variables;
+    }
     if (!now.isObject() || !old.isObject() || !changed.isObject()) {
       conflicts.add(path);
       return now;
@@ -58,5 +65,11 @@ final class SpecMerge {
       }
     }
     return merged;
+  }
+
+  private static JsonNode byName(JsonNode variables) {
+    ObjectNode byName = JsonNodeFactory.instance.objectNode();
+    variables.forEach(variable -> byName.set(variable.asText().split("=", 2)[0], variable));
+    return byName;
   }
 }

@@ -2,16 +2,14 @@ package io.skep.audit.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.skep.audit.difference.Difference;
-import io.skep.audit.difference.Differences;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
-import io.skep.model.display.Masking;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
@@ -21,6 +19,7 @@ import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.state.ObjectName;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -80,9 +79,15 @@ record Specs(SwarmView view) {
     return tree(one).equals(tree(other));
   }
 
-  /** Returns the differences, for users. */
-  static String words(Record from, Record to) {
-    return Difference.words(Differences.in(Masking.ON).between(from, to));
+  /** Returns the labels of a service, network, secret or config. */
+  static Map<String, String> labels(Record spec) {
+    return Immutable.sortedOrEmpty(
+        switch (spec) {
+          case ServiceSpec service -> service.labels();
+          case NetworkSpec network -> network.labels();
+          case PayloadSpec payload -> payload.labels();
+          default -> null;
+        });
   }
 
   private static JsonNode tree(@Nullable Record spec) {

@@ -1,7 +1,9 @@
 package io.skep.audit.undo;
 
+import io.skep.audit.difference.Difference;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.model.EntityKind;
+import io.skep.model.display.Masking;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -14,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param steps in the order in which they must be done
  * @param conflicts what cannot be taken back, and why
+ * @param notes what needs no step, and why
  */
-public record UndoPlan(List<Step> steps, List<String> conflicts) {
+public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> notes) {
 
   public UndoPlan {
     steps = List.copyOf(steps);
     conflicts = List.copyOf(conflicts);
+    notes = List.copyOf(notes);
   }
 
   /** What must be done to an object. */
@@ -35,7 +39,7 @@ public record UndoPlan(List<Step> steps, List<String> conflicts) {
    * @param id the object's id; for a removed object, the one that it had
    * @param spec what it must have; null if it must be removed
    * @param version the version that an update must name; 0 for other actions
-   * @param changed the changes, for users
+   * @param differences what an update changes
    */
   public record Step(
       Action action,
@@ -44,7 +48,12 @@ public record UndoPlan(List<Step> steps, List<String> conflicts) {
       String name,
       @Nullable Record spec,
       long version,
-      String changed) {}
+      List<Difference> differences) {
+    /** Returns the changes, for users; empty unless it is an update. */
+    public String changed() {
+      return action == Action.UPDATE ? Difference.words(differences) : "";
+    }
+  }
 
   /**
    * Plans it. Scheduled runs, automatic scalings and rebalances among the events are passed over:
@@ -56,7 +65,21 @@ public record UndoPlan(List<Step> steps, List<String> conflicts) {
    */
   public static UndoPlan of(
       Stream<LoggedEvent> events, LongFunction<SwarmView> before, SwarmView now) {
-    UndoPlanner planner = new UndoPlanner(new Specs(now));
+    return of(events, before, now, now, Masking.ON);
+  }
+
+  /**
+   * The same for a client that may not read everything.
+   *
+   * @param readable the part of the present view that it may read
+   */
+  public static UndoPlan of(
+      Stream<LoggedEvent> events,
+      LongFunction<SwarmView> before,
+      SwarmView now,
+      SwarmView readable,
+      Masking masking) {
+    UndoPlanner planner = new UndoPlanner(new Specs(now), new Specs(readable), masking);
     events
         .filter(event -> !isOperation(event))
         .forEachOrdered(

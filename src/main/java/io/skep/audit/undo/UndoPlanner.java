@@ -1,8 +1,12 @@
 package io.skep.audit.undo;
 
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
 import io.skep.audit.undo.UndoPlan.Action;
 import io.skep.audit.undo.UndoPlan.Step;
 import io.skep.model.EntityKind;
+import io.skep.model.display.Masking;
+import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
@@ -11,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Goes through the events from the last to the first, and keeps what each object must become. */
@@ -28,11 +33,17 @@ final class UndoPlanner {
   }
 
   private final Specs now;
+  private final Specs readable;
+  private final Masking masking;
+  private final References references = new References();
+  private final List<String> notes = new ArrayList<>();
   private final Map<String, Target> targets = new LinkedHashMap<>();
   private final List<String> conflicts = new ArrayList<>();
 
-  UndoPlanner(Specs now) {
+  UndoPlanner(Specs now, Specs readable, Masking masking) {
     this.now = now;
+    this.readable = readable;
+    this.masking = masking;
   }
 
   void takeBack(LoggedEvent event, Specs earlier, Specs later) {
@@ -45,6 +56,13 @@ final class UndoPlanner {
     }
     Target known = targets.get(event.persistenceId());
     String name = Specs.name(changed == null ? old : changed).orElse(id);
+    if (now.of(kind, id).isPresent() && readable.of(kind, id).isEmpty()) {
+      conflicts.add(kind + " " + name + " was changed since, and you may not read it");
+      return;
+    }
+    if (old instanceof ServiceSpec service) {
+      references.remember(service, earlier);
+    }
     Target present = new Target(kind, id, name, known == null ? now.spec(kind, id) : known.spec());
     (changed == null ? beforeRemoval(present, old) : before(new Change(old, changed), present))
         .ifPresent(
@@ -59,9 +77,7 @@ final class UndoPlanner {
     if (object.kind() == EntityKind.NODE) {
       return conflict(object + " was removed; only the node itself can join again");
     }
-    return object.kind() == EntityKind.SECRET || object.kind() == EntityKind.CONFIG
-        ? conflict(object + " was removed, and its content destroyed; create it again")
-        : Optional.of(object.with(old));
+    return Optional.of(object.with(old));
   }
 
   private Optional<Target> before(Change made, Target object) {
@@ -74,7 +90,10 @@ final class UndoPlanner {
     if (old == null) {
       return Specs.same(present, change.changed())
           ? Optional.of(object.with(null))
-          : conflict(object + " was changed since: " + Specs.words(change.changed(), present));
+          : conflict(
+              object
+                  + " was changed since: "
+                  + Difference.words(between(change.changed(), present)));
     }
     SpecMerge merge = new SpecMerge();
     Record merged = merge.without(present, old, change.changed());
@@ -87,56 +106,117 @@ final class UndoPlanner {
     return Optional.empty();
   }
 
+  private List<Difference> between(Record from, Record to) {
+    UnaryOperator<String> networks =
+        id -> Specs.name(now.spec(EntityKind.NETWORK, id)).orElseGet(() -> references.name(id));
+    return new Differences(networks, masking).between(from, to);
+  }
+
   UndoPlan plan() {
+    // A secret or config that takes the place of a removed one stays, as its content is needed.
+    for (Target target : List.copyOf(targets.values())) {
+      if (target.spec() instanceof PayloadSpec && now.of(target.kind(), target.id()).isEmpty()) {
+        now.idOf(target.kind(), target.name())
+            .ifPresent(id -> targets.remove(target.kind().persistenceId(id)));
+      }
+    }
     List<Step> steps = new ArrayList<>();
     targets.values().forEach(target -> step(target).ifPresent(steps::add));
-    return new UndoPlan(steps, conflicts);
+    return new UndoPlan(steps, conflicts, notes);
   }
 
   private Optional<Step> step(Target target) {
     Specs.Held present = now.of(target.kind(), target.id()).orElse(null);
-    if (target.spec() == null) {
-      return present == null ? Optional.empty() : step(Action.REMOVE, target, 0, "");
+    Record wanted = target.spec();
+    if (wanted == null) {
+      return present == null ? Optional.empty() : step(Action.REMOVE, target, 0, List.of());
     }
-    Record spec = Change.settled(target.spec());
-    if (present != null) {
-      return Specs.same(present.spec(), target.spec()) || Specs.same(present.spec(), spec)
-          ? Optional.empty()
-          : step(
-              Action.UPDATE,
-              target.with(spec),
-              present.version(),
-              Specs.words(present.spec(), spec));
+    if (present == null) {
+      return creation(target, Change.settled(wanted));
     }
-    if (now.idOf(target.kind(), target.name()).isPresent()) {
-      conflicts.add(target + " was removed, and another one has its name since");
+    if (Specs.same(present.spec(), wanted)) {
       return Optional.empty();
     }
-    Record fresh = spec instanceof ServiceSpec service ? renewed(service, target) : spec;
-    return step(Action.CREATE, target.with(fresh), 0, "");
+    Record spec = renewed(Change.settled(wanted), target);
+    return Specs.same(present.spec(), spec)
+        ? Optional.empty()
+        : step(Action.UPDATE, target.with(spec), present.version(), between(present.spec(), spec));
   }
 
-  private static Optional<Step> step(Action action, Target target, long version, String words) {
+  private Optional<Step> creation(Target target, Record spec) {
+    Optional<String> namesake = namesake(target.kind(), target.name());
+    if (namesake.isPresent()) {
+      if (readable.of(target.kind(), namesake.get()).isPresent()) {
+        notes.add(target + " exists again, and stays as it is");
+      } else {
+        conflicts.add(target + " was removed, and another one has its name since");
+      }
+      return Optional.empty();
+    }
+    if (spec instanceof PayloadSpec) {
+      conflicts.add(
+          target
+              + " was removed, and its content destroyed; create it again: "
+              + References.creation(target.kind(), target.name(), spec, masking));
+      return Optional.empty();
+    }
+    // The mark of a rebalance counts the revisions of the old service.
+    Record fresh =
+        spec instanceof ServiceSpec service ? service.withoutLabel(RebalanceLabel.LABEL) : spec;
+    return step(Action.CREATE, target.with(renewed(fresh, target)), 0, List.of());
+  }
+
+  /** Returns the id of the object that has a name now, unless the plan removes it. */
+  private Optional<String> namesake(EntityKind kind, String name) {
+    return now.idOf(kind, name)
+        .filter(
+            id -> {
+              Target planned = targets.get(kind.persistenceId(id));
+              return planned == null || planned.spec() != null;
+            });
+  }
+
+  private static Optional<Step> step(
+      Action action, Target target, long version, List<Difference> differences) {
     return Optional.of(
-        new Step(action, target.kind(), target.id(), target.name(), target.spec(), version, words));
+        new Step(
+            action,
+            target.kind(),
+            target.id(),
+            target.name(),
+            target.spec(),
+            version,
+            differences));
   }
 
   /**
-   * Lets a service use the secrets or configs that now have the names of those that it had, as
-   * removed ones get a new id when somebody creates them again. The mark of a rebalance counts the
-   * revisions of the old service, and is dropped.
+   * Lets a service use the networks, secrets and configs that now have the names of those that it
+   * had, as removed ones get a new id when somebody creates them again.
    */
-  private ServiceSpec renewed(ServiceSpec spec, Target service) {
-    return spec.withoutLabel(RebalanceLabel.LABEL)
-        .withPayloadIds(
-            (id, name) -> renewed(EntityKind.SECRET, id, name, service),
-            (id, name) -> renewed(EntityKind.CONFIG, id, name, service));
+  private Record renewed(Record spec, Target target) {
+    return spec instanceof ServiceSpec service
+        ? references.replaced(service, (kind, id, name) -> renewed(kind, id, name, target))
+        : spec;
   }
 
   private String renewed(EntityKind kind, String id, String name, Target service) {
-    Optional<String> found = now.of(kind, id).isPresent() ? Optional.of(id) : now.idOf(kind, name);
-    if (found.isEmpty()) {
-      conflicts.add(service + " needs " + kind + " " + name + ", which is gone");
+    boolean isNetwork = kind == EntityKind.NETWORK;
+    if (now.of(kind, id).isPresent() || (isNetwork && references.spec(id) == null)) {
+      return id;
+    }
+    Optional<String> found = namesake(kind, name);
+    // What the plan should bring back has its own step, or its own conflict.
+    if (found.isEmpty() && !targets.containsKey(kind.persistenceId(id))) {
+      conflicts.add(
+          "%s needs %s %s, which is gone; %s"
+              .formatted(
+                  service,
+                  kind,
+                  name,
+                  isNetwork
+                      ? "undo its removal too"
+                      : "create it again: "
+                          + References.creation(kind, name, references.spec(id), masking)));
     }
     return found.orElse(id);
   }

@@ -2,6 +2,7 @@ package io.skep.cli.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
@@ -10,6 +11,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Paths;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.output.Moment;
+import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,16 +36,25 @@ import picocli.CommandLine.Spec;
       "Without a REQUEST, list the requests of the past day."
     })
 public final class UndoCommand implements Callable<Integer> {
-  private static final String COMMAND = "command:";
+  private static final int BAD_REQUEST = 400;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final RevealOption reveal = new RevealOption();
 
   @Parameters(
       paramLabel = "REQUEST",
       arity = "0..*",
-      description =
-          "the IDs of the requests; 'docker stack deploy' sends one request for each object")
+      description = "the IDs of the requests, as this command lists them")
   List<String> requests = List.of();
+
+  @Option(
+      names = "--stack",
+      paramLabel = "NAME",
+      description = "the last 'docker stack deploy' or 'docker stack rm' of this stack")
+  List<String> stacks = List.of();
+
+  @Option(names = "--no-fold", description = "list each request for a stack on a line of its own")
+  boolean unfolded;
 
   @Option(
       names = {"-y", "--yes"},
@@ -56,35 +68,34 @@ public final class UndoCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      int exit = requests.isEmpty() ? list(apiClient, out) : undo(apiClient, out);
+      int exit = requests.isEmpty() && stacks.isEmpty() ? list(apiClient) : undo(apiClient, out);
       out.flush();
       return exit;
     }
   }
 
-  private int list(ApiClient apiClient, PrintWriter out) throws IOException {
-    Table table = new Table("REQUEST", "TIME", "BY", "WHAT", "CHANGE");
+  private int list(ApiClient apiClient) throws IOException {
     String since = Long.toString(System.currentTimeMillis() / 1000 - 24 * 3600);
     String path = "/skep/v1/events?commands=true&told=true&since=" + since;
-    try (Response response = apiClient.open(path)) {
-      ServerSentEvents.read(
-          response.getBody(),
-          (id, data) -> {
-            JsonNode event = parsed(data);
-            if (event.at("/data/automatic/kind").asText().matches("RUN|SCALING|REBALANCE")) {
-              return; // These cannot be taken back, and would bury the others.
-            }
-            String cause = event.path("cause").asText();
-            table.add(
-                cause.substring(COMMAND.length()).split(" ", 2)[0],
-                Moment.whole(event.path("time").asText()),
-                event.at("/told/by").asText(),
-                event.at("/told/subject").asText(),
-                event.at("/told/what").asText());
-          });
+    UndoList list =
+        new UndoList(unfolded ? MissingNode.getInstance() : stackCommands(apiClient, since));
+    try (Response response = apiClient.open(reveal.in(path))) {
+      ServerSentEvents.read(response.getBody(), (id, data) -> list.add(parsed(data)));
     }
-    table.print(out);
+    apiClientOptions.print(
+        spec, list.json(), Table.of(list.json(), "request", "time", "by", "what", "change")::print);
     return 0;
+  }
+
+  private static JsonNode stackCommands(ApiClient apiClient, String since) {
+    try {
+      return apiClient.get("/skep/v1/undo?since=" + since).path("stacks");
+    } catch (CommandFailed e) {
+      if (e.status() == BAD_REQUEST) {
+        return MissingNode.getInstance(); // A daemon of an earlier release.
+      }
+      throw e;
+    }
   }
 
   private static JsonNode parsed(String event) {
@@ -97,11 +108,22 @@ public final class UndoCommand implements Callable<Integer> {
 
   private int undo(ApiClient apiClient, PrintWriter out) throws IOException {
     String wanted =
-        requests.stream().map(id -> "request=" + Paths.part(id)).collect(Collectors.joining("&"));
-    JsonNode plan = apiClient.get("/skep/v1/undo?" + wanted);
+        Stream.concat(
+                requests.stream().map(id -> "request=" + Paths.part(id)),
+                stacks.stream().map(name -> "stack=" + Paths.part(name)))
+            .collect(Collectors.joining("&"));
+    JsonNode plan = apiClient.get(reveal.in("/skep/v1/undo?" + wanted));
     if (apiClientOptions.json) {
       out.println(plan.toPrettyString());
     } else {
+      for (JsonNode command : plan.path("stacks")) {
+        out.printf(
+            "To undo %s, the stack %s of %s:%n",
+            command.path("id").asText(),
+            command.path("action").asText(),
+            Moment.whole(command.path("time").asText()));
+      }
+      plan.path("notes").forEach(note -> out.println(note.asText()));
       plan.path("steps").forEach(step -> out.println(words(step)));
     }
     if (!plan.path("conflicts").isEmpty()) {

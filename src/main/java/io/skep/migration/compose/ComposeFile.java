@@ -154,6 +154,13 @@ public final class ComposeFile implements ComposeService.Declarations {
   @Override
   public String config(String name) {
     JsonNode config = swarm.configs().get(name);
+    if (config != null && config.at("/Spec/Data").asText().isEmpty()) {
+      notes.add(
+          "warning: the content of config "
+              + name
+              + " is lost, as it was removed; create it again");
+      return external("config", name);
+    }
     if (file == null || config == null) {
       return external("config", name);
     }

@@ -1,0 +1,79 @@
+package io.skep.api.undo;
+
+import io.skep.api.gate.SwarmHistory;
+import io.skep.audit.history.EntityEvents;
+import io.skep.audit.history.EventSight;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.audit.undo.StackCommand;
+import io.skep.audit.undo.StackRequest;
+import io.skep.state.LoggedEvent;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Finds the commands for stacks that a client may see, from the end of the log on. Reads from disk.
+ *
+ * @param last the index of the newest event
+ */
+record StackHistory(SwarmHistory history, EventSight sight, long last) {
+  /** Returns the commands that ended at a time or later. */
+  List<StackCommand> since(Instant time) {
+    List<StackRequest> found = new ArrayList<>();
+    for (long until = last; until > 0; until -= SwarmHistory.PAGE) {
+      Instant reached = readPage(until, stack -> true, found);
+      if (reached.isBefore(time.minus(StackCommand.PAUSE)) && isWhole(found, reached)) {
+        break;
+      }
+    }
+    return StackCommand.among(found).stream()
+        .filter(command -> !command.requests().getLast().time().isBefore(time))
+        .toList();
+  }
+
+  /** Returns the newest of a stack's commands that is wanted. */
+  Optional<StackCommand> newest(String stack, Predicate<StackCommand> wanted) {
+    List<StackRequest> found = new ArrayList<>();
+    for (long until = last; until > 0; until -= SwarmHistory.PAGE) {
+      Instant reached = readPage(until, stack::equals, found);
+      if (isWhole(found, reached) && StackCommand.among(found).stream().anyMatch(wanted)) {
+        break;
+      }
+    }
+    return StackCommand.among(found).reversed().stream().filter(wanted).findFirst();
+  }
+
+  /** Whether no earlier request can belong to the same command as those that were found. */
+  private static boolean isWhole(List<StackRequest> found, Instant reached) {
+    return found.isEmpty() || reached.isBefore(found.getFirst().time().minus(StackCommand.PAUSE));
+  }
+
+  /** Puts the requests of the page that ends at an index in front; returns when it began. */
+  private Instant readPage(long until, Predicate<String> stacks, List<StackRequest> found) {
+    List<StackRequest> here = new ArrayList<>();
+    Instant began = Instant.MAX;
+    for (long read = Math.max(0, until - SwarmHistory.PAGE); read < until; ) {
+      List<LoggedEvent> events = history.after(read, (int) (until - read));
+      for (LoggedEvent event : events) {
+        if (event.index() <= until) {
+          began = began.equals(Instant.MAX) ? event.recorded().meta().time() : began;
+          StackRequest.of(event, this::lastSpec)
+              .filter(request -> stacks.test(request.stack()) && sight.seesWholly(event))
+              .ifPresent(here::add);
+        }
+      }
+      read = events.isEmpty() ? until : events.getLast().index();
+    }
+    found.addAll(0, here);
+    return began;
+  }
+
+  private Optional<Record> lastSpec(LoggedEvent removal) {
+    EntityEvents events = history.eventsOf(removal.persistenceId());
+    return events
+        .backFrom(events.last(), 1, stored -> StackRequest.specIn(LoggedEvents.of(stored)))
+        .findFirst();
+  }
+}

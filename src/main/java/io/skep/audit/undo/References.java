@@ -1,0 +1,106 @@
+package io.skep.audit.undo;
+
+import io.skep.model.EntityKind;
+import io.skep.model.display.Masking;
+import io.skep.model.spec.NetworkAttachment;
+import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.LogDriver;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The networks, secrets and configs that services have used, some of which may be gone. */
+final class References {
+  /** Returns the id that takes the place of another. */
+  interface Replacement {
+    String of(EntityKind kind, String id, String name);
+  }
+
+  private final Map<String, Record> specs = new HashMap<>();
+
+  /** Remembers what a service used, as it was then. */
+  void remember(ServiceSpec service, Specs then) {
+    var _ =
+        replaced(
+            service,
+            (kind, id, name) -> {
+              then.of(kind, id).ifPresent(held -> specs.put(id, held.spec()));
+              return id;
+            });
+  }
+
+  /** Returns the spec that an object had; null if no service has used it. */
+  @Nullable Record spec(String id) {
+    return specs.get(id);
+  }
+
+  /** Returns the name of a network; its id if no service has used it. */
+  String name(String id) {
+    return Specs.name(specs.get(id)).orElse(id);
+  }
+
+  /** Returns the spec with other ids for all that it uses. */
+  ServiceSpec replaced(ServiceSpec service, Replacement replacement) {
+    BinaryOperator<String> secrets = (id, name) -> replacement.of(EntityKind.SECRET, id, name);
+    BinaryOperator<String> configs = (id, name) -> replacement.of(EntityKind.CONFIG, id, name);
+    UnaryOperator<String> networks = id -> replacement.of(EntityKind.NETWORK, id, name(id));
+    ServiceSpec spec =
+        service
+            .withPayloadIds(secrets, configs)
+            .withNetworks(replaced(service.networks(), networks));
+    TaskSpec task = spec.taskTemplate();
+    return task == null
+        ? spec
+        : spec.withTaskTemplate(task.withNetworks(replaced(task.networks(), networks)));
+  }
+
+  private static @Nullable List<NetworkAttachment> replaced(
+      @Nullable List<NetworkAttachment> all, UnaryOperator<String> networks) {
+    return all == null
+        ? null
+        : all.stream()
+            .map(
+                each ->
+                    each.target() == null
+                        ? each
+                        : new NetworkAttachment(
+                            networks.apply(each.target()), each.aliases(), each.driverOpts()))
+            .toList();
+  }
+
+  /** Returns the command that creates a secret or config as it was, but for its content. */
+  static String creation(EntityKind kind, String name, @Nullable Record spec, Masking masking) {
+    List<String> words = new ArrayList<>(List.of("docker", kind.toString(), "create"));
+    boolean needsFile = true;
+    if (spec instanceof PayloadSpec payload) {
+      Specs.labels(payload)
+          .forEach(
+              (key, value) ->
+                  words.addAll(List.of("--label", key + "=" + masking.value(key, value))));
+      addDriver(words, "--template-driver", payload.templating());
+      addDriver(words, "--driver", payload.driver());
+      needsFile = !words.contains("--driver");
+    }
+    words.add(name);
+    return words.stream().map(References::quoted).collect(Collectors.joining(" "))
+        + (needsFile ? " FILE" : "");
+  }
+
+  private static void addDriver(List<String> words, String option, @Nullable LogDriver driver) {
+    String name = driver == null ? null : driver.name();
+    if (name != null && !name.isEmpty()) {
+      words.addAll(List.of(option, name));
+    }
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w.,=/:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

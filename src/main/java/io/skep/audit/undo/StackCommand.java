@@ -1,0 +1,86 @@
+package io.skep.audit.undo;
+
+import io.skep.model.EntityKind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The requests of one {@code docker stack deploy} or {@code docker stack rm}. Docker's client gives
+ * them no common id, so they are told apart by stack, user, order and closeness.
+ *
+ * @param requests in their order; at least one is for a service
+ */
+public record StackCommand(List<StackRequest> requests) {
+  /** The longest pause within a command, which asks a registry before it sends each service. */
+  public static final Duration PAUSE = Duration.ofSeconds(30);
+
+  /** Separates the stack from the first request in an id. */
+  public static final char AT = '@';
+
+  /** Copies the list. */
+  public StackCommand {
+    requests = List.copyOf(requests);
+  }
+
+  /** Groups requests that are in the order of the log. The command that ended last comes last. */
+  public static List<StackCommand> among(List<StackRequest> requests) {
+    List<StackCommand> commands = new ArrayList<>();
+    Map<List<String>, List<StackRequest>> open = new LinkedHashMap<>();
+    for (StackRequest next : requests) {
+      List<StackRequest> run =
+          open.computeIfAbsent(List.of(next.stack(), next.principal()), key -> new ArrayList<>());
+      run.add(next);
+      List<StackRequest> ended = run.subList(0, startOfLast(run));
+      commands.add(new StackCommand(ended));
+      ended.clear();
+    }
+    open.values().forEach(run -> commands.add(new StackCommand(run)));
+    return commands.stream()
+        .filter(each -> each.requests.stream().anyMatch(it -> it.kind() == EntityKind.SERVICE))
+        .sorted(Comparator.comparingLong(each -> each.requests.getLast().index()))
+        .toList();
+  }
+
+  /**
+   * Returns where the command of the last request starts. If that request cannot follow an earlier
+   * one, another command has started between the two, most likely after the longest pause.
+   */
+  private static int startOfLast(List<StackRequest> run) {
+    int last = run.size() - 1;
+    if (last == 0 || pauseBefore(run, last).compareTo(PAUSE) > 0) {
+      return last;
+    }
+    int start = last;
+    for (int i = last; i > 0; i--) {
+      if (pauseBefore(run, i).compareTo(pauseBefore(run, start)) > 0) {
+        start = i;
+      }
+      if (!run.get(i - 1).mayPrecede(run.get(last))) {
+        return start;
+      }
+    }
+    return 0;
+  }
+
+  private static Duration pauseBefore(List<StackRequest> run, int position) {
+    return Duration.between(run.get(position - 1).time(), run.get(position).time());
+  }
+
+  /** Returns an id such as {@code shop@mxwlj62p-13}. */
+  public String id() {
+    return stack() + AT + requests.getFirst().id();
+  }
+
+  public String stack() {
+    return requests.getFirst().stack();
+  }
+
+  /** Returns {@code rm} or {@code deploy}. */
+  public String action() {
+    return requests.stream().allMatch(StackRequest::removes) ? "rm" : "deploy";
+  }
+}

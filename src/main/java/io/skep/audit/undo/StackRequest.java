@@ -1,0 +1,101 @@
+package io.skep.audit.undo;
+
+import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.network.NetworkEvent;
+import io.skep.entity.secret.SecretEvent;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.state.LoggedEvent;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A user's request that changed an object of a stack.
+ *
+ * @param index that of its event
+ */
+public record StackRequest(
+    String id,
+    String principal,
+    Instant time,
+    long index,
+    String stack,
+    EntityKind kind,
+    String name,
+    boolean removes) {
+  private static final String NAMESPACE = "com.docker.stack.namespace";
+
+  /**
+   * Returns the request behind an event; empty if {@code docker stack} does not cause such events.
+   *
+   * @param lastSpec returns the spec of the object that an event has removed
+   */
+  public static Optional<StackRequest> of(
+      LoggedEvent event, Function<LoggedEvent, Optional<Record>> lastSpec) {
+    Meta meta = event.recorded().meta();
+    Object body = event.recorded().event();
+    Optional<String> id = meta.cause().requestId();
+    if (id.isEmpty()
+        || meta.principal().kind().equals("system")
+        || body instanceof ServiceEvent.ServiceRolledBack) {
+      return Optional.empty();
+    }
+    boolean removes =
+        body instanceof ServiceEvent.ServiceRemoved
+            || body instanceof NetworkEvent.NetworkRemoved
+            || body instanceof SecretEvent.SecretRemoved
+            || body instanceof ConfigEvent.ConfigRemoved;
+    return (removes ? lastSpec.apply(event) : specIn(event))
+        .flatMap(
+            spec ->
+                Optional.ofNullable(Specs.labels(spec).get(NAMESPACE))
+                    .map(
+                        stack ->
+                            new StackRequest(
+                                id.get(),
+                                meta.principal().toString(),
+                                meta.time(),
+                                event.index(),
+                                stack,
+                                event.kind(),
+                                Specs.name(spec).orElse(event.id()),
+                                removes)));
+  }
+
+  /** Returns the spec that an event gives to a service, network, secret or config. */
+  public static Optional<Record> specIn(LoggedEvent event) {
+    return Optional.ofNullable(
+        switch (event.recorded().event()) {
+          case ServiceEvent.ServiceCreated it -> it.spec();
+          case ServiceEvent.ServiceUpdated it -> it.spec();
+          case ServiceEvent.ServiceRolledBack it -> it.spec();
+          case NetworkEvent.NetworkCreated it -> it.spec();
+          case SecretEvent.SecretCreated it -> it.spec();
+          case SecretEvent.SecretUpdated it -> it.spec();
+          case ConfigEvent.ConfigCreated it -> it.spec();
+          case ConfigEvent.ConfigUpdated it -> it.spec();
+          default -> null;
+        });
+  }
+
+  /** Whether one command of Docker's client can send a later request after this one. */
+  boolean mayPrecede(StackRequest later) {
+    return phase() <= later.phase() && !(kind == later.kind && name.equals(later.name));
+  }
+
+  /**
+   * {@code deploy} prunes services, and then sends networks, secrets and configs, and services.
+   * {@code rm} removes services, secrets and configs, and networks.
+   */
+  private int phase() {
+    if (kind == EntityKind.SERVICE) {
+      return removes ? 0 : 3;
+    }
+    if (kind == EntityKind.NETWORK) {
+      return removes ? 5 : 1;
+    }
+    return removes ? 4 : 2;
+  }
+}

@@ -1,0 +1,67 @@
+package io.skep.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.output.Moment;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** The lines of {@code skep undo}: one for each request, or for all of one command for a stack. */
+final class UndoList {
+  private static final Set<String> UNDOABLE =
+      Set.of("service", "network", "secret", "config", "node", "swarm");
+
+  private final Map<String, JsonNode> commandOfRequest = new HashMap<>();
+  private final Map<String, ObjectNode> lineOfCommand = new HashMap<>();
+  private final ArrayNode lines = ApiClient.JSON.createArrayNode();
+
+  /** Creates an empty list that knows the commands for stacks. */
+  UndoList(JsonNode commands) {
+    for (JsonNode command : commands) {
+      if (command.path("requests").size() > 1) {
+        command.path("requests").forEach(id -> commandOfRequest.put(id.asText(), command));
+      }
+    }
+  }
+
+  void add(JsonNode event) {
+    if (!UNDOABLE.contains(event.path("kind").asText())
+        || event.at("/data/automatic/kind").asText().matches("RUN|SCALING|REBALANCE")) {
+      return; // These cannot be taken back, and would bury the others.
+    }
+    String request = event.path("cause").asText().replaceFirst("^command:", "").split(" ", 2)[0];
+    String subject = event.at("/told/subject").asText();
+    String what = event.at("/told/what").asText();
+    JsonNode command = commandOfRequest.get(request);
+    if (command == null) {
+      line(request, event, subject).put("change", what);
+      return;
+    }
+    ObjectNode line =
+        lineOfCommand.computeIfAbsent(
+            command.path("id").asText(),
+            id ->
+                line(id, event, "stack " + command.path("stack").asText())
+                    .put("change", command.path("action").asText()));
+    if (!what.startsWith("updated: no change")) {
+      String earlier = line.path("change").asText();
+      line.put("change", earlier + (earlier.contains(":") ? "; " : ": ") + subject + " " + what);
+    }
+  }
+
+  private ObjectNode line(String id, JsonNode event, String subject) {
+    return lines
+        .addObject()
+        .put("request", id)
+        .put("time", Moment.whole(event.path("time").asText()))
+        .put("by", event.at("/told/by").asText())
+        .put("what", subject);
+  }
+
+  JsonNode json() {
+    return lines;
+  }
+}
