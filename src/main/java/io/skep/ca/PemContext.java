@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /** TLS contexts from PEM texts, for the servers and clients of the API. */
 public final class PemContext {
@@ -22,6 +24,15 @@ public final class PemContext {
    * @throws PkiException if a text cannot be used
    */
   public static SSLContext of(String roots, String chain, String key) {
+    return of(roots, chain, key, false);
+  }
+
+  /** The same for a server that checks itself whether the certificate of a client has expired. */
+  public static SSLContext forServer(String roots, String chain, String key) {
+    return of(roots, chain, key, true);
+  }
+
+  private static SSLContext of(String roots, String chain, String key, boolean tolerant) {
     try {
       KeyStore own = empty();
       if (!chain.isEmpty()) {
@@ -37,7 +48,7 @@ public final class PemContext {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           keys.getKeyManagers(),
-          roots.isEmpty() ? new TrustManager[] {HostTrust.shared()} : managers(roots),
+          roots.isEmpty() ? new TrustManager[] {HostTrust.shared()} : managers(roots, tolerant),
           null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
@@ -45,12 +56,18 @@ public final class PemContext {
     }
   }
 
-  private static TrustManager[] managers(String roots)
+  private static TrustManager[] managers(String roots, boolean tolerant)
       throws GeneralSecurityException, IOException {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     trust.init(trusting(roots));
-    return trust.getTrustManagers();
+    return Stream.of(trust.getTrustManagers())
+        .map(
+            each ->
+                tolerant && each instanceof X509TrustManager strict
+                    ? new ExpiryTolerance(strict)
+                    : each)
+        .toArray(TrustManager[]::new);
   }
 
   private static KeyStore trusting(String roots) throws GeneralSecurityException, IOException {

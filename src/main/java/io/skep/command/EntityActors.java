@@ -5,7 +5,7 @@ import io.skep.entity.EntityMessage;
 import io.skep.entity.EventSourcedEntity;
 import io.skep.entity.KnownState;
 import io.skep.entity.SingleEventDecider;
-import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.access.EntryDecider;
 import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.config.ConfigDecider;
@@ -61,7 +61,7 @@ final class EntityActors {
       case REQUEST -> EventSourcedEntity.create(pid, new RequestDecider());
       case REFUSAL -> EventSourcedEntity.create(pid, new SingleEventDecider<CommandRefused>());
       case ACCESS -> EventSourcedEntity.create(pid, new PolicyDecider());
-      case EXEC -> EventSourcedEntity.create(pid, new SingleEventDecider<ContainerEntered>());
+      case EXEC -> EventSourcedEntity.create(pid, new EntryDecider());
       case HISTORY -> EventSourcedEntity.create(pid, new RetentionDecider());
       case TERM -> throw new IllegalArgumentException("entity kind: " + kind + " has no commands");
     };

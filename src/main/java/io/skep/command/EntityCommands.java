@@ -22,6 +22,7 @@ import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestCommand;
+import io.skep.entity.request.RequestServed;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
@@ -263,7 +264,9 @@ public final class EntityCommands implements Commands {
 
   @Override
   public CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta) {
-    return route(EntityKind.REQUEST, id, command, meta);
+    return command instanceof RequestServed
+        ? since(RequestServed.FORMAT, () -> route(EntityKind.REQUEST, id, command, meta))
+        : route(EntityKind.REQUEST, id, command, meta);
   }
 
   @Override

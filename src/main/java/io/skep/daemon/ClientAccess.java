@@ -5,6 +5,7 @@ import io.skep.api.access.AccessControl;
 import io.skep.api.access.AccessLog;
 import io.skep.api.access.AccessRoutes;
 import io.skep.api.access.Identities;
+import io.skep.api.access.RecordingFilter;
 import io.skep.api.access.ServerCertificate;
 import io.skep.api.access.Sessions;
 import io.skep.api.exec.NodeEngines;
@@ -24,9 +25,11 @@ import io.skep.api.ui.RunsRoute;
 import io.skep.api.ui.UiRoutes;
 import io.skep.api.usage.UsageQuestions;
 import io.skep.api.usage.UsageRoutes;
+import io.skep.audit.record.RequestLog;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.peers.EngineTunnels;
 import io.skep.daemon.settings.Settings;
+import io.skep.daemon.swarm.RecordsToLeader;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.node.DataDirectory;
@@ -48,12 +51,22 @@ final class ClientAccess {
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final Identities identities;
   private final TaskProxy tasks;
+  private final EngineProxy engine;
+  private final RequestLog records;
   private final CompletableFuture<ApiServer> server = new CompletableFuture<>();
 
   ClientAccess(SwarmHost host, EngineProxy engine, DataDirectory data, Settings settings) {
     this.host = host;
     this.gate = new Gate(host);
     this.settings = settings;
+    this.engine = engine;
+    this.records =
+        new RequestLog(
+            data.swarm(),
+            host::member,
+            new RecordsToLeader(host),
+            InstantSource.system(),
+            RequestLog.MOST_BYTES);
     this.identities = new Identities(host, sessions, data.swarm().resolve("access.enabled"));
     this.tasks =
         new TaskProxy(new NodeEngines(host, engine, node -> tunnels(host).open(gate, node)));
@@ -101,7 +114,12 @@ final class ClientAccess {
   }
 
   RequestFilter filter() {
-    return new AccessControl(host, identities, tasks);
+    return new RecordingFilter(
+        new AccessControl(host, identities, tasks), records, host, engine, sessions);
+  }
+
+  RequestLog records() {
+    return records;
   }
 
   Identities identities() {

@@ -55,7 +55,9 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -197,6 +199,8 @@ public final class Daemon implements AutoCloseable {
       host.serveTasksBy(sockets);
     }
     host.restore(); // before the API opens, or clients would see no swarm
+    started.push(clients.records());
+    clients.records().resume();
     sockets.serveBy(listen(system, engineProxy, clients));
     started.push(
         WarmupRunner.begin(
@@ -251,8 +255,7 @@ public final class Daemon implements AutoCloseable {
       MountedSockets sockets) {
     Duration keyMemory = options.settings().keyMemory();
     Router.Builder routes = Router.builder();
-    Health health =
-        new Health(host, engineProxy, () -> ComponentHealth.of(host.membership(), Instant.now()));
+    Health health = new Health(host, engineProxy, () -> components(host, clients));
     SystemRoutes.add(
         routes,
         engineProxy,
@@ -309,6 +312,12 @@ public final class Daemon implements AutoCloseable {
     SwarmApi.addPassedOn(routes, engineProxy, host, keyMemory);
     NativeRoutes.add(routes, host, keyMemory, Executors.newVirtualThreadPerTaskExecutor());
     return routes.build();
+  }
+
+  private static Map<String, String> components(SwarmHost host, ClientAccess clients) {
+    Map<String, String> parts = new TreeMap<>(ComponentHealth.of(host.membership(), Instant.now()));
+    clients.records().trouble().ifPresent(words -> parts.put("records", words));
+    return parts;
   }
 
   private static Optional<SwarmManager> manager(SwarmHost host) {

@@ -8,6 +8,7 @@ import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestEvent;
+import io.skep.entity.request.RequestServed;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
@@ -150,6 +151,7 @@ final class EventManifests {
       case REQUEST ->
           Stream.of(
               entry(RequestEvent.RequestBegun.class, "request-begun", 1),
+              entry(RequestServed.class, "request-served", 1),
               entry(RequestEvent.RequestAnswered.class, "request-answered", 1));
       case REFUSAL -> Stream.of(entry(CommandRefused.class, "command-refused", 1));
       case ACCESS ->

@@ -3,7 +3,6 @@ package io.skep.api.access;
 import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.api.access.RouteRule.Scope;
-import io.skep.api.exec.ExecConfig;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.exec.TaskProxy;
 import io.skep.api.gate.ActiveSwarm;
@@ -14,25 +13,16 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.Headers;
-import io.skep.entity.access.ContainerEntered;
 import io.skep.model.Principal;
 import java.io.IOException;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The one place where requests of clients are allowed or refused, whether this daemon, the leader
  * or an engine answers them. See {@code docs/access.md}.
  */
 public final class AccessControl implements RequestFilter {
-  private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
   private static final int LARGEST_PUBLIC_BODY = 4096;
 
   private final SwarmLifecycle lifecycle;
@@ -100,7 +90,11 @@ public final class AccessControl implements RequestFilter {
       ApprovalFilter.putInLine(request, rule);
     }
     if (container != null || !trusted) {
-      record(request, rule, container, trusted);
+      log.entering(
+          request,
+          rule,
+          container,
+          trusted && container != null && tasks.engines().isLocal(container.node()));
     }
     if (container != null) {
       tasks.route(request, container);
@@ -124,13 +118,7 @@ public final class AccessControl implements RequestFilter {
       ApiException.await(Gate.upToDate(lifecycle));
       client = proof.get();
     }
-    Principal known =
-        client.orElseThrow(
-            () ->
-                refuse(
-                    request,
-                    401,
-                    "a valid token or client certificate is needed; see 'skep access --help'"));
+    Principal known = client.orElseThrow(() -> refuse(request, 401, log.whyUnknown(request)));
     request.actAs(known);
     if (!known.equals(request.peer().principal())) {
       request.continueWhile(() -> proof.get().isPresent());
@@ -158,56 +146,5 @@ public final class AccessControl implements RequestFilter {
   private ApiException refuse(IncomingRequest request, int status, String reason) {
     log.refused(request, reason);
     return new ApiException(status, reason);
-  }
-
-  /** How the route leads into a container; empty if it does not. */
-  private static String entry(RouteRule rule) {
-    return switch (rule.method() + " " + rule.operation()) {
-      case "POST exec" -> "exec";
-      case "POST attach", "GET ws" -> "attach";
-      case "GET archive" -> "copy from";
-      case "PUT archive" -> "copy to";
-      case "POST kill" -> "kill";
-      default -> "";
-    };
-  }
-
-  /**
-   * Nobody enters a container without a record, except an admin of the host who could use its
-   * engine anyway, and may have to while the swarm is broken.
-   */
-  private void record(
-      IncomingRequest request, RouteRule rule, @Nullable TaskContainer container, boolean trusted)
-      throws IOException {
-    String action = entry(rule);
-    if (action.isEmpty()) {
-      return;
-    }
-    List<String> command =
-        action.equals("exec")
-            ? Objects.requireNonNullElse(ExecConfig.of(request).cmd(), List.of())
-            : request.query().all(action.equals("kill") ? "signal" : "path");
-    ContainerEntered entered =
-        container == null
-            ? new ContainerEntered(action, rule.asked(request.target()), "", command)
-            : new ContainerEntered(
-                action, container.name(), container.task().serviceId().value(), command);
-    CompletableFuture<Void> written = log.entered(request, entered).toCompletableFuture();
-    if (trusted && container != null && tasks.engines().isLocal(container.node())) {
-      written =
-          written
-              .orTimeout(1, TimeUnit.SECONDS)
-              .exceptionally(
-                  failure -> {
-                    LOG.warn(
-                        "the {} of {} in {} may be missing in the events: {}",
-                        action,
-                        request.principal(),
-                        container.name(),
-                        failure.toString());
-                    return null;
-                  });
-    }
-    ApiException.await(written);
   }
 }

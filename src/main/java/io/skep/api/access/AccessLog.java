@@ -1,23 +1,39 @@
 package io.skep.api.access;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.api.exec.ExecConfig;
+import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Router;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.record.Bodies;
 import io.skep.api.resource.ErrorResponses;
+import io.skep.audit.record.RecordIntake;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.request.RequestServed;
+import io.skep.model.Approved;
 import io.skep.model.Cause;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Has the leader write down what this manager has decided on its clients. */
@@ -25,16 +41,18 @@ public final class AccessLog {
   private static final String PATH = InternalRequest.PREFIX + "access";
   private static final int LONGEST = 300;
 
-  /** One of the last three fields is set. */
+  /** One of refusal, entered and asked is set. */
   private record Note(
       String request,
       @Nullable String refusal,
       @Nullable ContainerEntered entered,
-      @Nullable ApprovalRequested asked) {}
+      @Nullable ApprovalRequested asked,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Approved approved) {}
 
   /** Bounds what strangers can make this manager send. */
   private final Semaphore refusals = new Semaphore(16);
 
+  private final FormerCredentials former = new FormerCredentials();
   private final Gate gate;
 
   /** Creates the log of the swarm behind this gate. */
@@ -50,17 +68,106 @@ public final class AccessLog {
   /** Does not wait; in a flood, some are not recorded. */
   void refused(IncomingRequest request, String reason) {
     if (refusals.tryAcquire()) {
-      send(request, new Note(words(request), cut(reason), null, null))
+      send(request, new Note(words(request), cut(reason), null, null, null))
           .whenComplete((done, failure) -> refusals.release());
     }
   }
 
-  CompletionStage<Void> entered(IncomingRequest request, ContainerEntered entered) {
-    return send(request, new Note(words(request), null, entered, null));
+  /** Says why a client is not accepted, and names a credential that was valid once. */
+  String whyUnknown(IncomingRequest request) {
+    String needed = "a valid token or client certificate is needed; see 'skep access --help'";
+    try {
+      return former
+          .explain(gate.manager(), request.peer(), request.head().headers(), Instant.now())
+          .map(why -> why + ": " + needed)
+          .orElse(needed);
+    } catch (ApiException noManager) {
+      return needed;
+    }
+  }
+
+  /** How the route leads into a container; empty if it does not. */
+  private static String entry(RouteRule rule) {
+    return switch (rule.method() + " " + rule.operation()) {
+      case "POST exec" -> "exec";
+      case "POST attach", "GET ws" -> "attach";
+      case "GET archive" -> "copy from";
+      case "PUT archive" -> "copy to";
+      case "POST kill" -> "kill";
+      default -> "";
+    };
+  }
+
+  /**
+   * Nobody enters a container before that is in the log, except an admin of its host, who could use
+   * the engine anyway and may have to while the swarm is broken. That is left to the node's own
+   * records, unless those wait for the end of an upgrade and the leader can take it now.
+   *
+   * @param atHome whether the client is an admin of the container's host
+   */
+  void entering(
+      IncomingRequest request, RouteRule rule, @Nullable TaskContainer container, boolean atHome)
+      throws IOException {
+    if (entry(rule).isEmpty()) {
+      return;
+    }
+    ActiveSwarm swarm = gate.manager();
+    boolean current = swarm.view().current().format() >= RequestServed.FORMAT;
+    if (atHome && (current || swarm.leader().stale().isPresent())) {
+      return;
+    }
+    ContainerEntered entered = describe(request, rule, container, current);
+    CompletableFuture<Void> written =
+        send(
+                request,
+                new Note(
+                    words(request),
+                    null,
+                    entered,
+                    null,
+                    ApprovalHeader.consent(request.head().headers())))
+            .toCompletableFuture();
+    try {
+      ApiException.await(atHome ? written.completeOnTimeout(null, 1, TimeUnit.SECONDS) : written);
+      request.markRecorded();
+    } catch (ApiException unwritten) {
+      if (!atHome) {
+        throw unwritten;
+      }
+    }
+  }
+
+  /** Before format 3 the leader may be of a release that refuses the newer fields. */
+  private ContainerEntered describe(
+      IncomingRequest request, RouteRule rule, @Nullable TaskContainer container, boolean current)
+      throws IOException {
+    String action = entry(rule);
+    ExecConfig exec = action.equals("exec") ? ExecConfig.of(request) : null;
+    List<String> command =
+        exec != null
+            ? Objects.requireNonNullElse(exec.cmd(), List.of())
+            : request.query().all(action.equals("kill") ? "signal" : "path");
+    String name = container == null ? rule.asked(request.target()) : container.name();
+    String service = container == null ? "" : container.task().serviceId().value();
+    if (!current) {
+      return new ContainerEntered(action, name, service, command);
+    }
+    return new ContainerEntered(
+        action,
+        name,
+        service,
+        command,
+        exec == null ? List.of() : Bodies.ofExec(DockerMapper.tree(exec)),
+        container == null ? "" : name.substring(name.lastIndexOf('.') + 1),
+        (container == null ? gate.node() : Optional.of(container.node()))
+            .map(NodeId::value)
+            .orElse(null),
+        Instant.now(),
+        null);
   }
 
   CompletionStage<Void> asked(IncomingRequest request, ApprovalRequested asked) {
-    return send(request, new Note(words(request), null, null, asked));
+    return send(request, new Note(words(request), null, null, asked, null));
   }
 
   private static String words(IncomingRequest request) {
@@ -83,7 +190,10 @@ public final class AccessLog {
     ActiveSwarm swarm = gate.manager();
     Meta meta =
         new Meta(
-            request.receivedAt(), request.principal(), Cause.command(request.id(), note.request()));
+            request.receivedAt(),
+            request.principal(),
+            Cause.command(request.id(), note.request()),
+            note.approved());
     if (note.refusal() != null) {
       swarm.refusals().refused(meta, EntityKind.ACCESS, note.request(), note.refusal());
       return CompletableFuture.completedFuture(ApiResponse.empty(204));
@@ -92,10 +202,16 @@ public final class AccessLog {
       noteEarly(swarm, meta, note.entered());
     }
     return (note.entered() != null
-            ? swarm.commands().exec(swarm.ids().next(), note.entered(), meta)
+            ? swarm.commands().exec(entityOf(swarm, note.entered()), note.entered(), meta)
             : swarm.commands().access(Objects.requireNonNull(note.asked()), meta))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(done -> ApiResponse.empty(204));
+  }
+
+  private static String entityOf(ActiveSwarm swarm, ContainerEntered entered) {
+    return RecordIntake.sharedEntity(
+            entered.action(), Objects.requireNonNullElse(entered.task(), ""))
+        .orElseGet(swarm.ids()::next);
   }
 
   /** Format 1 has no event for entering a container, but it can say that the record was refused. */

@@ -68,7 +68,7 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
 
   private SSLContext create(ActiveSwarm swarm, AccessEnabled ca, Instant now) throws IOException {
     if (!settings.getString("certificate-file").isEmpty()) {
-      return PemContext.of(
+      return PemContext.forServer(
           ca.certificate(),
           TextFile.readAscii(Path.of(settings.getString("certificate-file"))),
           TextFile.readAscii(Path.of(settings.getString("key-file"))));
@@ -92,6 +92,6 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
     String chain =
         CertificateAuthority.of(ca.certificate(), ClientCaKey.of(swarm, ca))
             .signForApi(own.request(), "manager", hosts, now, now.plus(VALID));
-    return PemContext.of(ca.certificate(), chain, own.key());
+    return PemContext.forServer(ca.certificate(), chain, own.key());
   }
 }

@@ -130,10 +130,15 @@ final class ClientConnection implements Runnable {
       exchange(request, request.engine().orElse(engine));
       return true;
     } catch (ApiException refusal) {
+      request.ended(refusal.status());
       use.close();
       refuse(refusal);
       return false;
+    } catch (IOException broken) {
+      request.ended(0);
+      throw broken;
     } catch (RuntimeException bug) {
+      request.ended(500);
       LOG.error("{} {} failed", head.method(), request.target().path(), bug);
       refuse(new ApiException(500, "internal error; see the daemon's log"));
       return false;
@@ -174,6 +179,11 @@ final class ClientConnection implements Runnable {
       allowance.write();
     }
     ApiResponse answer = service.answer(request, received);
+    request.ended(
+        answer.status(),
+        answer.body() instanceof ApiResponse.Whole(ByteString whole)
+            ? whole
+            : ByteString.emptyByteString());
     switch (answer.body()) {
       case ApiResponse.Streamed streamed -> {
         current = service.stream(head, answer, client, readerDone, allowance);
@@ -203,7 +213,8 @@ final class ClientConnection implements Runnable {
     RequestHead lowered = to.request(head, request.target());
     var _ = BodyFraming.of(head);
     ProxyExchange.Server server = connect(to);
-    ProxyExchange proxyExchange = new ProxyExchange(head, server, client, readerDone);
+    ProxyExchange proxyExchange =
+        new ProxyExchange(head, server, client, readerDone, request::ended);
     current = proxyExchange;
     Thread.ofVirtual().name("api-answer").start(proxyExchange);
     watch(request, proxyExchange);

@@ -14,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,20 @@ public final class IncomingRequest {
   private @Nullable ApiResponse answer;
   private Rights shown = Rights.ALL;
   private final List<BooleanSupplier> conditions = new ArrayList<>();
+  private final Queue<Outcome> listeners = new ConcurrentLinkedQueue<>();
+  private boolean recorded;
+
+  /** Learns how a request has ended, before its client does. */
+  @FunctionalInterface
+  public interface Outcome {
+    /**
+     * Is called once, on any thread.
+     *
+     * @param status 0 if there was no response
+     * @param body empty if it is streamed or passed on from an engine
+     */
+    void ended(int status, ByteString body);
+  }
 
   IncomingRequest(
       ApiPeer peer, RequestHead head, MessageInput input, Duplex client, RequestBody reader) {
@@ -141,6 +157,31 @@ public final class IncomingRequest {
   /** Cuts a long response off within seconds when this is no longer true. */
   public void continueWhile(BooleanSupplier condition) {
     conditions.add(condition);
+  }
+
+  /** Adds one who learns the outcome. */
+  public void onOutcome(Outcome listener) {
+    listeners.add(listener);
+  }
+
+  /** Notes that the request is in the log already. */
+  public void markRecorded() {
+    recorded = true;
+  }
+
+  public boolean isRecorded() {
+    return recorded;
+  }
+
+  /** Tells the outcome, unless one was told before. Thread-safe. */
+  void ended(int status, ByteString answered) {
+    for (Outcome listener = listeners.poll(); listener != null; listener = listeners.poll()) {
+      listener.ended(status, answered);
+    }
+  }
+
+  void ended(int status) {
+    ended(status, ByteString.emptyByteString());
   }
 
   Optional<PassThrough> engine() {

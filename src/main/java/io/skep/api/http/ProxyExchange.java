@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,15 +45,22 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
   private final CompletableFuture<ConnectionUse> verdict = new CompletableFuture<>();
   private final CompletableFuture<Void> requestSent = new CompletableFuture<>();
   private final CompletableFuture<Void> readerDone;
+  private final IntConsumer outcome;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
    * Creates an exchange that is not started yet.
    *
    * @param readerDone completes when the thread that reads from the client has ended
+   * @param outcome gets the status before the client does, and 0 at the end
    */
   ProxyExchange(
-      RequestHead request, Server server, Duplex client, CompletableFuture<Void> readerDone) {
+      RequestHead request,
+      Server server,
+      Duplex client,
+      CompletableFuture<Void> readerDone,
+      IntConsumer outcome) {
+    this.outcome = outcome;
     this.request = request;
     this.server = server;
     this.client = client;
@@ -110,6 +118,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
       server.duplex().close();
       client.close();
     } finally {
+      outcome.accept(0);
       verdict.complete(ConnectionUse.CLOSE);
       ended.complete(null);
       settle();
@@ -137,6 +146,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
       client.write(head.bytes());
       head = server.input().readResponse();
     }
+    outcome.accept(head.status());
     BodyFraming framing = BodyFraming.of(request.method(), head);
     client.write(server.change().apply(head).bytes());
     if (head.status() == 101 || framing instanceof BodyFraming.UntilClose) {

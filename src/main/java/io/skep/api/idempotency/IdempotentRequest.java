@@ -108,8 +108,10 @@ final class IdempotentRequest {
   private Optional<Request> remembered() {
     @Nullable Request state = null;
     for (LoggedEvent event : events()) {
-      if (event.recorded().event() instanceof RequestEvent happened) {
-        state = new RequestDecider().apply(state, happened, event.recorded().meta());
+      if (event.recorded().event() instanceof RequestEvent happened
+          && new RequestDecider().apply(state, happened, event.recorded().meta())
+              instanceof Request next) {
+        state = next;
       }
     }
     if (state == null || state.begunAt().isBefore(request.receivedAt().minus(memory))) {

@@ -167,6 +167,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return Optional.ofNullable(swarmNode);
   }
 
+  /** The id of this node while it is in a swarm, even if that is locked. */
+  public Optional<NodeId> member() {
+    return Optional.ofNullable(place().kept()).map(SwarmState::nodeId);
+  }
+
   @Override
   public LocalNodeState state() {
     return place().state();

@@ -1,14 +1,49 @@
 package io.skep.entity.access;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A client was let into a container. What it typed there is not recorded.
+ * A client was let into a container. What it typed there is not recorded. The fields after the
+ * command are null before format 3.
  *
  * @param action exec, attach, copy from, copy to or kill
  * @param container its name
  * @param service the id of its service; empty if it belongs to none
  * @param command with its arguments; for a copy the path, for a kill the signal
+ * @param details such as the user of an exec and the names of its variables, never their values
+ * @param task the id of its task; empty if it belongs to none
+ * @param node the id of the container's node
+ * @param at when the request began
+ * @param status that of the response; 0 if none was seen, null if this was recorded beforehand
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record ContainerEntered(
-    String action, String container, String service, List<String> command) {}
+    String action,
+    String container,
+    String service,
+    List<String> command,
+    @Nullable List<String> details,
+    @Nullable String task,
+    @Nullable String node,
+    @Nullable Instant at,
+    @Nullable Integer status) {
+  /** An entry with the fields that format 2 has. */
+  public ContainerEntered(String action, String container, String service, List<String> command) {
+    this(action, container, service, command, null, null, null, null, null);
+  }
+
+  /** Whether it belongs to the service with this name or id. */
+  public boolean isOfService(String wanted) {
+    return !service.isEmpty() && (service.equals(wanted) || container.startsWith(wanted + "."));
+  }
+
+  /** Whether the container, its task, its slot or its service has this name or id. */
+  public boolean concerns(String wanted) {
+    return container.equals(wanted)
+        || isOfService(wanted)
+        || (task != null && wanted.length() >= 7 && task.startsWith(wanted));
+  }
+}

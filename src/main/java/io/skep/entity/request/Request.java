@@ -10,4 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param digest a digest of the whole request; sealed, as the request may contain a secret
  * @param answer null until the response is known
  */
-public record Request(Sealed digest, Instant begunAt, @Nullable Answer answer) {}
+public record Request(Sealed digest, Instant begunAt, @Nullable Answer answer)
+    implements RequestState {}

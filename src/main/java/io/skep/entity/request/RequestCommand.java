@@ -3,8 +3,9 @@ package io.skep.entity.request;
 import io.skep.model.Sealed;
 import java.time.Instant;
 
-/** Commands to a request with an idempotency key. */
-public sealed interface RequestCommand {
+/** Commands to a request with an idempotency key, and the record of a served one. */
+public sealed interface RequestCommand
+    permits RequestCommand.BeginRequest, RequestCommand.AnswerRequest, RequestServed {
   /**
    * Begins the request; refused if a request with the same key is still remembered.
    *

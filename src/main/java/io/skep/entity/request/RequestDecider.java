@@ -1,6 +1,7 @@
 package io.skep.entity.request;
 
 import io.skep.entity.Decider;
+import io.skep.entity.RecentKeys;
 import io.skep.entity.request.RequestCommand.AnswerRequest;
 import io.skep.entity.request.RequestCommand.BeginRequest;
 import io.skep.entity.request.RequestEvent.RequestAnswered;
@@ -13,11 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The decider of a request with an idempotency key. The id of the entity is a digest of the key.
+ * Entities with other ids record each served request once.
  */
-public final class RequestDecider implements Decider<RequestCommand, RequestEvent, Request> {
+public final class RequestDecider implements Decider<RequestCommand, RequestEvent, RequestState> {
   @Override
-  public Decision<RequestEvent> decide(@Nullable Request state, RequestCommand command) {
+  public Decision<RequestEvent> decide(@Nullable RequestState known, RequestCommand command) {
+    Request state = known instanceof Request keyed ? keyed : null;
     return switch (command) {
+      case RequestServed served ->
+          keys(known).has(key(served)) ? Decision.nothing() : Decision.accept(served);
       case BeginRequest begin ->
           state == null || state.begunAt().isBefore(begin.forgetBefore())
               ? Decision.accept(new RequestBegun(begin.digest()))
@@ -34,8 +39,10 @@ public final class RequestDecider implements Decider<RequestCommand, RequestEven
   }
 
   @Override
-  public Request apply(@Nullable Request state, RequestEvent event, Meta meta) {
+  public RequestState apply(@Nullable RequestState known, RequestEvent event, Meta meta) {
+    Request state = known instanceof Request keyed ? keyed : null;
     return switch (event) {
+      case RequestServed served -> new RequestState.Served(keys(known).and(key(served)));
       case RequestBegun begun -> new Request(begun.digest(), meta.time(), null);
       case RequestAnswered answered -> {
         if (state == null) {
@@ -44,5 +51,13 @@ public final class RequestDecider implements Decider<RequestCommand, RequestEven
         yield new Request(state.digest(), state.begunAt(), answered.answer());
       }
     };
+  }
+
+  private static RecentKeys keys(@Nullable RequestState state) {
+    return state instanceof RequestState.Served(RecentKeys keys) ? keys : RecentKeys.NONE;
+  }
+
+  private static String key(RequestServed served) {
+    return served.node() + " " + served.at() + " " + served.action();
   }
 }

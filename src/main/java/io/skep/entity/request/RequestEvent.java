@@ -2,8 +2,9 @@ package io.skep.entity.request;
 
 import io.skep.model.Sealed;
 
-/** Events of a request with an idempotency key. */
-public sealed interface RequestEvent {
+/** Events of a request with an idempotency key, and the record of a served one. */
+public sealed interface RequestEvent
+    permits RequestEvent.RequestBegun, RequestEvent.RequestAnswered, RequestServed {
   /** The request began. It replaces an older one with the same key. */
   record RequestBegun(Sealed digest) implements RequestEvent {}
 

@@ -1,0 +1,87 @@
+package io.skep.api.access;
+
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.http.ApiPeer;
+import io.skep.api.http.message.Headers;
+import io.skep.audit.history.EntityEvents;
+import io.skep.audit.history.LoggedEvents;
+import io.skep.entity.access.AccessEvent.ClientCaReplaced;
+import io.skep.entity.access.AccessEvent.CredentialIssued;
+import io.skep.entity.access.AccessEvent.CredentialRevoked;
+import io.skep.entity.access.Policy;
+import io.skep.model.EntityKind;
+import io.skep.state.LoggedEvent;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says whose a token or certificate was that is not accepted any more. The policy forgets those, so
+ * they are read from its events, each event once. Thread-safe; may read from the disk.
+ */
+final class FormerCredentials {
+  private static final String BEARER = "Bearer ";
+
+  private final Map<String, CredentialIssued> issued = new HashMap<>();
+  private final Map<String, Instant> revoked = new HashMap<>();
+  private @Nullable ActiveSwarm source;
+  private long read;
+
+  /** Returns why the proof of a client does not count; empty if this swarm never issued it. */
+  Optional<String> explain(ActiveSwarm swarm, ApiPeer peer, Headers headers, Instant now) {
+    return headers
+        .value("Authorization")
+        .filter(value -> value.startsWith(BEARER + Tokens.PREFIX))
+        .map(value -> Tokens.fingerprint(value.substring(BEARER.length())))
+        .or(() -> Optional.ofNullable(peer.certificate()).map(Tokens::fingerprint))
+        .flatMap(fingerprint -> explain(swarm, fingerprint, now));
+  }
+
+  private synchronized Optional<String> explain(
+      ActiveSwarm swarm, String fingerprint, Instant now) {
+    catchUp(swarm);
+    CredentialIssued it = issued.get(fingerprint);
+    if (it == null) {
+      return Optional.empty();
+    }
+    String which = "the %s %s of %s ".formatted(it.type(), it.id(), it.subject());
+    Instant end = revoked.get(it.id());
+    if (end != null) {
+      return Optional.of(which + "was revoked at " + end.truncatedTo(ChronoUnit.SECONDS));
+    }
+    return now.isBefore(it.expiresAt())
+        ? Optional.empty()
+        : Optional.of(which + "has expired at " + it.expiresAt().truncatedTo(ChronoUnit.SECONDS));
+  }
+
+  private void catchUp(ActiveSwarm swarm) {
+    if (!swarm.equals(source)) {
+      source = swarm;
+      read = 0;
+      issued.clear();
+      revoked.clear();
+    }
+    EntityEvents events = swarm.history().eventsOf(EntityKind.ACCESS.persistenceId(Policy.ID));
+    long last = events.last();
+    if (last > read) {
+      events.between(read + 1, last).map(LoggedEvents::of).forEach(this::take);
+      read = last;
+    }
+  }
+
+  private void take(LoggedEvent logged) {
+    Instant time = logged.recorded().meta().time();
+    switch (logged.recorded().event()) {
+      case CredentialIssued it -> issued.put(it.fingerprint(), it);
+      case CredentialRevoked it -> revoked.put(it.id(), time);
+      case ClientCaReplaced _ ->
+          issued.values().stream()
+              .filter(each -> each.type().equals("certificate") && time.isBefore(each.expiresAt()))
+              .forEach(each -> revoked.putIfAbsent(each.id(), time));
+      default -> {}
+    }
+  }
+}

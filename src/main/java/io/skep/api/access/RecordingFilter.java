@@ -1,0 +1,51 @@
+package io.skep.api.access;
+
+import io.skep.access.Kind;
+import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.RequestFilter;
+import io.skep.api.http.RequestTarget;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.api.record.Recorder;
+import io.skep.api.record.Recording;
+import io.skep.audit.record.RequestLog;
+import java.io.IOException;
+import java.util.Set;
+
+/** Has each request recorded as {@code routes.txt} says, once another filter has let it in. */
+public final class RecordingFilter implements RequestFilter {
+  private final RequestFilter access;
+  private final Recorder recorder;
+
+  /** Creates it for a daemon. */
+  public RecordingFilter(
+      RequestFilter access,
+      RequestLog log,
+      SwarmLifecycle lifecycle,
+      EngineProxy engine,
+      Sessions sessions) {
+    this.access = access;
+    this.recorder =
+        new Recorder(log, lifecycle, engine, token -> sessions.find(Tokens.fingerprint(token)));
+  }
+
+  @Override
+  public void apply(IncomingRequest request) throws IOException {
+    access.apply(request);
+    RouteRule rule = RouteRule.of(request.head().method(), request.target());
+    if (rule.kind() == Kind.HISTORY || request.target().path().startsWith("/skep/v1/why/")) {
+      recorder.beforeHistoryIsRead();
+    }
+    recorder.record(request, recording(rule, request.head().method(), request.target()));
+  }
+
+  /** An engine may take a path that is not plain for another route than Skep does. */
+  static Recording recording(RouteRule rule, String method, RequestTarget target) {
+    if (!rule.equals(RouteRule.OTHERWISE)) {
+      return rule.recording();
+    }
+    return Set.of("GET", "HEAD", "OPTIONS").contains(method) && RouteRule.isPlain(target)
+        ? Recording.READ
+        : Recording.REQUEST;
+  }
+}

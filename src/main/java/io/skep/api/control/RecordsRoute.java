@@ -1,0 +1,66 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.api.forwarding.ForwardedRequest;
+import io.skep.audit.record.RecordDelivery.Undelivered;
+import io.skep.audit.record.RecordIntake;
+import io.skep.audit.record.RequestRecord;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.ControlJson;
+import io.skep.ca.control.ControlRequest;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.model.NodeId;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The route by which nodes hand the records of their clients' requests to the leader. */
+public final class RecordsRoute {
+  public static final String PATH = "/control/v1/records";
+
+  /** The status while the swarm's format has no events for them, and that of an older manager. */
+  public static final int HELD = 404;
+
+  /** Records of the sender, the oldest first. */
+  public record Records(List<RequestRecord> records) {}
+
+  /** The response to {@link Records}, once they are in the log. */
+  public record Written(int records) {}
+
+  private final LocalManager system;
+  private final InstantSource clock;
+
+  public RecordsRoute(LocalManager system, InstantSource clock) {
+    this.system = system;
+    this.clock = clock;
+  }
+
+  public ControlRoutes routes() {
+    return ControlRoutes.none().with("POST", PATH, Access.MEMBER, this::write);
+  }
+
+  private CompletionStage<HttpResponse> write(ControlRequest request) {
+    if (!system.leads()) {
+      request.discard();
+      throw new ControlException(ForwardedRequest.NOT_HERE, "this manager does not lead");
+    }
+    NodeId node = request.identity().node();
+    RecordIntake intake = new RecordIntake(system.view(), system.commands(), clock);
+    return request
+        .json(Records.class)
+        .thenCompose(
+            sent ->
+                intake
+                    .accept(node, false, sent.records())
+                    .thenApply(done -> ControlJson.ok(new Written(sent.records().size()))))
+        .exceptionallyCompose(
+            failure ->
+                failure.getCause() instanceof Undelivered why
+                    ? CompletableFuture.completedFuture(
+                        ControlJson.refusal(
+                            why.isHeld() ? HELD : 503, String.valueOf(why.getMessage())))
+                    : CompletableFuture.failedFuture(failure));
+  }
+}

@@ -1,0 +1,64 @@
+package io.skep.api.record;
+
+import io.skep.api.http.RequestTarget;
+import io.skep.api.http.RoutePattern;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * What a request does, in the words of the log: a row of {@code operations.txt}.
+ *
+ * @param name the object as the path names it; empty if it names none
+ * @param parameters those of the query that are recorded
+ */
+record Operation(String action, String kind, String name, List<String> parameters) {
+  private record Row(String method, RoutePattern path, Operation operation) {}
+
+  private static final List<Row> ROWS = read();
+
+  /** Returns the operation; one without a row is described by its method and path. */
+  static Operation of(String method, RequestTarget target) {
+    List<String> segments = target.segments();
+    for (Row row : ROWS) {
+      Map<String, String> parts =
+          row.method().equals(method) ? row.path().match(segments).orElse(null) : null;
+      if (parts != null) {
+        Operation it = row.operation();
+        return new Operation(it.action, it.kind, parts.getOrDefault("name", ""), it.parameters);
+      }
+    }
+    return new Operation("send", "request", method + " " + target.path(), List.of());
+  }
+
+  boolean is(String wantedAction, String wantedKind) {
+    return action.equals(wantedAction) && kind.equals(wantedKind);
+  }
+
+  private static List<Row> read() {
+    try (InputStream in =
+        Objects.requireNonNull(Operation.class.getResourceAsStream("operations.txt"))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("#"))
+          .map(line -> List.of(line.split(" +")))
+          .map(
+              cells ->
+                  new Row(
+                      cells.get(0),
+                      RoutePattern.of(cells.get(1)),
+                      new Operation(
+                          cells.get(2).replace('-', ' '),
+                          cells.get(3).replace('-', ' '),
+                          "",
+                          cells.subList(4, cells.size()))))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.skep.api.record;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiVersion;
+import io.skep.api.http.Json;
+import io.skep.api.proxy.EngineClient;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds out which objects requests mean, before they are carried out and the objects are gone. */
+final class Subjects {
+  private static final Logger LOG = LoggerFactory.getLogger(Subjects.class);
+
+  /** An engine may hang on just the container that the client wants to kill. */
+  private static final long PATIENCE_SECONDS = 5;
+
+  /** An object; what is not known of it is empty. */
+  record Subject(String name, String id, String task, String service, String serviceName) {
+    static Subject named(String name, String id) {
+      return new Subject(name, id, "", "", "");
+    }
+  }
+
+  private final EngineProxy engine;
+  private final SwarmLifecycle lifecycle;
+
+  Subjects(EngineProxy engine, SwarmLifecycle lifecycle) {
+    this.engine = engine;
+    this.lifecycle = lifecycle;
+  }
+
+  /** Returns the object; one that is not found has only the name that was asked for. */
+  Subject find(String kind, String asked) {
+    Optional<Subject> found =
+        asked.isEmpty()
+            ? Optional.empty()
+            : switch (kind) {
+              case "container" -> inspect("/containers/", asked, "/json").map(Subjects::container);
+              case "image" -> inspect("/images/", asked, "/json").map(it -> image(asked, it));
+              case "network" -> swarmNetwork(asked).or(() -> localNetwork(asked));
+              case "last output" -> service(asked);
+              default -> Optional.empty();
+            };
+    return found.orElseGet(() -> Subject.named(asked, ""));
+  }
+
+  private static Subject container(JsonNode shown) {
+    JsonNode labels = shown.path("Config").path("Labels");
+    String task = labels.path(TaskLabels.TASK_ID).asText();
+    String name = shown.path("Name").asText().replaceFirst("^/", "");
+    String id = shown.path("Id").asText();
+    // An image that was committed from a task gives its labels to plain containers.
+    return task.isEmpty() || !name.endsWith("." + task)
+        ? Subject.named(name, id)
+        : new Subject(
+            name,
+            id,
+            task,
+            labels.path(TaskLabels.SERVICE_ID).asText(),
+            labels.path(TaskLabels.SERVICE_NAME).asText());
+  }
+
+  private static Subject image(String asked, JsonNode shown) {
+    String id = shown.path("Id").asText().replaceFirst("^sha256:", "");
+    boolean byId = id.startsWith(asked.replaceFirst("^sha256:", ""));
+    return Subject.named(byId ? shown.path("RepoTags").path(0).asText(asked) : asked, id);
+  }
+
+  private Optional<Subject> localNetwork(String asked) {
+    return inspect("/networks/", asked, "")
+        .map(it -> Subject.named(it.path("Name").asText(), it.path("Id").asText()));
+  }
+
+  /** Returns the network of the swarm that is surely meant; empty on workers. */
+  Optional<Subject> swarmNetwork(String asked) {
+    return view().stream()
+        .flatMap(view -> view.shared().networks().entrySet().stream())
+        .filter(each -> !each.getValue().value().spec().predefined())
+        .map(each -> Subject.named(each.getValue().value().name(), each.getKey().value()))
+        .filter(
+            it -> it.name().equals(asked) || (asked.length() >= 12 && it.id().startsWith(asked)))
+        .findFirst();
+  }
+
+  private Optional<Subject> service(String asked) {
+    try {
+      return view()
+          .map(view -> ObjectLookup.service(view, asked))
+          .map(it -> new Subject(it.value().name(), "", "", it.id().value(), it.value().name()));
+    } catch (ApiException missing) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<SwarmView> view() {
+    return lifecycle.manager().map(swarm -> swarm.view().current());
+  }
+
+  private Optional<JsonNode> inspect(String before, String name, String after) {
+    String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("%2F", "/");
+    try {
+      EngineClient.Answer answer =
+          engine
+              .get(ApiVersion.MAXIMUM, before + encoded + after)
+              .toCompletableFuture()
+              .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return answer.head().status() == 200
+          ? Optional.of(Json.tree(answer.body())).filter(shown -> shown.has("Id"))
+          : Optional.empty();
+    } catch (ExecutionException | TimeoutException | IOException e) {
+      LOG.debug("{} is recorded as the client names it: {}", name, e.toString());
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package io.skep.audit.history;
+
+import io.skep.audit.history.CauseReport.Line;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.request.RequestServed;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.Ending;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains who or what has ended or paused the container of a task, from what its agent has seen
+ * and from the requests that nodes have recorded.
+ */
+public final class ContainerEnd {
+  /** How long before the end a signal is taken for its cause; a program may survive signals. */
+  private static final Duration SIGNAL = Duration.ofMinutes(1);
+
+  /** How much later than the end its cause may seem, as clocks differ. */
+  private static final Duration SKEW = Duration.ofSeconds(2);
+
+  /** How many of the latest records of a task are read, and how many are shown. */
+  private static final int READ = 50;
+
+  private static final int SHOWN = 4;
+
+  private record Deed(String who, String action, String how, Instant at, boolean certain) {}
+
+  private ContainerEnd() {}
+
+  /**
+   * Adds to a report what is known of the containers of its task and of the one that it replaced.
+   *
+   * @param chain the one from which the report was made
+   * @param before returns the view before the event with an index
+   */
+  public static CauseReport addTo(
+      CauseReport report,
+      SwarmView now,
+      List<LoggedEvent> chain,
+      LongFunction<SwarmView> before,
+      Function<String, EntityEvents> events) {
+    List<Line> lines = new ArrayList<>(report.because());
+    for (TaskId id : chain.stream().flatMap(ContainerEnd::tasks).distinct().limit(2).toList()) {
+      SwarmView view = now.task(id).isPresent() ? now : lastWith(id, before, events).orElse(now);
+      for (Line line :
+          view.task(id)
+              .map(task -> explain(new DisplayNames(view), id, task.value(), records(events, id)))
+              .orElse(List.of())) {
+        long later = lines.stream().takeWhile(each -> each.time().isAfter(line.time())).count();
+        lines.add((int) later, line);
+      }
+    }
+    return new CauseReport(report.subject(), report.state(), report.reason(), lines, report.next());
+  }
+
+  private static Stream<TaskId> tasks(LoggedEvent event) {
+    return event.kind() != EntityKind.TASK
+        ? Stream.empty()
+        : Stream.concat(
+            Stream.of(new TaskId(event.id())),
+            event.recorded().event() instanceof TaskEvent.TaskCreated created
+                ? Stream.ofNullable(created.replaces())
+                : Stream.empty());
+  }
+
+  /** Returns the view before a task was forgotten. */
+  private static Optional<SwarmView> lastWith(
+      TaskId id, LongFunction<SwarmView> before, Function<String, EntityEvents> events) {
+    EntityEvents its = events.apply(EntityKind.TASK.persistenceId(id.value()));
+    return its.between(its.last(), its.last())
+        .filter(event -> !event.isEmptied())
+        .findFirst()
+        .map(event -> before.apply(event.index()));
+  }
+
+  /**
+   * Returns the latest records about the container of a task, whenever they have arrived.
+   *
+   * @param events returns those of an entity by its persistence id
+   */
+  private static List<LoggedEvent> records(Function<String, EntityEvents> events, TaskId task) {
+    return Stream.of(EntityKind.REQUEST, EntityKind.EXEC)
+        .map(kind -> events.apply(kind.persistenceId(RequestServed.entityOf(task.value()))))
+        .flatMap(
+            its -> {
+              long last = its.last();
+              return last == 0 ? Stream.empty() : its.between(Math.max(1, last - READ), last);
+            })
+        .map(LoggedEvents::of)
+        .toList();
+  }
+
+  /** Returns lines for {@code skep why}, the latest first; none if the program ended by itself. */
+  static List<Line> explain(DisplayNames names, TaskId id, Task task, List<LoggedEvent> records) {
+    NodeId node = task.nodeId();
+    if (node == null) {
+      return List.of();
+    }
+    String container =
+        "the container of " + DisplayNames.brief(id.value()) + " on " + names.node(node);
+    List<Deed> deeds =
+        records.stream()
+            .flatMap(each -> deed(names, node, each).stream())
+            .sorted(Comparator.comparing(Deed::at).reversed())
+            .toList();
+    Instant end = task.state().isTerminal() ? task.status().timestamp() : null;
+    List<Deed> telling = telling(deeds, end);
+    List<Line> lines = new ArrayList<>();
+    for (Deed deed : telling.subList(0, Math.min(SHOWN, telling.size()))) {
+      String verb =
+          deed.certain() ? RequestSummary.past(deed.action()) : "asked to " + deed.action();
+      lines.add(new Line(deed.at(), deed.who() + " " + verb + " " + container + deed.how()));
+    }
+    Ending ending = task.status().ending();
+    if (end != null && ending != null) {
+      boolean named =
+          telling.stream()
+              .anyMatch(it -> !it.action().equals("pause") && it.at().isBefore(end.plus(SKEW)));
+      observed(ending, container, named).ifPresent(text -> lines.add(new Line(end, text)));
+    }
+    return lines.stream().sorted(Comparator.comparing(Line::time).reversed()).toList();
+  }
+
+  /** Leaves out the pauses that were ended, and the signals that the program has survived. */
+  private static List<Deed> telling(List<Deed> latestFirst, @Nullable Instant end) {
+    List<Deed> telling = new ArrayList<>();
+    boolean resumed = false;
+    for (Deed deed : latestFirst) {
+      boolean tells =
+          switch (deed.action()) {
+            case "unpause" -> false;
+            case "pause" -> !resumed;
+            case "kill" -> end != null && deed.at().isAfter(end.minus(SIGNAL));
+            default -> true;
+          };
+      resumed |= deed.action().endsWith("pause");
+      if (tells) {
+        telling.add(deed);
+      }
+    }
+    return telling;
+  }
+
+  private static Optional<String> observed(Ending ending, String container, boolean named) {
+    Long limit = ending.memoryLimit();
+    String atTheEngine = " at the engine itself: Skep has no record of a request for it";
+    return Optional.ofNullable(
+        switch (ending.kind()) {
+          case OUT_OF_MEMORY ->
+              "the kernel's OOM killer ended "
+                  + container
+                  + (limit == null
+                      ? ", which had no memory limit"
+                      : ": out of memory at its limit of " + (limit >> 20) + " MiB");
+          case STOPPED -> named ? null : container + " was stopped" + atTheEngine;
+          case KILLED -> named ? null : container + " was killed" + atTheEngine;
+          case REMOVED -> named ? null : container + " was removed" + atTheEngine;
+          case ENGINE_STOPPED -> named ? null : container + " ended with its engine or host";
+          case UNHEALTHY, UNKNOWN -> null;
+        });
+  }
+
+  /** Only a request that the task's own node may have carried out counts. */
+  private static Optional<Deed> deed(DisplayNames names, NodeId node, LoggedEvent logged) {
+    String who = names.who(logged.recorded().meta().principal());
+    return switch (logged.recorded().event()) {
+      case RequestServed it when node.value().equals(it.node()) && it.status() < 300 ->
+          Optional.of(new Deed(who, it.action(), "", it.at(), it.status() != 0));
+      case ContainerEntered it
+          when node.value().equals(it.node()) && (it.status() == null || it.status() < 300) ->
+          Optional.of(
+              new Deed(
+                  who,
+                  it.action(),
+                  it.command().isEmpty() ? "" : " with signal " + it.command().getFirst(),
+                  Objects.requireNonNullElse(it.at(), logged.recorded().meta().time()),
+                  !Objects.equals(it.status(), 0)));
+      default -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,95 @@
+package io.skep.audit.history;
+
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.request.RequestServed;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Summarizes the requests that nodes have recorded. */
+final class RequestSummary {
+  /** A record that is written later than this says when its request was made. */
+  private static final Duration LATE = Duration.ofSeconds(5);
+
+  private RequestSummary() {}
+
+  static EventSummary of(String by, DisplayNames names, Meta meta, RequestServed it) {
+    String node = names.node(new NodeId(it.node()));
+    Long times = it.repeated();
+    if (it.action().equals("lose")) {
+      return new EventSummary(
+          by,
+          "node " + node,
+          "",
+          "could not keep the records of %s requests from %s on, as too many were waiting"
+              .formatted(times, seconds(it.at())));
+    }
+    List<String> parts = new ArrayList<>(it.details());
+    parts.add("on " + node);
+    if (times != null) {
+      parts.add(times == 1 ? "1 time" : times + " times");
+    }
+    parts.addAll(outcome(meta, it.at(), it.action().equals("leave") ? null : it.status()));
+    return new EventSummary(
+        by,
+        it.task().isEmpty() ? (it.kind() + " " + it.name()).strip() : task(it),
+        it.status() == 0
+            ? "asked to " + it.action()
+            : it.status() >= 300 ? "tried to " + it.action() : past(it.action()),
+        String.join(", ", parts));
+  }
+
+  static EventSummary of(String by, DisplayNames names, Meta meta, ContainerEntered it) {
+    List<String> parts = new ArrayList<>(Objects.requireNonNullElse(it.details(), List.of()));
+    if (it.node() != null && it.at() != null) {
+      parts.add("on " + names.node(new NodeId(it.node())));
+      parts.addAll(outcome(meta, it.at(), it.status()));
+    }
+    String more = parts.isEmpty() ? "" : "  (" + String.join(", ", parts) + ")";
+    return new EventSummary(
+        by, it.container(), it.action(), (String.join(" ", it.command()) + more).strip());
+  }
+
+  private static String task(RequestServed it) {
+    return it.name().replace("." + it.task(), "") + " (" + DisplayNames.brief(it.task()) + ")";
+  }
+
+  private static List<String> outcome(Meta meta, Instant at, @Nullable Integer status) {
+    List<String> parts = new ArrayList<>();
+    if (meta.time().isAfter(at.plus(LATE))) {
+      parts.add("at " + seconds(at));
+    }
+    if (status != null && (status == 0 || status >= 300)) {
+      parts.add(
+          status == 0 ? "outcome unknown" : status == 304 ? "nothing to do" : "status " + status);
+    }
+    return parts;
+  }
+
+  private static Instant seconds(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** Returns the past tense of an action, which may have several words. */
+  static String past(String action) {
+    String verb = action.split(" ", 2)[0];
+    String past =
+        switch (verb) {
+          case "stop", "tag", "log", "commit" -> verb + verb.charAt(verb.length() - 1) + "ed";
+          case "build" -> "built";
+          case "leave" -> "left";
+          case "read", "exec" -> verb;
+          case "send" -> "sent";
+          case "take" -> "took";
+          case "copy" -> "copied";
+          default -> verb + (verb.endsWith("e") ? "d" : "ed");
+        };
+    return past + action.substring(verb.length());
+  }
+}

@@ -1,0 +1,133 @@
+package io.skep.audit.record;
+
+import io.skep.audit.record.RecordDelivery.Undelivered;
+import io.skep.command.Commands;
+import io.skep.entity.CommandResult;
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.request.RequestServed;
+import io.skep.entity.task.Task;
+import io.skep.model.Cause;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.TaskId;
+import io.skep.state.LiveView;
+import io.skep.state.Versioned;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Writes the records of nodes to the log, on the leader. A node speaks only for itself: its records
+ * name it, and cannot be about the tasks of other nodes.
+ */
+public record RecordIntake(LiveView view, Commands commands, InstantSource clock) {
+  /** What ends or freezes a container, which {@code skep why} looks up by the task. */
+  private static final Set<String> OF_TASK =
+      Set.of("stop", "kill", "remove", "restart", "pause", "unpause");
+
+  /**
+   * Writes records in their order, except those that are in the log already.
+   *
+   * @param own whether the node is the leader itself
+   * @return fails with {@link Undelivered}
+   */
+  public CompletionStage<Void> accept(NodeId node, boolean own, List<RequestRecord> records) {
+    if (view.current().format() < RequestServed.FORMAT) {
+      return CompletableFuture.failedFuture(held());
+    }
+    CompletionStage<Void> written = CompletableFuture.completedFuture(null);
+    for (RequestRecord record : records) {
+      written = written.thenCompose(before -> write(node, own, record));
+    }
+    return written;
+  }
+
+  /** The answer of a swarm whose format has no events for records. */
+  public static Undelivered held() {
+    return new Undelivered("they wait for 'skep upgrade finish'", true);
+  }
+
+  /** Returns the entity for a request to a task, if that is one for all such requests. */
+  public static Optional<String> sharedEntity(String action, String task) {
+    return OF_TASK.contains(action) && !task.isEmpty()
+        ? Optional.of(RequestServed.entityOf(task))
+        : Optional.empty();
+  }
+
+  private CompletionStage<Void> write(NodeId node, boolean own, RequestRecord record) {
+    RequestServed served = checked(node, record.served());
+    String request = record.id().replaceAll("[^a-z0-9]", "");
+    String entity =
+        sharedEntity(served.action(), served.task()).orElse(request + "-" + node.value());
+    Principal client = record.principal();
+    Meta meta =
+        new Meta(
+            clock.instant(),
+            !client.isClient() ? Principal.node(node) : own ? client : client.at(node),
+            Cause.command(request, record.request()),
+            isManager(node) ? record.approved() : null);
+    List<String> command = record.command();
+    CompletionStage<CommandResult> result =
+        command == null
+            ? commands.request(entity, served, meta)
+            : commands
+                .exec(entity, entered(served, command), meta)
+                .thenCompose(
+                    // A limit on the size of entries must not hold up all later records.
+                    first ->
+                        first instanceof CommandResult.Refused
+                            ? commands.request(entity, served, meta)
+                            : CompletableFuture.completedFuture(first));
+    return result.thenAccept(
+        outcome -> {
+          if (!(outcome instanceof CommandResult.Done)) {
+            throw new Undelivered("the leader could not write them: " + outcome, false);
+          }
+        });
+  }
+
+  private boolean isManager(NodeId node) {
+    return view.current().node(node).filter(it -> it.value().managerStatus() != null).isPresent();
+  }
+
+  private static ContainerEntered entered(RequestServed it, List<String> command) {
+    return new ContainerEntered(
+        it.action(),
+        it.name(),
+        it.service(),
+        command,
+        it.details(),
+        it.task(),
+        it.node(),
+        it.at(),
+        it.status());
+  }
+
+  /** The task is known from the labels of a container, which anybody may have copied. */
+  private RequestServed checked(NodeId node, RequestServed it) {
+    boolean wellFormed = it.task().matches("[a-z0-9]{1,64}");
+    Task known =
+        wellFormed
+            ? view.current().task(new TaskId(it.task())).map(Versioned::value).orElse(null)
+            : null;
+    boolean foreign =
+        known == null ? !wellFormed && !it.task().isEmpty() : !node.equals(known.nodeId());
+    return new RequestServed(
+        it.action(),
+        it.kind(),
+        it.name(),
+        it.id(),
+        foreign ? "" : it.task(),
+        foreign ? "" : known == null ? it.service() : known.serviceId().value(),
+        foreign ? "" : known == null ? it.serviceName() : known.serviceName(),
+        it.details(),
+        node.value(),
+        it.at(),
+        it.status(),
+        it.repeated());
+  }
+}

@@ -1,0 +1,90 @@
+package io.skep.audit.record;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.entity.request.RequestServed;
+import io.skep.model.Approved;
+import io.skep.model.Principal;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node knows of one request. Its texts come from clients, so they are cut.
+ *
+ * @param id unique among the node's records
+ * @param request its method and path
+ * @param served without the node, which the leader fills in
+ * @param command null unless the request leads into a container
+ * @param approved null unless a second person has agreed to it
+ */
+public record RequestRecord(
+    String id,
+    Principal principal,
+    String request,
+    RequestServed served,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> command,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Approved approved) {
+  private static final int LONGEST_NAME = 300;
+  private static final int LONGEST_LIST = 4_000;
+
+  public RequestRecord {
+    request = cut(request, LONGEST_NAME).replaceAll("\\p{Cc}", "?");
+    command = command == null ? null : cut(command);
+    served =
+        new RequestServed(
+            cut(served.action(), LONGEST_NAME),
+            cut(served.kind(), LONGEST_NAME),
+            cut(served.name(), LONGEST_NAME),
+            cut(served.id(), LONGEST_NAME),
+            cut(served.task(), LONGEST_NAME),
+            cut(served.service(), LONGEST_NAME),
+            cut(served.serviceName(), LONGEST_NAME),
+            cut(served.details()),
+            served.node(),
+            served.at(),
+            served.status(),
+            served.repeated());
+  }
+
+  private static String cut(String text, int most) {
+    return text.codePointCount(0, text.length()) <= most
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, most - 1)) + "…";
+  }
+
+  /** Cutting a list again leaves it as it is. */
+  private static List<String> cut(List<String> texts) {
+    List<String> kept = new ArrayList<>();
+    int room = LONGEST_LIST;
+    for (int i = 0; i < texts.size() && room > 0; i++) {
+      String text = texts.get(i);
+      boolean last = text.length() + 1 >= room;
+      kept.add(cut(last && i + 1 < texts.size() ? text + " …" : text, room));
+      room -= text.length() + 1;
+    }
+    return List.copyOf(kept);
+  }
+
+  /** Returns it as the record of so many requests. */
+  RequestRecord times(long count) {
+    RequestServed it = served;
+    return with(
+        new RequestServed(
+            it.action(),
+            it.kind(),
+            it.name(),
+            it.id(),
+            it.task(),
+            it.service(),
+            it.serviceName(),
+            it.details(),
+            it.node(),
+            it.at(),
+            it.status(),
+            count));
+  }
+
+  private RequestRecord with(RequestServed other) {
+    return new RequestRecord(id, principal, request, other, command, approved);
+  }
+}

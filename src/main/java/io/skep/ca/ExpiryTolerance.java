@@ -1,0 +1,45 @@
+package io.skep.ca;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.stream.Stream;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Lets an expired client certificate of a trusted root pass the handshake, where TLS could only say
+ * "unknown certificate". The server must check the dates itself, and can then say what is wrong.
+ */
+record ExpiryTolerance(X509TrustManager strict) implements X509TrustManager {
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    try {
+      strict.checkClientTrusted(chain, type);
+    } catch (CertificateException refused) {
+      if (!chain[0].getNotAfter().toInstant().isBefore(Instant.now())
+          || Stream.of(strict.getAcceptedIssuers()).noneMatch(root -> hasSigned(root, chain[0]))) {
+        throw refused;
+      }
+    }
+  }
+
+  private static boolean hasSigned(X509Certificate root, X509Certificate certificate) {
+    try {
+      certificate.verify(root.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException other) {
+      return false;
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    strict.checkServerTrusted(chain, type);
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return strict.getAcceptedIssuers();
+  }
+}
