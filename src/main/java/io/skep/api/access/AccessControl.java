@@ -94,6 +94,7 @@ public final class AccessControl implements RequestFilter {
           request,
           rule,
           container,
+          lifecycle.node(),
           trusted && container != null && tasks.engines().isLocal(container.node()));
     }
     if (container != null) {

@@ -103,10 +103,15 @@ public final class AccessLog {
    * the engine anyway and may have to while the swarm is broken. That is left to the node's own
    * records, unless those wait for the end of an upgrade and the leader can take it now.
    *
+   * @param here this node
    * @param atHome whether the client is an admin of the container's host
    */
   void entering(
-      IncomingRequest request, RouteRule rule, @Nullable TaskContainer container, boolean atHome)
+      IncomingRequest request,
+      RouteRule rule,
+      @Nullable TaskContainer container,
+      Optional<NodeId> here,
+      boolean atHome)
       throws IOException {
     if (entry(rule).isEmpty()) {
       return;
@@ -116,7 +121,7 @@ public final class AccessLog {
     if (atHome && (current || swarm.leader().stale().isPresent())) {
       return;
     }
-    ContainerEntered entered = describe(request, rule, container, current);
+    ContainerEntered entered = describe(request, rule, container, here, current);
     CompletableFuture<Void> written =
         send(
                 request,
@@ -139,7 +144,11 @@ public final class AccessLog {
 
   /** Before format 3 the leader may be of a release that refuses the newer fields. */
   private ContainerEntered describe(
-      IncomingRequest request, RouteRule rule, @Nullable TaskContainer container, boolean current)
+      IncomingRequest request,
+      RouteRule rule,
+      @Nullable TaskContainer container,
+      Optional<NodeId> here,
+      boolean current)
       throws IOException {
     String action = entry(rule);
     ExecConfig exec = action.equals("exec") ? ExecConfig.of(request) : null;
@@ -159,9 +168,7 @@ public final class AccessLog {
         command,
         exec == null ? List.of() : Bodies.ofExec(DockerMapper.tree(exec)),
         container == null ? "" : name.substring(name.lastIndexOf('.') + 1),
-        (container == null ? gate.node() : Optional.of(container.node()))
-            .map(NodeId::value)
-            .orElse(null),
+        (container == null ? here : Optional.of(container.node())).map(NodeId::value).orElse(null),
         Instant.now(),
         null);
   }
