@@ -12,6 +12,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.refusal.CommandRefused;
+import io.skep.entity.request.RequestServed;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.Automatic;
@@ -106,11 +107,9 @@ public record EventSummary(
               event.reason()
                   + (event.repeated() == null ? "" : ", " + event.repeated() + " times"));
       case ContainerEntered event ->
-          new EventSummary(
-              by,
-              event.container(),
-              event.action(),
-              String.join(" ", specs.masking().command(event.command())));
+          RequestSummary.of(by, new DisplayNames(after), logged.recorded().meta(), event);
+      case RequestServed event ->
+          RequestSummary.of(by, new DisplayNames(after), logged.recorded().meta(), event);
       case AccessEvent event -> {
         List<Difference> rules = PolicyDifferences.between(before.policy(), after.policy());
         yield rules.isEmpty()

@@ -7,6 +7,7 @@ import io.skep.api.control.ContainerAttachmentRoute;
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.NetworkCheckRoute;
 import io.skep.api.control.OutputExchange;
+import io.skep.api.control.RecordsRoute;
 import io.skep.api.control.SessionRoutes;
 import io.skep.api.control.SwarmJoinService;
 import io.skep.api.control.ViewDigests;
@@ -355,6 +356,7 @@ public final class SwarmManager implements AutoCloseable {
                 .routes())
         .and(new AddressChangeRoute(system, context.clock(), ids).routes())
         .and(new ContainerAttachmentRoute(system, context.clock(), ids).routes())
+        .and(new RecordsRoute(system, context.clock()).routes())
         .and(abandoned.routes())
         .with(
             "*",
