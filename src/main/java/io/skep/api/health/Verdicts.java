@@ -12,6 +12,7 @@ import io.skep.model.Immutable;
 import io.skep.model.TaskId;
 import io.skep.state.SwarmView;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ public final class Verdicts {
     ObjectNode json =
         Json.object()
             .put("state", verdict.state().toString())
-            .put("rank", verdict.state().ordinal())
+            .put("rank", List.of(HealthVerdict.State.values()).indexOf(verdict.state()))
             .put("code", verdict.code())
             .put("reason", verdict.reason());
     TaskId task = verdict.task();

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -132,7 +133,7 @@ final class ChartMarks {
     return json;
   }
 
-  private Stream<ObjectNode> marks(String kind, TreeMap<Instant, String> all) {
+  private Stream<ObjectNode> marks(String kind, NavigableMap<Instant, String> all) {
     return all.tailMap(from, false).descendingMap().entrySet().stream()
         .limit(MOST)
         .map(

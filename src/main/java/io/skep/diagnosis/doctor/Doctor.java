@@ -75,6 +75,12 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
                 checks.addAll(NetworkChecks.ofSubnets(manager.view()));
               }
               checks.addAll(CassandraChecks.of(manager.journal()));
+              if (manager.duties().isEmpty()) {
+                checks.add(
+                    Check.ok(
+                        "duties",
+                        "The leader runs them: run \"skep doctor\" on the one in \"docker node ls\"."));
+              }
               manager.duties().stream()
                   .filter(DutyStatus::isWaiting)
                   .forEach(
