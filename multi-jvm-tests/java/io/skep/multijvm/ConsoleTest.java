@@ -163,63 +163,61 @@ final class ConsoleTest {
           "[ $DB = db ] || { echo \"cannot resolve <b>$DB</b>\"; exit 3; }; sleep 9999");
       String link = skep("ui --port " + port.port()).strip();
       browser.open(link);
-      browser.see("a.row[href$=checkout]", "1/1");
+      browser.see("[data-service=checkout]", "1/1");
       docker.ok("service", "update", "-d", "--env-add", "DB=bd", "checkout");
-      browser.see(".row", "checkout", "non-zero exit (3)");
-      browser.press("j");
+      browser.see("[data-service=checkout]", "non-zero exit (3)");
+      browser.click("[data-service=checkout]");
       browser.see("aside", "root updated checkout");
-      browser.photograph("services");
+      browser.see("#output", "cannot resolve <b>bd</b>");
       browser.resize(390, 760);
-      browser.photograph("phone");
       assertThat(browser.overflows()).isFalse();
       browser.resize(1280, 640);
       browser.press("4");
       browser.see("#log", "cannot resolve <b>bd</b>");
       browser.press("5");
-      browser.see("aside", "DB=bd");
+      browser.see("#revisions", "env DB db -> bd");
       browser.press("jj");
       browser.click("#return");
-      browser.see("dialog", "DB=db", "start slot 1");
-      browser.photograph("revisions");
+      browser.see("dialog", "env DB bd -> db", "start slot 1");
       browser.click("#apply");
       browser.press("1");
-      browser.see("a.row[href$=checkout]", "1/1 ●");
+      browser.see("[data-service=checkout]", "1/1");
+      browser.see("aside .verdict", "healthy");
+      browser.see("#scale", "Scale");
       browser.find("[name=replicas]").sendKeys(Keys.ARROW_UP, Keys.ENTER);
       browser.see("dialog", "Scale checkout", "start slot 2");
       browser.click("#apply");
-      browser.see("a.row[href$=checkout]", "2/2");
+      browser.see("[data-service=checkout]", "2/2");
       browser.click("aside h2");
       lookAround(browser);
       assertThat(browser.errors()).isEmpty();
-      browser.click("header button:last-child");
+      browser.click("#sign-out");
       browser.see(".sign-in", "skep ui");
       browser.open(link);
       browser.see(".sign-in", "used or expired");
     }
   }
 
-  private static void lookAround(Browser browser) throws IOException {
+  private static void lookAround(Browser browser) {
     browser.press("t2");
     browser.see("#events", "checkout");
     browser.press("/exit (3)", Keys.ENTER, "j");
     browser.see("aside", "because", "updated");
-    browser.photograph("timeline");
     browser.find("[type=range]").sendKeys(Keys.HOME);
-    browser.see("#app", "as it was", "0 of 0 services");
+    browser.see("#app", "as it was", "0 services");
     browser.press("n3");
     browser.see("#nodes", "node2", "web × 1");
     browser.click(".tile[href$=web]");
     browser.see("main", "on 1 of them");
-    browser.photograph("nodes");
-    browser.click("main .bar button");
+    browser.click("#rebalance");
     browser.see("dialog", "tasks move");
     browser.press(Keys.ESCAPE);
     browser.press("4");
+    browser.see("#log", "GET /cart 200");
     browser.click("#shell");
     browser.see("#terminal", "#");
     browser.press("echo $((6*7))x", Keys.ENTER);
     browser.see("#terminal", "42x");
-    browser.photograph("logs");
     browser.click("aside button");
     await()
         .atMost(SOON)

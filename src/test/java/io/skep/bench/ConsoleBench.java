@@ -122,7 +122,7 @@ public final class ConsoleBench {
     try (Browser browser = new Browser()) {
       long begun = System.nanoTime();
       browser.open(link.toString());
-      browser.see("main .bar", "1000 of 1000 well");
+      browser.see("main .bar", "1000 healthy");
       OUT.printf(
           "the browser shows all after %.1f s, with %d rows in the page%n",
           (System.nanoTime() - begun) / 1e9, browser.count(".row"));

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.OutputType;
@@ -22,6 +24,7 @@ import org.openqa.selenium.logging.LogEntry;
 /** Debian's Chromium without a screen. Tests that need it are skipped where it is not installed. */
 public final class Browser implements AutoCloseable {
   private final ChromeDriver driver;
+  private final Set<String> errors = new LinkedHashSet<>();
 
   public Browser() {
     Assumptions.assumeTrue(
@@ -65,6 +68,33 @@ public final class Browser implements AutoCloseable {
     soon(() -> find(selector + ":not(:disabled)").click());
   }
 
+  /** Goes to another address of the same page. */
+  public void go(String fragment) {
+    run("location.hash = arguments[0]", fragment);
+  }
+
+  /** Runs a script in the page, and returns its result as text. */
+  public String run(String script, Object... arguments) {
+    return String.valueOf(driver.executeScript(script, arguments));
+  }
+
+  /** Waits until a script returns this. */
+  public void expect(String script, String result) {
+    soon(
+        () -> assertThat(run(script)).as(() -> script + ", errors: " + errors()).isEqualTo(result));
+  }
+
+  /** Waits until there is no such element. */
+  public void miss(String selector) {
+    soon(() -> assertThat(count(selector)).as(selector).isZero());
+  }
+
+  public void downloadTo(Path folder) {
+    driver.executeCdpCommand(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", folder.toString()));
+  }
+
   public WebElement find(String selector) {
     return driver.findElement(By.cssSelector(selector));
   }
@@ -77,18 +107,21 @@ public final class Browser implements AutoCloseable {
     new Actions(driver).sendKeys(keys).perform();
   }
 
-  /** Whether the page is wider than its window. */
+  /** Whether the page, or a part of it that scrolls, is wider than its room. */
   public boolean overflows() {
     return (Boolean)
-        driver.executeScript("return document.documentElement.scrollWidth > innerWidth");
+        driver.executeScript(
+            "return [...document.querySelectorAll('html, aside, .list, #log, dialog[open]')]"
+                + ".some(each => each.scrollWidth > each.clientWidth)");
   }
 
   /** What scripts have thrown, and what the page was not allowed. */
   public List<String> errors() {
-    return driver.manage().logs().get("browser").getAll().stream()
+    driver.manage().logs().get("browser").getAll().stream()
         .map(LogEntry::getMessage)
         .filter(line -> line.contains("Uncaught") || line.contains("Content Security"))
-        .toList();
+        .forEach(errors::add);
+    return List.copyOf(errors);
   }
 
   /** Saves what it shows in {@code target/screenshots}, from where the documentation's come. */
@@ -100,8 +133,8 @@ public final class Browser implements AutoCloseable {
 
   private static void soon(Runnable check) {
     await()
-        .atMost(Duration.ofMinutes(1))
-        .pollInterval(Duration.ofMillis(200))
+        .atMost(Duration.ofSeconds(Long.getLong("skep.browser.patience", 60)))
+        .pollInterval(Duration.ofMillis(100))
         .ignoreExceptions()
         .untilAsserted(check::run);
   }

@@ -18,8 +18,10 @@ final class UiAssets {
   /** The paths in the jars of the libraries, with the versions of the pom. */
   private static final Map<String, String> LIBRARIES =
       Map.of(
-          "lib/lit-html.js",
-          "_static/lit-html/3.3.3/lit-html.js",
+          "lib/uplot.js",
+          "webjars/uplot/1.6.30/dist/uPlot.iife.min.js",
+          "lib/uplot.css",
+          "webjars/uplot/1.6.30/dist/uPlot.min.css",
           "lib/xterm.js",
           "webjars/xterm/4.9.0/lib/xterm.js",
           "lib/xterm.css",
@@ -27,14 +29,19 @@ final class UiAssets {
           "lib/xterm-addon-fit.js",
           "webjars/xterm-addon-fit/0.3.0/lib/xterm-addon-fit.js");
 
+  private static final String LIT = "_static/lit-html/3.3.3/";
+  private static final String LIT_MODULES =
+      "lib/(lit-html|directive|directive-helpers|directives/(keyed|live|repeat))\\.js";
+
   private static final String POLICY =
-      "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'";
+      "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src data:; frame-ancestors 'none'; base-uri 'none'; object-src 'none'; form-action 'self'";
 
   private UiAssets() {}
 
   static ApiResponse of(String name) {
-    String library = LIBRARIES.get(name);
-    if (library == null && !name.matches("[a-z]+\\.(html|css|js)")) {
+    String library =
+        name.matches(LIT_MODULES) ? LIT + name.substring("lib/".length()) : LIBRARIES.get(name);
+    if (library == null && !name.matches("([a-z]+/)?[a-z]+\\.(html|css|js)")) {
       throw new ApiException(404, "page not found");
     }
     try (InputStream in =

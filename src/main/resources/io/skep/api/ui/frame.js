@@ -1,0 +1,101 @@
+// What surrounds the views: the tabs, the notices, and the page to sign in.
+import { address, linkTo, linkWith } from "./core/address.js";
+import { capital, clock } from "./core/format.js";
+import { may, signIn, signOut, useToken } from "./core/session.js";
+import { isTroubled, state, update } from "./core/state.js";
+import { switchTheme } from "./core/theme.js";
+import { html } from "./libraries.js";
+import { showHelp } from "./parts/help.js";
+import { VIEWS, currentView, offeredViews } from "./views/all.js";
+import { waitingApprovals } from "./views/approvals.js";
+
+/**
+ * What the tabs count.
+ * @type {Record<string, () => unknown[]>}
+ */
+const URGENT = {
+  services: () => state.live.services.filter(isTroubled),
+  nodes: () => state.live.nodes.filter(isTroubled),
+  approvals: waitingApprovals,
+};
+
+export const frame = () =>
+  html` <header>
+      <a class="brand" href="#services">Skep</a>
+      <nav aria-label="Views">${offeredViews().map(tab)}</nav>
+      <span class="grow"></span>
+      <span class="dim who">${state.me?.subject}</span>
+      <button class="quiet wide" title="Keyboard shortcuts" @click=${showHelp}>Keys</button>
+      <button class="quiet" @click=${switchTheme}>Theme</button>
+      <button class="quiet" id="sign-out" @click=${signOut}>Sign out</button>
+    </header>
+    ${notices()}
+    <main class=${state.trouble ? "outdated" : ""}>${content()}</main>`;
+
+function content() {
+  if (address.view === "approvals") return currentView().view();
+  if (!may("read", "service", "some")) {
+    return html`<p class="empty">Your roles do not allow you to read any service.</p>`;
+  }
+  const loading = !state.live.index || (address.parameters.at && !state.past && !state.error);
+  return loading ? html`<p class="empty">Loading…</p>` : currentView().view();
+}
+
+/** @param {string} name */
+function tab(name) {
+  const counted = URGENT[name]?.().length;
+  return html`<a
+    href=${linkTo(name, address.service)}
+    title="Key ${Object.keys(VIEWS).indexOf(name) + 1}"
+    aria-current=${VIEWS[name] === currentView() && "page"}
+    >${capital(name)}${counted ? html`<span class="counter ${name}">${counted}</span>` : ""}</a
+  >`;
+}
+
+const notices = () => [
+  state.trouble &&
+    html`<div id="trouble" class="notice failing" role="alert">
+      <span><b>Not live:</b> ${state.trouble}</span>
+    </div>`,
+  state.error &&
+    html`<div id="error" class="notice failing" role="alert">
+      <span class="grow">${state.error}</span>
+      <button @click=${() => update({ error: "" })}>Close</button>
+    </div>`,
+  state.past &&
+    html`<div id="past" class="notice degraded">
+      <span class="grow">
+        The swarm as it was ${state.past.time && `on ${clock(state.past.time)},`} after event
+        ${state.past.index}
+      </span>
+      <a class="button" href=${linkWith({ at: null })}>Back to now</a>
+    </div>`,
+];
+
+/** @param {SubmitEvent} event */
+function submit(event) {
+  event.preventDefault();
+  useToken(/** @type {HTMLFormElement} */ (event.target).token.value.trim());
+}
+
+export const signInPage = () =>
+  html` <form class="sign-in" @submit=${submit}>
+    <h2 class="brand">Skep</h2>
+    ${signIn.why && html`<p class="verdict failing" role="alert">${signIn.why}</p>`}
+    ${signIn.waiting ? html`<p>Trying again…</p>` : ways()}
+  </form>`;
+
+const ways = () =>
+  html` <p>Open the link that <code>skep ui</code> prints on a manager, or sign in.</p>
+    <p class="bar">
+      <input
+        class="grow"
+        name="token"
+        type="password"
+        aria-label="Token"
+        placeholder="Token"
+        required
+      />
+      <button class="primary">Sign in</button>
+      ${signIn.hasOidc ? html`<a id="oidc" class="button" href="oidc/login">Single sign-on</a>` : ""}
+    </p>`;

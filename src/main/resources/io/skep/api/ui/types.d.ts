@@ -1,0 +1,229 @@
+// What the daemon answers, as far as the page reads it. Times are milliseconds since 1970 unless
+// they are strings. openapi.json has the whole schemas.
+
+export type HealthState = "failing" | "degraded" | "changing" | "healthy" | "idle";
+
+export interface Verdict {
+  state: HealthState;
+  /** 0 is the worst. */
+  rank: number;
+  reason: string;
+  task?: string;
+}
+
+export interface Task {
+  kind: "task";
+  id: string;
+  name: string;
+  service: string;
+  node: string;
+  host: string;
+  image: string;
+  state: string;
+  wanted: boolean;
+  error: string | null;
+  time: number;
+  revision?: number;
+  exitCode?: number;
+}
+
+export interface Service {
+  kind: "service";
+  id: string;
+  name: string;
+  image: string;
+  stack?: string;
+  mode: string;
+  job: boolean;
+  revision: number;
+  replicas?: number;
+  running: number;
+  desired: number;
+  completed?: number;
+  nextRun?: number;
+  update?: string;
+  health: Verdict;
+  /** Added by the page, the newest first. */
+  tasks: Task[];
+}
+
+export interface Node {
+  kind: "node";
+  id: string;
+  name: string;
+  role: string;
+  availability: string;
+  state: string;
+  cpus?: number;
+  memory?: number;
+  reservedCpus: number;
+  reservedMemory: number;
+  /** Counts also the tasks that the user may not read. */
+  tasks: number;
+  health: Verdict;
+  /** Added by the page: the readable tasks that are meant to run here. */
+  placed: Task[];
+}
+
+export type Row = Task | Service | Node;
+export type Stacks = Record<string, { services: number; health: Verdict }>;
+
+export interface Swarm {
+  index: number;
+  /** The worst first. */
+  services: Service[];
+  nodes: Node[];
+  stacks: Stacks;
+  serviceById: Map<string, Service>;
+  /** Only of a past swarm. */
+  time?: number;
+}
+
+export interface ServiceReport {
+  nodes: number;
+  constraints: { constraint: string; nodes: number }[];
+  may: string[];
+  env: { name: string; value: string; masked: boolean }[];
+  command: string[];
+}
+
+export type Samples = (number | null)[];
+export type Quantity = "cpu" | "memory";
+
+export interface Mark {
+  time: number;
+  kind: "deploy" | "failure";
+  text: string;
+}
+
+export interface Usage {
+  from: number;
+  to: number;
+  step: number;
+  times: number[];
+  series: ({ id: string; name: string } & Record<Quantity, Samples>)[];
+  total: Record<Quantity, Samples>;
+  limit?: Partial<Record<Quantity, number>>;
+  reservation?: Partial<Record<Quantity, number>>;
+  marks: Mark[];
+  missing: { node: string; reason: string }[];
+}
+
+export interface Run {
+  revision: number;
+  started: number;
+  ended?: number;
+  state: "running" | "completed" | "failed" | "replaced";
+  scheduled: boolean;
+  completed: number;
+  wanted: number;
+  error?: string;
+  tasks: string[];
+}
+
+export interface Line {
+  time: string;
+  task: string;
+  name?: string;
+  stream: string;
+  text: string;
+}
+
+export interface Lines {
+  lines: Line[];
+  older?: string;
+  missing?: { task: string; reason: string }[];
+}
+
+export interface Named {
+  id: string;
+  name: string;
+}
+
+export interface Resource {
+  id?: string;
+  name: string;
+  driver?: string;
+  stack?: string;
+  created?: number;
+  subnets?: string[];
+  users: Named[];
+  others?: number;
+  nodes?: Named[];
+}
+
+export type Resources = Record<string, Resource[]>;
+
+export interface SwarmEvent {
+  index: number;
+  time: string;
+  kind: string;
+  principal: string;
+  cause: string;
+  approver?: string;
+  told: { by: string; subject: string; what: string };
+}
+
+export interface Story {
+  reason: string;
+  because: { time: string; text: string }[];
+}
+
+export interface Output {
+  task: string;
+  hostname: string;
+  time: string;
+  error: string;
+  lines: { text: string }[];
+  cut: boolean;
+  healthCheck: string | null;
+  note: string | null;
+}
+
+export interface Change {
+  /** The change in words, with credentials masked. */
+  text: string;
+}
+
+export interface Revision {
+  revision: number;
+  time: string;
+  principal: string;
+  cause: string;
+  changed: string;
+  differences: Change[];
+  approver?: string;
+  superseded?: boolean;
+  updateStatus?: { State: string };
+  folded?: { firstRevision: number; firstTime?: string };
+}
+
+export interface Plan {
+  service: { name: string };
+  differences?: Change[];
+  seconds: number;
+  moves: { action: string; slot: number; name?: string; warning?: string }[];
+  tasks: { slot: number; error?: string }[];
+}
+
+export interface Approval {
+  id: string;
+  subject: string;
+  request: string;
+  approver: string | null;
+  changes: string[];
+  state: "pending" | "approved" | "used" | "withdrawn" | "rejected";
+  endedBy?: string;
+  reason?: string;
+  asked: string;
+  expires: string;
+  mayApprove: boolean;
+  mayWithdraw: boolean;
+}
+
+/** One of the tabs of the page. */
+export interface View {
+  view(): unknown;
+  /** Selects the next or the previous entry. */
+  move(by: number): void;
+}

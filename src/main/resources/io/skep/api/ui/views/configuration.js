@@ -1,0 +1,153 @@
+// The spec of a service, with links to what it uses.
+/** @import { Service } from "../types.js" */
+import { linkTo, resourceLink } from "../core/address.js";
+import { call, query } from "../core/api.js";
+import { bytes, cores, count, duration } from "../core/format.js";
+import { resource } from "../core/resource.js";
+import { changed, moment } from "../core/state.js";
+import { html } from "../libraries.js";
+import { facts, pending, sign } from "../parts/controls.js";
+import { allResources } from "./resources.js";
+import { reportOf } from "./service.js";
+
+const inspections = resource((path) => call(path));
+
+/** The inspection whose credentials the user has asked to see. */
+let revealed = {};
+
+/** @param {Service} service */
+export function configuration(service) {
+  const loaded = inspections(`/services/${service.id}${query(moment())}`, service.revision);
+  if (!loaded.value) return pending(loaded);
+  const { Spec: spec, Endpoint: endpoint } = loaded.value;
+  const template = spec.TaskTemplate;
+  const container = template.ContainerSpec ?? {};
+  const { stack } = service;
+  return html`<div id="configuration">
+    ${facts([
+      ["Stack", stack && html`<a href=${linkTo("services", "", { stack })}>${stack}</a>`],
+      ["Image", container.Image],
+      ["Command", reportOf(service)?.command.join(" ")],
+      ["User", container.User],
+      ["Ports", (endpoint?.Ports ?? spec.EndpointSpec?.Ports)?.map(port)],
+      ["Mounts", container.Mounts?.map(mount)],
+      ["Networks", (template.Networks ?? spec.Networks)?.map(network)],
+      ["Secrets", container.Secrets?.map(file("secrets", "SecretName"))],
+      ["Configs", container.Configs?.map(file("configs", "ConfigName"))],
+      ["Reserves", amounts(template.Resources?.Reservations)],
+      ["Limits", amounts(template.Resources?.Limits)],
+      ["Constraints", template.Placement?.Constraints?.length ? constraints(service) : ""],
+      ["Most on a node", template.Placement?.MaxReplicas || ""],
+      ["Restarts", template.RestartPolicy && restarts(template.RestartPolicy)],
+      ["Updates", spec.UpdateConfig && updates(spec.UpdateConfig)],
+      ["Labels", Object.entries(spec.Labels ?? {}).map((label) => label.join("="))],
+    ])}
+    ${variables(service, loaded.value)}
+  </div>`;
+}
+
+/**
+ * Each constraint, with the number of nodes that meet it.
+ * @param {Service} service
+ */
+export function constraints(service) {
+  const report = reportOf(service);
+  return report?.constraints.map(
+    ({ constraint, nodes }) =>
+      html`<div>
+        ${sign({ state: nodes ? "healthy" : "failing" })} <code>${constraint}</code>
+        <span class=${nodes ? "dim" : "failing"}>
+          is met by ${nodes || "none"} of ${count(report.nodes, "available node")}
+        </span>
+      </div>`,
+  );
+}
+
+/**
+ * @param {Service} service
+ * @param {any} inspection
+ */
+function variables(service, inspection) {
+  const masked = reportOf(service)?.env ?? [];
+  if (!masked.length) return "";
+  const shows = revealed === inspection;
+  /** @type {string[]} */
+  const whole = inspection.Spec.TaskTemplate.ContainerSpec.Env ?? [];
+  const toggle = () => {
+    revealed = shows ? {} : inspection;
+    changed();
+  };
+  const pairs = shows
+    ? whole.map((each) => each.split(/=(.*)/s))
+    : masked.map(({ name, value }) => [name, value]);
+  return html`<div class="heading">
+      <h3 class="grow">Variables</h3>
+      ${
+        masked.some((each) => each.masked)
+          ? html`<button id="reveal" class="quiet" @click=${toggle}>
+              ${shows ? "Mask" : "Show"} credentials
+            </button>`
+          : ""
+      }
+    </div>
+    ${facts(pairs.map(([name, value]) => [name, html`<code>${value}</code>`]))}`;
+}
+
+/** @param {any} port */
+const port = ({ PublishedPort, TargetPort, Protocol, PublishMode }) =>
+  `${PublishedPort ?? "any"} → ${TargetPort}/${Protocol ?? "tcp"} (${PublishMode ?? "ingress"})`;
+
+/**
+ * Links to a resource if the user may read it.
+ * @param {string} kind
+ * @param {string} idOrName
+ */
+function used(kind, idOrName) {
+  const found = allResources().value?.[kind].find((each) =>
+    [each.id, each.name].includes(idOrName),
+  );
+  return found ? html`<a href=${resourceLink(kind, found.name)}>${found.name}</a>` : idOrName;
+}
+
+/** @param {any} mount */
+const mount = ({ Type = "bind", Source, Target, ReadOnly }) =>
+  html`${Type === "volume" && Source ? used("volumes", Source) : Source} → ${Target}
+    <span class="dim">(${Type}${ReadOnly ? ", read-only" : ""})</span>`;
+
+/** @param {any} attachment */
+const network = ({ Target, Aliases }) =>
+  html`${used("networks", Target)}
+    <span class="dim">${Aliases?.length ? `as ${Aliases.join(", ")}` : ""}</span>`;
+
+/** @type {(kind: string, field: string) => (reference: any) => unknown} */
+const file = (kind, field) => (reference) =>
+  html`${used(kind, reference[field])} ${reference.File && `→ ${reference.File.Name}`}`;
+
+/** @param {unknown[]} parts */
+const listed = (...parts) => parts.filter(Boolean).join(", ");
+
+/** @param {any} resources */
+const amounts = (resources) =>
+  listed(
+    resources?.NanoCPUs && cores(resources.NanoCPUs / 1e9),
+    resources?.MemoryBytes && bytes(resources.MemoryBytes),
+    resources?.Pids && `${resources.Pids} processes`,
+  );
+
+/** @param {any} policy */
+const restarts = ({ Condition = "any", Delay, MaxAttempts }) =>
+  Condition === "none"
+    ? "never"
+    : listed(
+        Condition === "any" ? "always" : "on failure",
+        Delay >= 1e9 && `after ${duration(Delay / 1e6)}`,
+        MaxAttempts && `at most ${count(MaxAttempts, "time")}`,
+      );
+
+/** @param {any} config */
+const updates = ({ Parallelism, Order, FailureAction }) =>
+  listed(
+    Parallelism ? `${Parallelism} at a time` : "all at once",
+    Order,
+    FailureAction && `${FailureAction} on failure`,
+  );

@@ -1,0 +1,119 @@
+// The details of one service: its verdict, what can be done to it, and its tabs.
+/** @import { Service, ServiceReport } from "../types.js" */
+import { address, linkTo, linkWith } from "../core/address.js";
+import { call, query } from "../core/api.js";
+import { capital, clock, withoutDigest } from "../core/format.js";
+import { resource } from "../core/resource.js";
+import { moment, report, state, swarm } from "../core/state.js";
+import { html } from "../libraries.js";
+import { heading, replicas, verdict } from "../parts/controls.js";
+import { proposeForService } from "../parts/proposal.js";
+import { usageCharts } from "../parts/usage.js";
+import { heldNotices } from "./approvals.js";
+import { configuration, constraints } from "./configuration.js";
+import { runs } from "./runs.js";
+import { lastOutput, story } from "./story.js";
+import { tasks } from "./tasks.js";
+
+const reports = resource((path) => /** @type {Promise<ServiceReport>} */ (call(path)), 3000);
+
+/**
+ * What the daemon says about a service beyond its row; undefined until that is loaded.
+ * @param {Service} service
+ */
+export const reportOf = ({ id }) =>
+  reports(`/skep/v1/services/${id}/health${query(moment())}`, swarm().index).value;
+
+/**
+ * Whether the user may do something to a service. Nothing can be done in the past.
+ * @param {Service} service
+ * @param {"update" | "scale" | "logs" | "exec" | "history"} what
+ */
+export const allows = (service, what) => !state.past && !!reportOf(service)?.may.includes(what);
+
+/** @param {Service} service */
+export function details(service) {
+  /** @type {Record<string, (service: Service) => unknown>} */
+  const tabs = { overview, ...(service.job && !state.past && { runs }), tasks, configuration };
+  const asked = address.parameters.tab ?? "";
+  const chosen = Object.hasOwn(tabs, asked) ? asked : "overview";
+  const { name, image, mode, health, nextRun } = service;
+  const beside = `${replicas(service)} · ${mode} · ${withoutDigest(image)}`;
+  const unmet = reportOf(service)?.constraints.some((each) => each.nodes === 0);
+  return html`<aside>
+    ${heading(name, linkWith({ tab: null }, ""), beside)} ${verdict(health)}
+    ${unmet ? html`<div id="unmet">${constraints(service)}</div>` : ""}
+    ${nextRun && html`<p id="next-run">Scheduled: next run ${clock(nextRun)}</p>`}
+    ${heldNotices(service.id)} ${actions(service)}
+    <nav class="tabs" aria-label="Details">
+      ${Object.keys(tabs).map(
+        (tab) =>
+          html`<a href=${linkWith({ tab })} aria-current=${tab === chosen}>${capital(tab)}</a>`,
+      )}
+    </nav>
+    ${tabs[chosen](service)}
+  </aside>`;
+}
+
+/** @param {Service} service */
+const overview = (service) =>
+  state.past
+    ? tasks(service)
+    : html`${lastOutput(service)} ${usageCharts("services", service.id)} ${story(service)}`;
+
+/** @param {Service} service */
+function actions(service) {
+  const again = service.job ? "Run" : "Restart";
+  const restart = () =>
+    change(service, again, ({ TaskTemplate: template }) => {
+      template.ForceUpdate = (template.ForceUpdate ?? 0) + 1;
+    }).catch(report);
+  /** @param {SubmitEvent} event */
+  const scale = (event) => {
+    event.preventDefault();
+    const wanted = /** @type {HTMLFormElement} */ (event.target).replicas.valueAsNumber;
+    change(service, "Scale", (spec) => {
+      spec.Mode = { Replicated: { Replicas: wanted } };
+    }).catch(report);
+  };
+  return html`<form class="bar" @submit=${scale}>
+    ${
+      allows(service, "logs")
+        ? html`<a class="button" href=${linkTo("logs", service.name)}>Logs</a>`
+        : ""
+    }
+    <a class="button" href=${linkTo("revisions", service.name)}>Revisions</a>
+    ${
+      allows(service, "update")
+        ? html`<button id="restart" type="button" @click=${restart}>${again}…</button>`
+        : ""
+    }
+    ${
+      service.mode === "replicated" && allows(service, "scale")
+        ? html`<span class="joined">
+            <input
+              name="replicas"
+              aria-label="Replicas"
+              type="number"
+              min="0"
+              required
+              .value=${service.replicas}
+            />
+            <button id="scale">Scale…</button>
+          </span>`
+        : ""
+    }
+  </form>`;
+}
+
+/**
+ * @param {Service} service
+ * @param {string} verb
+ * @param {(spec: any) => void} edit
+ */
+async function change({ id, name }, verb, edit) {
+  const { Spec, Version } = await call(`/services/${id}`);
+  edit(Spec);
+  const path = `/services/${id}/update?version=${Version.Index}`;
+  await proposeForService({ title: `${verb} ${name}`, yes: verb, object: id, path, json: Spec });
+}

@@ -1,0 +1,82 @@
+// Why a service is as it is: the events that led there, and the last words of failed tasks.
+/** @import { Output, Service, Story } from "../types.js" */
+import { linkTo } from "../core/address.js";
+import { call } from "../core/api.js";
+import { plain } from "../core/format.js";
+import { resource } from "../core/resource.js";
+import { html } from "../libraries.js";
+import { age, pending } from "../parts/controls.js";
+import { allows } from "./service.js";
+
+/** The lines of a task arrive shortly after its failure, without an event. */
+const OUTPUT_MILLIS = 3000;
+const SHORT_LINES = 6;
+
+const stories = resource(
+  (object) => /** @type {Promise<Story>} */ (call(`/skep/v1/why/${object}?told=true`)),
+  2000,
+);
+const outputs = resource(
+  async (id) => /** @type {Output[]} */ ((await call(`/skep/v1/services/${id}/output`)).tasks),
+);
+
+/** @param {Service} service */
+export function story(service) {
+  if (!allows(service, "history")) return "";
+  // The service's own story is about the present, in which a crashing task may well run.
+  const { task } = service.health;
+  const loaded = stories(
+    task ? `task/${task}` : `service/${service.id}`,
+    `${service.revision} ${service.update} ${service.tasks[0]?.time}`,
+  );
+  return html`<div id="why">
+    <h3>Why, the newest first</h3>
+    ${pending(loaded)}
+    <dl>
+      ${loaded.value?.because.map(
+        (line) =>
+          html`<dt>${age(line.time)}</dt>
+            <dd>${line.text}</dd>`,
+      )}
+    </dl>
+  </div>`;
+}
+
+/**
+ * What is kept of the service's failed tasks, the newest first.
+ * @param {Service} service
+ */
+export function keptOutputs(service) {
+  if (!allows(service, "logs") || !service.tasks.some((task) => task.error)) return [];
+  return outputs(service.id, Math.floor(Date.now() / OUTPUT_MILLIS)).value ?? [];
+}
+
+/** @param {Service} service */
+export function lastOutput(service) {
+  const [output] = keptOutputs(service);
+  if (!output) return "";
+  const task = service.tasks.find((each) => each.id === output.task);
+  return html`<div id="output">
+    <div class="heading">
+      <h3>Last output</h3>
+      <span class="dim grow">${task?.name} on ${output.hostname}, ${age(output.time)}</span>
+      <a href=${linkTo("services", service.name, { tab: "tasks" })}>All failures</a>
+    </div>
+    ${lastLines(output, SHORT_LINES)}
+  </div>`;
+}
+
+/**
+ * @param {Output} output
+ * @param {number} most
+ */
+export function lastLines({ lines, cut, healthCheck, note }, most = Infinity) {
+  const shown = lines.slice(-most).map((line) => plain(line.text));
+  const text = [...(cut || shown.length < lines.length ? ["…"] : []), ...shown].join("\n");
+  return html` ${text ? html`<pre>${text}</pre>` : html`<p class="dim">${note ?? "It printed nothing."}</p>`}
+  ${
+    healthCheck &&
+    html`<p class="dim">Its health check said:</p>
+      <pre>${plain(healthCheck)}</pre>`
+  }`;
+}

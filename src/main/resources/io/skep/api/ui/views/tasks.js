@@ -1,0 +1,102 @@
+// The tasks of a service or of a node.
+/** @import { HealthState, Service, Task } from "../types.js" */
+import { address, linkTo, linkWith, nodeLink } from "../core/address.js";
+import { compare } from "../core/overview.js";
+import { may } from "../core/session.js";
+import { html, repeat } from "../libraries.js";
+import { age, sign } from "../parts/controls.js";
+import { allows } from "./service.js";
+import { keptOutputs, lastLines } from "./story.js";
+
+const PAGE = 50;
+
+/**
+ * The colour of a task's state.
+ * @param {Task} task
+ * @returns {HealthState}
+ */
+function look({ state, wanted, error }) {
+  if (state === "running") return wanted ? "healthy" : "changing";
+  if (error && state !== "shutdown") return "failing";
+  return wanted && state !== "complete" ? "changing" : "idle";
+}
+
+/** @param {Service} service */
+export function tasks(service) {
+  const present = service.tasks.filter((task) => task.wanted);
+  const earlier = service.tasks.filter((task) => !task.wanted);
+  const outputs = new Map(keptOutputs(service).map((each) => [each.task, each]));
+  const known = new Set(service.tasks.map((task) => task.id));
+  const gone = [...outputs.values()].filter((each) => !known.has(each.task));
+  /** @param {Task} task */
+  const row = (task) => {
+    const output = outputs.get(task.id);
+    return html` <div class="line">
+        <b>${task.name}</b>
+        <span class="grow">
+          ${
+            task.host && may("read", "node", "some")
+              ? html`<a href=${nodeLink(task.node)}>${task.host}</a>`
+              : task.host
+          }
+        </span>
+        <span class="dim spare">revision ${task.revision}</span>
+        <span>${task.state} ${age(task.time)}</span>
+        ${
+          task.host && allows(service, "logs")
+            ? html`<a href=${linkTo("logs", service.name, { task: task.id })}>Log</a>`
+            : ""
+        }
+      </div>
+      ${task.error && html`<div class=${look(task)}>${task.error}</div>`}
+      ${
+        output &&
+        html`<details>
+          <summary>Last output</summary>
+          ${lastLines(output)}
+        </details>`
+      }`;
+  };
+  return html`<div id="tasks">
+    ${taskList(present, row) ?? html`<p class="dim">No task is meant to run.</p>`}
+    ${earlier.length + gone.length ? html`<h3>Earlier tasks</h3>` : ""}
+    ${taskList(earlier, row, (a, b) => b.time - a.time)}
+    ${repeat(
+      gone,
+      (each) => each.task,
+      (each) =>
+        html`<details>
+          <summary>On ${each.hostname}, ${age(each.time)}: ${each.error}</summary>
+          ${lastLines(each)}
+        </details>`,
+    )}
+  </div>`;
+}
+
+/** @type {(a: Task, b: Task) => number} */
+const troubledFirst = (a, b) =>
+  +(a.state === "running") - +(b.state === "running") || compare(a.name, b.name);
+
+/**
+ * Returns undefined if there are no tasks.
+ * @param {Task[]} all
+ * @param {(task: Task) => unknown} row
+ */
+export function taskList(all, row, order = troubledFirst) {
+  if (!all.length) return undefined;
+  const most = Number(address.parameters.tasks) || PAGE;
+  return html` ${repeat(
+    all.toSorted(order).slice(0, most),
+    (task) => task.id,
+    (task) =>
+      html`<div class="entry">
+        ${sign({ state: look(task) })}
+        <div>${row(task)}</div>
+      </div>`,
+  )}
+  ${
+    all.length > most
+      ? html`<p><a href=${linkWith({ tasks: most * 4 })}>Show more of ${all.length} tasks</a></p>`
+      : ""
+  }`;
+}
