@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** A Docker Engine without networks and containers, for the routes that ask it before they act. */
-final class EmptyEngine implements AutoCloseable {
+public final class EmptyEngine implements AutoCloseable {
   private static final Map<String, String> ANSWERS =
       Map.of(
           "/_ping", "OK",
@@ -20,7 +20,7 @@ final class EmptyEngine implements AutoCloseable {
 
   private final HttpServer server;
 
-  EmptyEngine() throws IOException {
+  public EmptyEngine() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     server.createContext("/", EmptyEngine::answer);
     server.start();
@@ -46,7 +46,7 @@ final class EmptyEngine implements AutoCloseable {
     return "tcp://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  ListenAddress address() {
+  public ListenAddress address() {
     return ListenAddress.parse(url());
   }
 

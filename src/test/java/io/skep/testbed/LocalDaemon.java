@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.agent.engine.Engine;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.api.http.ListenAddress;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -43,6 +45,13 @@ public final class LocalDaemon implements AutoCloseable {
 
   /** The same with an engine for all but containers. */
   public LocalDaemon(Path data, ListenAddress engine, String... settings) throws IOException {
+    this(data, engine, UnaryOperator.identity(), settings);
+  }
+
+  /** The same with something else in the place of the containers in memory. */
+  public LocalDaemon(
+      Path data, ListenAddress engine, UnaryOperator<Engine> swap, String... settings)
+      throws IOException {
     this.host = "unix://" + data + ".sock";
     Path config =
         Files.writeString(
@@ -53,7 +62,7 @@ public final class LocalDaemon implements AutoCloseable {
                 data,
                 List.of(ListenAddress.parse(host)),
                 engine,
-                containers,
+                swap.apply(containers),
                 Settings.load(config),
                 null,
                 Optional.empty()));
