@@ -355,7 +355,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private Behavior<AgentMessage> onSample() {
     var _ =
-        calls.free(
+        calls.runLong(
+            settings.call(),
             () -> {
               usage.sample();
               return Done.getInstance();
