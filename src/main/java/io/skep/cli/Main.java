@@ -7,6 +7,7 @@ import io.skep.cli.audit.DiffCommand;
 import io.skep.cli.audit.ExportCommand;
 import io.skep.cli.audit.HistoryCommand;
 import io.skep.cli.audit.LogCommand;
+import io.skep.cli.audit.OutputCommand;
 import io.skep.cli.audit.RetentionCommand;
 import io.skep.cli.audit.StatsCommand;
 import io.skep.cli.audit.TimelineCommand;
@@ -62,6 +63,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DiffCommand.class,
       WhatIfCommand.class,
       UndoCommand.class,
+      OutputCommand.class,
       RetentionCommand.class,
       RevisionsCommand.class,
       RollbackCommand.class,
