@@ -109,12 +109,49 @@ final class UndoTest extends ApiBench {
     String removed = change("DELETE", "/services/web", "");
     change("DELETE", "/configs/c", "");
     assertThat(plan(removed).path("conflicts").toString())
-        .isEqualTo("[\"service web needs config c, which is gone\"]");
+        .isEqualTo(
+            "[\"service web needs config c, which is gone; create it again: docker config create c FILE\"]");
 
     change("POST", "/configs/create", config);
     assertThat(undo(removed)).containsExactly("create web: ");
     assertThat(service("web").at("/TaskTemplate/ContainerSpec/Configs/0/ConfigID").asText())
         .isEqualTo(configId());
+  }
+
+  /** It went in a circle: the config stayed a conflict after it was created again. */
+  @Test
+  void aRemovedStackComesBackByItsName() throws IOException {
+    String label = "{\"Labels\":{\"com.docker.stack.namespace\":\"shop\"},";
+    String config = label + "\"Name\":\"c\",\"Data\":\"eA==\"}";
+    String network = label + "\"Name\":\"n\",\"Driver\":\"overlay\"}";
+    change("POST", "/networks/create", network);
+    change("POST", "/configs/create", config);
+    change("POST", "/services/create", label + spec("web", "a:1", 1, "n").substring(1));
+    change("DELETE", "/services/web", "");
+    world.settle();
+    change("DELETE", "/configs/c", "");
+    change("DELETE", "/networks/n", "");
+
+    JsonNode plan = JSON.readTree(ask("GET", "/skep/v1/undo?stack=shop", "").body());
+    assertThat(plan.at("/stacks/0/requests")).hasSize(3);
+    assertThat(plan.at("/conflicts/0").asText())
+        .endsWith("docker config create --label com.docker.stack.namespace=shop c FILE");
+
+    change("POST", "/networks/create", network);
+    change("POST", "/configs/create", config);
+    assertThat(undo(plan.at("/stacks/0/id").asText())).containsExactly("create web: ");
+    assertThat(view().shared().networks().keySet())
+        .extracting(Object::toString)
+        .contains(service("web").at("/TaskTemplate/Networks/0/Target").asText());
+  }
+
+  @Test
+  void aLaterChangeOfAnotherVariableStays() throws IOException {
+    String web = spec("web", "a:1", 1, "x").replace("\"Image", "\"Env\":[\"A=1\",\"B=1\"],\"Image");
+    change("POST", "/services/create", web);
+    String first = change("POST", update("web"), web.replace("A=1", "A=2"));
+    change("POST", update("web"), web.replace("=1", "=2"));
+    assertThat(undo(first)).containsExactly("update web: env A 2 -> 1");
   }
 
   /** Without its scope, it came back as a network of one engine. */
