@@ -16,6 +16,7 @@ import io.skep.api.http.Router;
 import io.skep.api.output.TasksConcerned;
 import io.skep.audit.history.CauseChain;
 import io.skep.audit.history.CauseReport;
+import io.skep.audit.history.ContainerEnd;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventJson;
 import io.skep.audit.history.EventSight;
@@ -138,9 +139,14 @@ public final class AuditRoutes {
     Optional<ServiceId> service =
         object.filter(it -> it.kind() == EntityKind.SERVICE).map(it -> new ServiceId(it.id()));
     CauseReport causeReport =
-        service.isPresent()
-            ? CauseReport.ofService(now, chain, before)
-            : CauseReport.of(now, chain, before);
+        ContainerEnd.addTo(
+            service.isPresent()
+                ? CauseReport.ofService(now, chain, before)
+                : CauseReport.of(now, chain, before),
+            now,
+            chain,
+            before,
+            source.history()::eventsOf);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("subject", causeReport.subject())
         .put("state", causeReport.state())

@@ -29,23 +29,4 @@ public record ExecConfig(
   public static ExecConfig of(IncomingRequest request) throws IOException {
     return DockerMapper.read(request.json(), ExecConfig.class);
   }
-
-  /** Returns it as it may be stored: with only the names of its variables. */
-  public ExecConfig withoutValues() {
-    return new ExecConfig(
-        cmd,
-        env == null
-            ? null
-            : env.stream().map(each -> String.valueOf(each).split("=", 2)[0]).toList(),
-        user,
-        workingDir,
-        detachKeys,
-        consoleSize,
-        privileged,
-        tty,
-        detach,
-        attachStdin,
-        attachStdout,
-        attachStderr);
-  }
 }

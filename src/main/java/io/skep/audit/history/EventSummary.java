@@ -107,7 +107,8 @@ public record EventSummary(
               event.reason()
                   + (event.repeated() == null ? "" : ", " + event.repeated() + " times"));
       case ContainerEntered event ->
-          RequestSummary.of(by, new DisplayNames(after), logged.recorded().meta(), event);
+          RequestSummary.of(
+              by, new DisplayNames(after), logged.recorded().meta(), event, specs.masking());
       case RequestServed event ->
           RequestSummary.of(by, new DisplayNames(after), logged.recorded().meta(), event);
       case AccessEvent event -> {

@@ -3,6 +3,7 @@ package io.skep.audit.history;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.node.NodeEvent.NodeDescribed;
 import io.skep.entity.refusal.CommandRefused;
+import io.skep.entity.request.RequestServed;
 import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskStatusChanged;
@@ -125,7 +126,11 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   private boolean isFirst(LoggedEvent first) {
     return switch (first.recorded().event()) {
       case ContainerEntered entered ->
-          isId(entered.service()) || entered.container().startsWith(wanted + ".");
+          isId(entered.service())
+              || (isService ? entered.isOfService(wanted) : entered.concerns(wanted));
+      case RequestServed served ->
+          isId(served.service())
+              || (isService ? served.isOfService(wanted) : served.concerns(wanted));
       case CommandRefused refused -> isRefusal(refused);
       case TaskCreated created when isService ->
           created.serviceName().equals(wanted) || isId(created.serviceId().value());

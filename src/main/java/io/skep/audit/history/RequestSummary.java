@@ -4,6 +4,7 @@ import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.request.RequestServed;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.display.Masking;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -45,7 +46,8 @@ final class RequestSummary {
         String.join(", ", parts));
   }
 
-  static EventSummary of(String by, DisplayNames names, Meta meta, ContainerEntered it) {
+  static EventSummary of(
+      String by, DisplayNames names, Meta meta, ContainerEntered it, Masking masking) {
     List<String> parts = new ArrayList<>(Objects.requireNonNullElse(it.details(), List.of()));
     if (it.node() != null && it.at() != null) {
       parts.add("on " + names.node(new NodeId(it.node())));
@@ -53,7 +55,10 @@ final class RequestSummary {
     }
     String more = parts.isEmpty() ? "" : "  (" + String.join(", ", parts) + ")";
     return new EventSummary(
-        by, it.container(), it.action(), (String.join(" ", it.command()) + more).strip());
+        by,
+        it.container(),
+        it.action(),
+        (String.join(" ", masking.command(it.command())) + more).strip());
   }
 
   private static String task(RequestServed it) {
