@@ -86,7 +86,7 @@ final class RequestSummary {
     String verb = action.split(" ", 2)[0];
     String past =
         switch (verb) {
-          case "stop", "tag", "log", "commit" -> verb + verb.charAt(verb.length() - 1) + "ed";
+          case "stop", "tag", "commit" -> verb + verb.charAt(verb.length() - 1) + "ed";
           case "build" -> "built";
           case "leave" -> "left";
           case "read", "exec" -> verb;
