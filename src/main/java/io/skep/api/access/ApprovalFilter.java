@@ -133,6 +133,13 @@ record ApprovalFilter(ApprovalLog log) {
       }
       throw unknown;
     }
+    request.onOutcome(
+        (status, body) -> {
+          // A gateway's errors leave open whether the engine has got the request.
+          if (status >= 400 && status <= 500) {
+            giveBack(request, id, attempt);
+          }
+        });
   }
 
   private void giveBack(IncomingRequest request, String id, String attempt) {

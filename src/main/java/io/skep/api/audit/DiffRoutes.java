@@ -16,9 +16,11 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.Router;
 import io.skep.api.resource.LimitedReads;
+import io.skep.audit.difference.Difference;
 import io.skep.audit.history.EventSight;
 import io.skep.audit.history.ViewDiff;
 import io.skep.model.EntityKind;
+import io.skep.model.display.Masking;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +74,11 @@ public final class DiffRoutes {
     Optional<String> node = id(request, EntityKind.NODE, lookups);
     boolean seesSettings = sight.sight().sees(Topic.of(Kind.SWARM, null));
     List<ViewDiff.Change> changes =
-        ViewDiff.of(sight.view(earlier), sight.view(later)).stream()
+        ViewDiff.of(
+                sight.view(earlier),
+                sight.view(later),
+                Masking.unless(request.query().flag("reveal")))
+            .stream()
             .filter(change -> seesSettings || !change.kind().equals("swarm"))
             .toList();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -86,7 +92,8 @@ public final class DiffRoutes {
             .put("id", change.id())
             .put("name", change.name())
             .put("how", change.how().name().toLowerCase(Locale.ROOT))
-            .put("changed", change.words());
+            .put("changed", change.words())
+            .set("differences", Difference.json(change.differences()));
       }
     }
     return json;

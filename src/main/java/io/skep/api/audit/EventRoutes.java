@@ -15,6 +15,7 @@ import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventTypes;
 import io.skep.audit.history.SubscribedEvents;
 import io.skep.entity.subscription.Subscription;
+import io.skep.model.display.Masking;
 import io.skep.model.limit.Limit;
 import io.skep.state.LoggedEvent;
 import java.util.List;
@@ -119,7 +120,7 @@ final class EventRoutes {
             source, wanted, new EventSight(Sights.of(request), source.history()::eventsOf), reader);
     boolean asBatch = accepts(request, CloudEvents.BATCH);
     if (request.query().flag("told")) {
-      stream.telling(start);
+      stream.telling(start, Masking.unless(request.query().flag("reveal")));
     }
     if (!bare || asBatch) {
       stream.in(CloudEvents.of(source.view().current()));

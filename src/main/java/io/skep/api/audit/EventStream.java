@@ -7,6 +7,7 @@ import io.skep.audit.history.CloudEvents;
 import io.skep.audit.history.EventJson;
 import io.skep.audit.history.EventSight;
 import io.skep.audit.history.EventSummary;
+import io.skep.model.display.Masking;
 import io.skep.model.limit.Size;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -58,6 +59,7 @@ final class EventStream {
    */
   private @Nullable SwarmView told;
 
+  private Masking masking = Masking.ON;
   private @Nullable CloudEvents envelope;
 
   EventStream(Audit audit, Predicate<LoggedEvent> filter, EventSight sight, Executor reader) {
@@ -68,7 +70,8 @@ final class EventStream {
   }
 
   /** Adds a description with names to each event; reads from disk. */
-  EventStream telling(long after) {
+  EventStream telling(long after, Masking credentials) {
+    masking = credentials;
     told = audit.history().before(audit.view(), after + 1);
     return this;
   }
@@ -191,7 +194,7 @@ final class EventStream {
     ObjectNode json =
         told == null
             ? EventJson.of(event)
-            : EventJson.of(event, EventSummary.of(sight.before(told, event), event));
+            : EventJson.of(event, EventSummary.of(sight.before(told, event), event, masking));
     return envelope == null ? json : envelope.wrap(event, json);
   }
 }

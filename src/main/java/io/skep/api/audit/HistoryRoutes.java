@@ -20,6 +20,7 @@ import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.NamedObject;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.display.Masking;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -86,7 +87,8 @@ public final class HistoryRoutes {
     EntityEvents events =
         history.eventsOf(object == null ? kind.persistenceId("swarm") : object.persistenceId());
     long last = lastSeen(events, sight);
-    Summaries summaries = new Summaries(swarm.view(), history, sight);
+    Summaries summaries =
+        new Summaries(swarm.view(), history, sight, Masking.unless(request.query().flag("reveal")));
     Iterator<ObjectNode> newest =
         events
             .between(Math.max(1, last - MOST + 1), last)
@@ -120,9 +122,11 @@ public final class HistoryRoutes {
     private final LiveView live;
     private final SwarmHistory history;
     private final EventSight sight;
+    private final Masking masking;
     private SwarmView known = SwarmView.empty();
 
-    Summaries(LiveView live, SwarmHistory history, EventSight sight) {
+    Summaries(LiveView live, SwarmHistory history, EventSight sight, Masking masking) {
+      this.masking = masking;
       this.sight = sight;
       this.live = live;
       this.history = history;
@@ -133,7 +137,7 @@ public final class HistoryRoutes {
         return EventJson.of(event, EventSummary.of(live.current(), event));
       }
       known = live.at(event.index() - 1, known, after -> history.after(after, SwarmHistory.PAGE));
-      return EventJson.of(event, EventSummary.of(sight.before(known, event), event));
+      return EventJson.of(event, EventSummary.of(sight.before(known, event), event, masking));
     }
   }
 }

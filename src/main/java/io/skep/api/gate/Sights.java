@@ -16,7 +16,7 @@ public final class Sights {
 
   /** Returns a lookup that finds only what is or was in sight. */
   public static HistoryLookup lookup(SwarmHistory history, SwarmView view, EventSight sight) {
-    return new HistoryLookup(history, sight.view(view), sight::hasSeen);
+    return new HistoryLookup(history, view, sight::hasSeen);
   }
 
   /** Returns its sight of this swarm's history. */

@@ -7,6 +7,7 @@ import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.access.Policy;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
+import io.skep.entity.request.RequestServed;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
@@ -92,6 +93,8 @@ final class EventTopics {
   private Topic ofRequest(Object event, String author, long index) {
     return switch (event) {
       case ContainerEntered it ->
+          it.service().isEmpty() ? Topic.ownedBy(author) : ofService(it.service(), index);
+      case RequestServed it ->
           it.service().isEmpty() ? Topic.ownedBy(author) : ofService(it.service(), index);
       default -> Topic.ANYTHING;
     };
