@@ -27,6 +27,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.state.LoggedEvent;
@@ -108,7 +109,16 @@ public final class AuditRoutes {
     List<LoggedEvent> chain = sight.only(whole);
     ApiResponse answer =
         request.query().flag("told")
-            ? ApiResponse.json(200, story(source, now, sight, object, chain, request.receivedAt()))
+            ? ApiResponse.json(
+                200,
+                story(
+                    source,
+                    now,
+                    sight,
+                    object,
+                    chain,
+                    request.receivedAt(),
+                    Masking.unless(request.query().flag("reveal"))))
             : new HistoryLists(reader).array(chain.stream().map(EventJson::of).iterator());
     return object.map(it -> lookup.noting(answer, it, id, earlier -> true)).orElse(answer);
   }
@@ -126,7 +136,8 @@ public final class AuditRoutes {
       EventSight sight,
       Optional<NamedObject> object,
       List<LoggedEvent> chain,
-      Instant time) {
+      Instant time,
+      Masking masking) {
     LongFunction<SwarmView> before =
         index -> {
           SwarmView view = source.history().before(source.view(), index);
@@ -141,8 +152,8 @@ public final class AuditRoutes {
     CauseReport causeReport =
         ContainerEnd.addTo(
             service.isPresent()
-                ? CauseReport.ofService(now, chain, before)
-                : CauseReport.of(now, chain, before),
+                ? CauseReport.ofService(now, chain, before, masking)
+                : CauseReport.of(now, chain, before, masking),
             now,
             chain,
             before,

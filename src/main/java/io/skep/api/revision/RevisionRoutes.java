@@ -91,7 +91,7 @@ public final class RevisionRoutes {
       Optional<PageQuery> paged) {
     SwarmHistory history = swarm.history().readFor(request);
     EventSight sight = Sights.of(request, swarm);
-    HistoryLookup lookup = new HistoryLookup(history, view);
+    HistoryLookup lookup = new HistoryLookup(history, view, sight::hasSeen);
     NamedObject found = lookup.object(EntityKind.SERVICE, asked);
     if (!sight.hasSeen(found.persistenceId())) {
       throw LostHistory.notFound(view, "service " + asked + " not found");

@@ -11,6 +11,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.TaskSpec;
@@ -57,6 +58,12 @@ public record CauseReport(
    */
   public static CauseReport of(
       SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
+    return of(now, chain, before, Masking.ON);
+  }
+
+  /** The same, with credentials masked or not. */
+  public static CauseReport of(
+      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before, Masking masking) {
     LoggedEvent last = chain.getFirst();
     if (last.recorded().event() instanceof EmptiedEvent) {
       return new CauseReport(
@@ -72,7 +79,7 @@ public record CauseReport(
       Optional<Task> task = then.task(id).map(Versioned::value);
       if (task.isPresent()) {
         String reason = EventSummary.reason(task.get().status());
-        CauseReport report = of(then, id, task.get(), lines(chain, reason, before));
+        CauseReport report = of(then, id, task.get(), lines(chain, reason, before, masking));
         return now.task(id).isPresent() ? report : report.ofForgotten(task.get());
       }
     }
@@ -81,7 +88,7 @@ public record CauseReport(
         eventSummary.subject(),
         state(now, last),
         reason(now, last),
-        lines(chain, "", before),
+        lines(chain, "", before, masking),
         List.of());
   }
 
@@ -117,7 +124,13 @@ public record CauseReport(
    */
   public static CauseReport ofService(
       SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
-    CauseReport report = of(now, chain, before);
+    return ofService(now, chain, before, Masking.ON);
+  }
+
+  /** The same, with credentials masked or not. */
+  public static CauseReport ofService(
+      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before, Masking masking) {
+    CauseReport report = of(now, chain, before, masking);
     LoggedEvent last = chain.getFirst();
     Optional<ServiceId> service =
         last.kind() == EntityKind.SERVICE
@@ -166,7 +179,7 @@ public record CauseReport(
   }
 
   private static List<Line> lines(
-      List<LoggedEvent> chain, String reason, LongFunction<SwarmView> before) {
+      List<LoggedEvent> chain, String reason, LongFunction<SwarmView> before, Masking masking) {
     Set<Long> changedService = causesOfChanges(chain);
     List<Line> lines = new ArrayList<>();
     int replaced = 0;
@@ -189,7 +202,7 @@ public record CauseReport(
             lines.add(more(event, replaced));
           }
           replaced = 0;
-          EventSummary summary = EventSummary.of(before.apply(event.index()), event);
+          EventSummary summary = EventSummary.of(before.apply(event.index()), event, masking);
           String restore = CauseOfEvent.isRestore(event) ? " restored the swarm: " : "";
           lines.add(
               new Line(

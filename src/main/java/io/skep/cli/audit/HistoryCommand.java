@@ -4,6 +4,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Paths;
 import io.skep.cli.output.EventLine;
+import io.skep.cli.output.RevealOption;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Spec;
     description = "Show what happened to a service, task, node, network, secret, config or swarm.")
 public final class HistoryCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final RevealOption reveal = new RevealOption();
 
   @Parameters(index = "0", paramLabel = "KIND", description = "the kind of object, such as service")
   String kind = "";
@@ -39,9 +41,9 @@ public final class HistoryCommand implements Callable<Integer> {
       String path = "/skep/v1/history/" + Paths.part(kind) + "/" + Paths.part(name);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
-        apiClient.print(path, out);
+        apiClient.print(reveal.in(path), out);
       } else {
-        apiClient.forEach(path, event -> out.println(EventLine.of(event)));
+        apiClient.forEach(reveal.in(path), event -> out.println(EventLine.of(event)));
       }
       out.flush();
       return 0;

@@ -8,6 +8,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.output.EventLine;
+import io.skep.cli.output.RevealOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
@@ -40,6 +41,7 @@ public final class LogCommand implements Callable<Integer> {
   private static final Duration RETRY = Duration.ofMillis(500);
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final RevealOption reveal = new RevealOption();
 
   @Option(
       names = "--since",
@@ -130,7 +132,7 @@ public final class LogCommand implements Callable<Integer> {
    * after it.
    */
   private void read(ApiClient apiClient) {
-    try (Response response = apiClient.open(path())) {
+    try (Response response = apiClient.open(reveal.in(path()))) {
       anythingRead = true;
       var _ = ServerSentEvents.read(response.getBody(), this::print);
     } catch (IOException e) {

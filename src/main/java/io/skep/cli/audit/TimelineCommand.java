@@ -10,6 +10,7 @@ import io.skep.cli.client.PastMoment;
 import io.skep.cli.client.Paths;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.output.Moment;
+import io.skep.cli.output.RevealOption;
 import io.skep.model.input.DurationText;
 import io.skep.model.input.When;
 import java.io.IOException;
@@ -52,6 +53,7 @@ public final class TimelineCommand implements Callable<Integer> {
   private static final int DEEPEST = 10;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final RevealOption reveal = new RevealOption();
 
   @Option(names = "--at", paramLabel = "TIME", description = "the moment: " + PastMoment.FORMS)
   @Nullable String at;
@@ -152,7 +154,7 @@ public final class TimelineCommand implements Callable<Integer> {
     if (service != null) {
       path.append("&service=").append(Paths.part(service));
     }
-    try (Response response = apiClient.open(path.toString())) {
+    try (Response response = apiClient.open(reveal.in(path.toString()))) {
       ServerSentEvents.read(response.getBody(), (id, data) -> each.accept(parsed(data)));
     }
   }

@@ -6,6 +6,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Paths;
 import io.skep.cli.output.Moment;
+import io.skep.cli.output.RevealOption;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -36,6 +37,7 @@ public final class WhyCommand implements Callable<Integer> {
   private static final int NOT_FOUND = 404;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+  @Mixin private final RevealOption reveal = new RevealOption();
 
   @Parameters(
       paramLabel = "ID",
@@ -100,7 +102,7 @@ public final class WhyCommand implements Callable<Integer> {
             + "/"
             + Paths.part(id.replaceFirst("^/", ""));
     try {
-      return apiClient.get(apiClientOptions.json ? path : path + "?told=true");
+      return apiClient.get(apiClientOptions.json ? path : reveal.in(path + "?told=true"));
     } catch (CommandFailed e) {
       if (e.status() != NOT_FOUND || kind != null) {
         throw e;
