@@ -7,8 +7,13 @@ import io.skep.audit.history.CauseReport;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventHistory;
 import io.skep.entity.node.NodeCommand;
+import io.skep.entity.node.NodeState;
+import io.skep.entity.node.NodeStatus;
 import io.skep.entity.service.ServiceCommand;
+import io.skep.model.Cause;
+import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ServiceSpec;
@@ -56,6 +61,43 @@ final class WhyTest {
     assertThat(why("task", "web.1"))
         .hasSize(4)
         .endsWith("it replaced #, running on " + name(lost), down(lost), CREATED);
+  }
+
+  /** It once said "no task runs", as if something was wrong. */
+  @Test
+  void aJobSaysThatItHasCompleted() {
+    create(Specs.job("job", 2, 2).image(Images.GOOD_JOB));
+    swarm.run(Duration.ofSeconds(20));
+    assertThat(why("service", "job"))
+        .startsWith("service job:  it has completed: 2 of 2 tasks completed");
+  }
+
+  /** A restore also demotes the old managers, and that was once given as the cause. */
+  @Test
+  void aTaskThatARestoreHasMovedNamesTheRestore() {
+    create(Specs.replicated("web", 1).image("web:1"));
+    swarm.run(Duration.ofSeconds(10));
+    SimulatedNode old = nodeOfFirstTask();
+    old.powerOff();
+    Meta restore =
+        new Meta(
+            swarm.time().instant(), Principal.user("root", 0), Cause.command("r", "skep restore"));
+    NodeStatus down =
+        new NodeStatus(NodeState.DOWN, "the swarm was restored without this node", null);
+    swarm.log().node(old.id(), new NodeCommand.SetNodeStatus(down), restore);
+    long revision = swarm.view().node(old.id()).orElseThrow().value().revision();
+    swarm
+        .log()
+        .node(
+            old.id(),
+            new NodeCommand.UpdateNode(Specs.node("active", Map.of("a", "b")), revision),
+            restore);
+    swarm.run(Duration.ofSeconds(10));
+
+    assertThat(why("task", "web.1"))
+        .anyMatch(line -> line.startsWith("root restored the swarm: node " + name(old)))
+        .noneMatch(line -> line.contains("updated node"))
+        .endsWith(CREATED);
   }
 
   @Test

@@ -125,9 +125,17 @@ public final class CauseChain {
                     : Stream.empty())
             .filter(CauseChain::isMove)
             .toList();
+    // A chain ends with a command, also if a move is older than all else in it.
+    List<LoggedEvent> behind =
+        moves.stream()
+            .min(Comparator.comparingLong(LoggedEvent::index))
+            .filter(move -> move.index() < chain.getLast().index())
+            .map(move -> back(new CauseOfEvent(eventHistory, view), move))
+            .orElse(List.of());
     return Stream.concat(
             Stream.of(last),
-            merged(Stream.of(chain, moves)).stream().filter(each -> each.index() != last.index()))
+            merged(Stream.of(chain, moves, behind)).stream()
+                .filter(each -> each.index() != last.index()))
         .toList();
   }
 
