@@ -114,3 +114,13 @@ components:
       description: An approved request was carried out, which uses the approval up.
     ApprovalReturnedData:
       description: The engine has refused an approved request, so the approval holds again.
+    RequestServedData:
+      description: >-
+        A node has served a request that changed something of its own, or that handed out keys or
+        data.
+      properties:
+        action: { description: "such as stop, remove or read" }
+        kind: { description: "what it was done to, such as container, volume or backup" }
+        at: { description: "when it began, by the node's clock" }
+        status: { description: that of the response; 0 if the node has not seen one }
+        repeated: { description: for how many equal requests it stands }

@@ -140,16 +140,27 @@ paths:
       parameters:
         - name: request
           in: query
-          required: true
           schema: { type: array, items: { type: string } }
-          description: the ID of a request, from the cause of its events; may be repeated
+          description: >-
+            the ID of a request, from the cause of its events, or of a stack's deploy or removal;
+            may be repeated
+        - name: stack
+          in: query
+          schema: { type: array, items: { type: string } }
+          description: the last deploy or removal of this stack; may be repeated
+        - name: since
+          in: query
+          schema: { type: integer }
+          description: >-
+            list the deploys and removals of stacks from this time on, in seconds since the epoch
         - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/Reveal" }
       responses:
         "200":
           description: the requests, in the order in which to send them
           content: { application/json: { schema: { $ref: "#/components/schemas/UndoPlan" } } }
         "400":
-          description: no request is named
+          description: no request, stack or time is named
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "404":
           description: the request changed nothing, or does not exist
@@ -281,16 +292,24 @@ components:
             a failure of this week from which the service had not recovered when the period ended
     UndoPlan:
       type: object
-      required: [steps, conflicts]
+      required: [steps, conflicts, notes, stacks]
       properties:
         steps: { type: array, items: { $ref: "#/components/schemas/UndoStep" } }
         conflicts:
           type: array
           items: { type: string }
           description: what cannot be taken back, and why
+        notes:
+          type: array
+          items: { type: string }
+          description: what else the client should know
+        stacks:
+          type: array
+          items: { $ref: "#/components/schemas/StackCommand" }
+          description: those that are taken back; with `since`, all from then on
     UndoStep:
       type: object
-      required: [action, kind, id, name, changed, method, path]
+      required: [action, kind, id, name, changed, method, path, differences]
       properties:
         action: { type: string, enum: [create, update, remove] }
         kind: { $ref: "#/components/schemas/ObjectKind" }
@@ -304,6 +323,7 @@ components:
         method: { type: string, enum: [POST, DELETE] }
         path: { type: string }
         body: { $ref: "#/components/schemas/UndoBody" }
+        differences: { type: array, items: { $ref: "#/components/schemas/Difference" } }
     UndoBody:
       description: What the route in `path` takes.
       anyOf:
@@ -316,3 +336,14 @@ components:
       oneOf:
         - { type: array, items: { $ref: "#/components/schemas/Event" } }
         - { $ref: "#/components/schemas/Story" }
+    StackCommand:
+      type: object
+      description: The requests of one `docker stack deploy` or `docker stack rm`.
+      required: [id, stack, action, principal, time, requests]
+      properties:
+        id: { type: string }
+        stack: { type: string }
+        action: { type: string, enum: [deploy, rm] }
+        principal: { type: string }
+        time: { type: string, format: date-time }
+        requests: { type: array, items: { type: string } }

@@ -72,11 +72,12 @@ components:
           format: double
           description: how long the configured delays make it take
         whole: { type: boolean, description: false if the plan was cut short }
-        differences: { type: array, items: { $ref: "#/components/schemas/Difference" } }
+        differences:
+          type: array
+          items: { $ref: "#/components/schemas/Difference" }
+          description: the same entry by entry; missing for a new service
       dependentRequired:
-        dryRun:
-          [viewIndex, revision, changes, assumes, service, moves, tasks, seconds, whole,
-           differences]
+        dryRun: [viewIndex, revision, changes, assumes, service, moves, tasks, seconds, whole]
     PlannedService:
       type: object
       required: [name]

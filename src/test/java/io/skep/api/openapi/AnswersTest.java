@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.memory.InMemoryEngine;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
 import io.skep.testbed.FreePorts;
@@ -13,6 +14,7 @@ import io.skep.testbed.JsonServer;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -44,6 +46,7 @@ final class AnswersTest {
 
   @TempDir Path folder;
   private LocalDaemon manager;
+  private InMemoryEngine containers;
   private CheckedClient api;
 
   @Test
@@ -51,7 +54,11 @@ final class AnswersTest {
     try (FakeEngine engine = FakeEngine.start(folder)) {
       engine.does(AnswersTest::asEngine);
       String key;
-      try (LocalDaemon first = new LocalDaemon(folder.resolve("manager"), engine.address())) {
+      try (LocalDaemon first =
+          new LocalDaemon(
+              folder.resolve("manager"),
+              engine.address(),
+              own -> containers = (InMemoryEngine) own)) {
         manager = first;
         api = new CheckedClient(contract, manager);
         theRoutesAreTheDaemons();
@@ -61,6 +68,7 @@ final class AnswersTest {
             "/swarm/init", "{'ListenAddr':'%s','AdvertiseAddr':'127.0.0.1'}".formatted(address));
         payloads();
         services();
+        crash();
         tasks();
         terminal();
         nodes(address);
@@ -157,6 +165,25 @@ final class AnswersTest {
     api.delete("/services/broken");
   }
 
+  private void crash() {
+    api.post(
+        "/services/create",
+        "{'Name':'once','TaskTemplate':{'ContainerSpec':{'Image':'a:1'},'RestartPolicy':{'Condition':'none'}}}");
+    String service = api.get("/services/once").path("ID").asText();
+    String container =
+        manager.awaitRunning(3).stream()
+            .filter(task -> task.path("ServiceID").asText().equals(service))
+            .map(task -> "once.1." + task.path("ID").asText())
+            .findFirst()
+            .orElseThrow();
+    containers.write(container, true, "out of luck\n".getBytes(StandardCharsets.UTF_8));
+    assertThat(api.get(SKEP + "/services/once/lines").path("lines")).hasSize(1);
+    containers.crash(container, 3);
+    until(() -> !api.get(SKEP + "/services/once/output").at("/tasks/0/lines").isEmpty());
+    api.get(SKEP + "/why/task/once.1?told=true");
+    api.delete("/services/once");
+  }
+
   private void tasks() {
     String task = manager.awaitRunning(2).getFirst().path("ID").asText();
     api.get("/tasks/" + task);
@@ -250,7 +277,17 @@ final class AnswersTest {
     CheckedClient port = api.at("tcp://" + URI.create(link).getAuthority());
     CheckedClient alice = user(port, "alice", "admin");
     CheckedClient bob = user(port, "bob", "admin");
-    user(port, "carol", "reader").refused(403, "DELETE", "/services/web", "");
+    CheckedClient carol = user(port, "carol", "reader");
+    carol.refused(403, "DELETE", "/services/web", "");
+    for (String path :
+        List.of(
+            "/events?told=true",
+            "/history/service/web",
+            "/why/task/web.1",
+            "/overview",
+            "/resources")) {
+      carol.send("GET", SKEP + path, "");
+    }
     port.refused(401, "GET", access + "/self", "");
     alice.get(access + "/self");
 
@@ -304,6 +341,7 @@ final class AnswersTest {
       api.send(
           "GET", SKEP + "/undo?request=" + command.path("cause").asText().split("[: ]")[1], "");
     }
+    api.get(SKEP + "/undo?since=0&reveal=true");
     String early = commands.getFirst().path("index").asText();
     api.get(SKEP + "/diff?from=" + early);
     api.get("/configs?asOf=" + early);
