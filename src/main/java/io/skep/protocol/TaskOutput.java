@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lines the oldest first
  * @param cut whether earlier lines are left out
- * @param healthCheck what the last health check has written, if it failed
+ * @param healthCheck what its health check has written, if that was failing
  * @param note why there are no lines, if it is not that the task wrote none
  */
 public record TaskOutput(

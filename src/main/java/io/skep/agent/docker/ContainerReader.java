@@ -39,9 +39,17 @@ final class ContainerReader {
         failedCheck(state.at("/Health/Log")));
   }
 
+  /** Of two failed checks, the earlier: the last may have failed because the container ended. */
   private static String failedCheck(JsonNode checks) {
-    JsonNode last = checks.path(checks.size() - 1);
-    return last.path("ExitCode").asInt() == 0 ? "" : last.path("Output").asText();
+    String output = "";
+    for (int back = 1; back <= 2; back++) {
+      JsonNode check = checks.path(checks.size() - back);
+      if (check.path("ExitCode").asInt() == 0) {
+        break;
+      }
+      output = check.path("Output").asText();
+    }
+    return output;
   }
 
   /** Parses one element of {@code /containers/json}. */

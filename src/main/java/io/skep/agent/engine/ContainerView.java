@@ -15,7 +15,7 @@ import java.util.Map;
  * @param tty whether it has a TTY, so that its output is a single raw stream
  * @param hostPorts published ports, one entry for each address that a port is bound to
  * @param logDriver the name of its log driver; empty if it is not known
- * @param failedCheck what its last health check wrote, if that failed; else empty
+ * @param failedCheck what its health check wrote, if that was failing at last; else empty
  */
 public record ContainerView(
     String id,

@@ -33,7 +33,7 @@ public record KeptOutput(
   /** Two leaders may have asked for one task, the second when its container was gone. */
   private static final Comparator<Entry> ORDER =
       Comparator.comparing(Entry::failure, Failure.NEWEST_FIRST)
-          .thenComparing(entry -> -entry.output().lines().size())
+          .thenComparingInt(entry -> -entry.output().lines().size())
           .thenComparing(entry -> !entry.first());
 
   /**

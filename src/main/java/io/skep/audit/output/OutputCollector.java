@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -136,7 +137,7 @@ final class OutputCollector {
 
   private synchronized void settle(
       ServiceId service, List<Failure> tried, Predicate<Failure> done) {
-    NavigableMap<Failure, Integer> due = waiting.getOrDefault(service, new TreeMap<>());
+    NavigableMap<Failure, Integer> due = Objects.requireNonNull(waiting.get(service));
     for (Failure failure : tried) {
       Integer attempts = due.remove(failure);
       if (attempts != null && attempts < ATTEMPTS && !done.test(failure)) {

@@ -85,7 +85,7 @@ final class OutputLines {
         .forEach(line -> quote(out, indent, line.path("text").asText()));
     List<String> check = task.path("healthCheck").asText("").lines().toList();
     if (!check.isEmpty()) {
-      out.println(indent + "Its last health check:");
+      out.println(indent + "Its failing health check:");
       check.stream().limit(most).forEach(line -> quote(out, indent, line));
     }
     return lines.size() <= most && check.size() <= most;
