@@ -234,6 +234,10 @@ final class SimulatedSwarm {
     return live.current();
   }
 
+  LiveView live() {
+    return live;
+  }
+
   @Nullable SimulatedLeader leader() {
     return leader;
   }

@@ -10,6 +10,7 @@ import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -36,6 +37,7 @@ final class Story {
   private final Hosts hosts;
   private final boolean dark;
   private int names;
+  private boolean reusesNames;
 
   Story(RandomGenerator random, int kept) {
     this.swarm = new SimulatedSwarm(random, kept);
@@ -74,6 +76,16 @@ final class Story {
       throw new IllegalStateException("the product failed: " + e, e);
     }
     return swarm.trace().sum();
+  }
+
+  /** Lets new services take the names of removed ones. */
+  Story reusingNames() {
+    reusesNames = true;
+    return this;
+  }
+
+  LiveView live() {
+    return swarm.live();
   }
 
   boolean isDark() {
@@ -131,10 +143,20 @@ final class Story {
   private void create() {
     if (services.size() < MOST_SERVICES) {
       ServiceId id = new ServiceId(swarm.newId());
-      Specs specs = random.service("s" + names++);
+      Specs specs = random.service(nextName());
       services.put(id, specs);
       swarm.log().service(id, new ServiceCommand.CreateService(spec(specs)), swarm.user());
     }
+  }
+
+  /** Names with volumes are not used again, as {@link DataLaws} know a slot only by its name. */
+  private String nextName() {
+    for (int number : new int[] {0, 2, 4}) {
+      if (reusesNames && number < names && swarm.view().serviceNamed("s" + number).isEmpty()) {
+        return "s" + number;
+      }
+    }
+    return "s" + names++;
   }
 
   /** Returns the spec, in some cases with a volume or a deadline for updates. */
