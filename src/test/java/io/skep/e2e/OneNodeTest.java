@@ -155,6 +155,35 @@ final class OneNodeTest {
   }
 
   @Test
+  void whyNamesWhoEndedAContainerOrSaysThatItWasTheEngine() {
+    create("ended", "--restart-delay", "100ms");
+    String first = running("ended").getFirst();
+    docker.ok("rm", "-f", first);
+    awaitWhy(first, System.getProperty("user.name") + " removed the container of");
+    String second = running("ended").getFirst();
+    docker.ok("kill", second);
+    awaitWhy(second, System.getProperty("user.name") + " killed the container of");
+    String third = running("ended").getFirst();
+    machine.docker().ok("kill", third);
+    awaitWhy(third, "was killed at the engine itself");
+    docker.ok("run", "--rm", "-v", "orders:/d", "alpine", "touch", "/d/x");
+    docker.ok("volume", "rm", "orders");
+    assertThat(daemon.skep("log", "--commands", "--object", "orders").orThrow())
+        .contains("created: image alpine, volume orders", "removed: on node1");
+    assertThat(daemon.skep("log", "--commands", "--service", "ended").orThrow())
+        .contains("removed: force, on node1", "kill");
+  }
+
+  private static void awaitWhy(String replaced, String words) {
+    await()
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(running("ended")).hasSize(1).doesNotContain(replaced));
+    await()
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(daemon.skep("why", "ended.1").orThrow()).contains(words));
+  }
+
+  @Test
   void aTaskThatDiesIsReplacedInItsSlot() {
     create("reborn", "--restart-delay", "100ms");
     List<String> before = running("reborn");

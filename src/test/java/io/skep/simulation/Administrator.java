@@ -13,6 +13,7 @@ import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.request.Answer;
 import io.skep.entity.request.RequestCommand;
+import io.skep.entity.request.RequestServed;
 import io.skep.entity.subscription.EventSelection;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.subscription.SubscriptionSpec;
@@ -180,6 +181,11 @@ final class Administrator {
     commands.request(id, new RequestCommand.BeginRequest(SEALED, Instant.EPOCH), user());
     commands.request(id, new RequestCommand.AnswerRequest(new Answer(200, null, "")), user());
     commands.exec(id, new ContainerEntered("exec", "c1", "web", List.of("sh")), user());
+    commands.request(
+        "served" + id,
+        new RequestServed(
+            "stop", "container", "c1", "", "", "", "", List.of(), "n1", Instant.EPOCH, 204, null),
+        user());
   }
 
   private void access() {

@@ -89,7 +89,9 @@ final class Description {
       }
       case "connect network", "disconnect network" -> {
         String asked = Bodies.field(body(), "Container").asText("");
-        details.add("container " + subjects.find("container", asked).name());
+        if (!asked.isEmpty()) {
+          details.add("container " + subjects.find("container", asked).name());
+        }
       }
       case "change address" -> name(Bodies.texts(Bodies.field(body(), "address")));
       case "take backup" ->

@@ -1,0 +1,135 @@
+package io.skep.audit.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.request.RequestServed;
+import io.skep.entity.task.Task;
+import io.skep.model.Cause;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.Principal;
+import io.skep.model.Recorded;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.Ending;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What {@code skep why} says about the end of a container. */
+final class ContainerEndTest {
+  private static final Instant END = Instant.parse("2026-12-01T12:00:00Z");
+  private static final Ending KILLED = Ending.of(Ending.Kind.KILLED);
+
+  private static List<String> explain(Ending ending, Object... records) {
+    TaskState state = ending == null ? TaskState.RUNNING : TaskState.FAILED;
+    TaskStatus status = new TaskStatus(END, state, null, null, null, null, ending);
+    Task task =
+        new Task(
+            new ServiceId("s"),
+            "web",
+            Map.of(),
+            1,
+            new NodeId("n1"),
+            1,
+            null,
+            null,
+            TaskState.RUNNING,
+            null,
+            null,
+            status,
+            null,
+            null,
+            END,
+            END,
+            null,
+            null,
+            false);
+    // Written long afterwards, as by a node that had no leader.
+    Meta meta = new Meta(END.plusSeconds(3600), Principal.user("alice", 7), Cause.command("r", ""));
+    List<LoggedEvent> events =
+        Stream.of(records)
+            .map(each -> new LoggedEvent(1, "request|task-t", new Recorded<>(meta, each)))
+            .toList();
+    return ContainerEnd.explain(new DisplayNames(SwarmView.empty()), new TaskId("t"), task, events)
+        .stream()
+        .map(CauseReport.Line::text)
+        .toList();
+  }
+
+  private static RequestServed served(String action, String node, int seconds, int status) {
+    return new RequestServed(
+        action,
+        "container",
+        "web.1.t",
+        "",
+        "t",
+        "s",
+        "web",
+        List.of(),
+        node,
+        END.plusSeconds(seconds),
+        status,
+        null);
+  }
+
+  private static ContainerEntered kill(String signal, int seconds) {
+    return new ContainerEntered(
+        "kill",
+        "web.1.t",
+        "s",
+        List.of(signal),
+        List.of(),
+        "t",
+        "n1",
+        END.plusSeconds(seconds),
+        204);
+  }
+
+  @Test
+  void aRecordNamesWhoDidItHoweverLateItArrives() {
+    assertThat(explain(KILLED, served("stop", "n1", -10, 204), served("remove", "n1", 9, 204)))
+        .containsExactly(
+            "alice removed the container of t on n1", "alice stopped the container of t on n1");
+    assertThat(explain(KILLED, kill("TERM", -3)))
+        .containsExactly("alice killed the container of t on n1 with signal TERM");
+  }
+
+  @Test
+  void nobodyIsBlamedForWhatDidNotEndIt() {
+    assertThat(
+            explain(
+                KILLED,
+                kill("HUP", -600),
+                served("stop", "n1", -1, 500),
+                served("stop", "n2", -1, 204)))
+        .singleElement()
+        .asString()
+        .contains("was killed at the engine itself");
+    assertThat(explain(KILLED, served("remove", "n1", 60, 204)).getLast())
+        .contains("at the engine itself");
+  }
+
+  @Test
+  void theOomKillerIsNamedWithTheLimit() {
+    assertThat(explain(new Ending(Ending.Kind.OUT_OF_MEMORY, null, 64L << 20)))
+        .singleElement()
+        .asString()
+        .contains("OOM killer", "64 MiB");
+  }
+
+  @Test
+  void aPauseCountsUntilItIsEnded() {
+    assertThat(explain(null, served("pause", "n1", 1, 204)))
+        .containsExactly("alice paused the container of t on n1");
+    assertThat(explain(null, served("pause", "n1", 1, 204), served("unpause", "n1", 2, 204)))
+        .isEmpty();
+  }
+}
