@@ -26,6 +26,19 @@ import java.util.stream.Stream;
 
 /** Makes commands that are about all objects work for a client that may read only some. */
 record OwnObjects(SwarmView view, Rights rights) {
+  private static final Set<String> INSPECTED =
+      Set.of(
+          "containers",
+          "images",
+          "networks",
+          "volumes",
+          "services",
+          "tasks",
+          "nodes",
+          "plugins",
+          "secrets",
+          "configs");
+
   /** The filters that name another container, and so would tell whether that exists. */
   private static final Set<String> RELATIVE = Set.of("before", "since");
 
@@ -38,6 +51,8 @@ record OwnObjects(SwarmView view, Rights rights) {
     List<String> path = request.target().segments();
     boolean inspects =
         request.head().method().equals("GET")
+            && !path.isEmpty()
+            && INSPECTED.contains(path.getFirst())
             && (path.size() == 2 || (path.size() == 3 && path.getLast().equals("json")));
     if (inspects && mayRead(path.get(1))) {
       throw new ApiException(

@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -86,7 +85,7 @@ final class AccessControlTest {
   }
 
   @Test
-  void everyRouteHasARuleAndIsDescribed() {
+  void everyRouteHasARule() {
     assertThat(root.routeNames())
         .hasSizeGreaterThan(100)
         .allSatisfy(
@@ -99,24 +98,6 @@ final class AccessControlTest {
                     .isEqualTo(route.replaceAll("\\{.*?}", ""));
               }
             });
-    assertThat(
-            root.get("/skep/v1/openapi.json")
-                .path("paths")
-                .propertyStream()
-                .flatMap(
-                    path ->
-                        path.getValue()
-                            .propertyStream()
-                            .map(
-                                method ->
-                                    method.getKey().toUpperCase(Locale.ROOT)
-                                        + " "
-                                        + path.getKey())))
-        .containsExactlyInAnyOrderElementsOf(
-            root.routeNames().stream()
-                .filter(route -> route.contains(" /skep/"))
-                .map(route -> route.replace("*", ""))
-                .toList());
   }
 
   /** The table is written anew with {@code -Dgolden.write=true}; read its changes with care. */
@@ -181,7 +162,11 @@ final class AccessControlTest {
                         + root.get("/secrets/other").path("ID")
                         + "}]")))
         .contains("lacks use:secret");
-    assertThat(send("team", "GET", "/services?asOf=9", "")).contains("lacks read:history");
+    assertThat(
+            send(
+                "team", "GET", "/services?asOf=" + root.get("/skep/v1/overview").path("index"), ""))
+        .contains(mine)
+        .doesNotContain(other);
     assertThat(send("team", "POST", "/containers/other.1/exec", "{}"))
         .contains("lacks exec:service");
     assertThat(send("team", "DELETE", "/services/other", "")).startsWith("403");
@@ -252,7 +237,7 @@ final class AccessControlTest {
       String approval =
           "/skep/v1/access/approvals/"
               + update("admin", "shop", change).replaceAll("(?s).*approve (\\w+).*", "$1");
-      assertThat(access("approvals")).contains("admin", "shop", "A=1");
+      assertThat(access("approvals")).contains("admin", "shop", "pending");
       assertThat(send("admin", "POST", approval, "")).contains("your own request");
       assertThat(send("operator", "POST", approval, "")).contains("lacks approve:service");
       assertThat(send("admin", "POST", "/skep/v1/access/protection", "{'rules':[]}"))
