@@ -144,6 +144,7 @@ final class SettingsTest {
                 "oidc.url",
                 "oidc.scopes",
                 "oidc.name-claim",
+                "oidc.require-verified-email",
                 "oidc.groups-claim",
                 "checkpoints.distance",
                 "checkpoints.bytes",
