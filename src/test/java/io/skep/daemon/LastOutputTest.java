@@ -98,11 +98,18 @@ final class LastOutputTest {
         .isEqualTo("Removed the output of 2 tasks.\n");
     assertThat(onDisk("restored")).doesNotContain("hunter2");
     assertThat(restored.skep("why", first).orThrow()).doesNotContain("hunter2");
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(restored.skep("log", "--service", "web").orThrow())
+                    .contains("last output"));
     restored.skep("api", "DELETE", "/services/web").orThrow();
     await().atMost(SOON).ignoreExceptions().until(() -> onDisk("restored").isEmpty());
   }
 
   @Test
+  @Tag("exhaustive")
   void theLabelAndTheSettingSwitchItOffAndRemoveIt() throws IOException {
     LocalDaemon manager = start("manager");
     manager.init();
@@ -124,6 +131,7 @@ final class LastOutputTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void allManagersHaveItAndOneThatWasAwayLearnsOfItsRemoval() throws IOException {
     LocalDaemon first = start("first");
     String address = first.init();
