@@ -71,6 +71,7 @@ public final class Terminal extends PrintWriter {
   }
 
   @Override
+  @SuppressWarnings("AnnotateFormatMethod") // The method that it overrides is known as one.
   public PrintWriter format(String format, @Nullable Object... arguments) {
     return format(Locale.getDefault(Locale.Category.FORMAT), format, arguments);
   }
