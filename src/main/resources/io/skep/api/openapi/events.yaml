@@ -75,6 +75,7 @@ paths:
           schema: { type: integer }
           description: the last event that the client has; browsers send it when they reconnect
         - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/Reveal" }
       responses:
         "200":
           description: >-

@@ -25,6 +25,7 @@ paths:
             return a readable explanation instead of events: `subject`, `state`, `reason`, `because`
             (time and text) and `next` (commands)
         - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/Reveal" }
       responses:
         "200":
           description: the events, from the object to the command; with `told`, the explanation
@@ -52,6 +53,7 @@ paths:
           schema: { type: string }
           description: the object's name or ID; a removed object needs its full ID
         - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/Reveal" }
       responses:
         "200":
           description: the events, each with a summary as for /skep/v1/events?told=true
@@ -91,6 +93,7 @@ paths:
           schema: { type: string }
           description: only this node and the tasks that were or are on it, by name or ID
         - { $ref: "#/components/parameters/Stale" }
+        - { $ref: "#/components/parameters/Reveal" }
       responses:
         "200":
           description: the differences
@@ -213,13 +216,14 @@ components:
         changes: { type: array, items: { $ref: "#/components/schemas/ObjectChange" } }
     ObjectChange:
       type: object
-      required: [kind, id, name, how, changed]
+      required: [kind, id, name, how, changed, differences]
       properties:
         kind: { type: string }
         id: { type: string }
         name: { type: string }
         how: { type: string, enum: [added, removed, changed] }
         changed: { type: string }
+        differences: { type: array, items: { $ref: "#/components/schemas/Difference" } }
     Retention:
       type: object
       required: [index, removed]

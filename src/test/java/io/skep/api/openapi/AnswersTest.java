@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every operation is sent to real daemons, and every answer is as the document says. */
@@ -50,6 +51,7 @@ final class AnswersTest {
   private CheckedClient api;
 
   @Test
+  @Timeout(900)
   void everyOperationAnswersAsDescribed() throws IOException, GeneralSecurityException {
     try (FakeEngine engine = FakeEngine.start(folder)) {
       engine.does(AnswersTest::asEngine);
@@ -286,7 +288,7 @@ final class AnswersTest {
             "/why/task/web.1",
             "/overview",
             "/resources")) {
-      carol.send("GET", SKEP + path, "");
+      carol.get(SKEP + path);
     }
     port.refused(401, "GET", access + "/self", "");
     alice.get(access + "/self");
