@@ -168,8 +168,12 @@ final class OneNodeTest {
     awaitWhy(third, "was killed at the engine itself");
     docker.ok("run", "--rm", "-v", "orders:/d", "alpine", "touch", "/d/x");
     docker.ok("volume", "rm", "orders");
-    assertThat(daemon.skep("log", "--commands", "--object", "orders").orThrow())
-        .contains("created: image alpine, volume orders", "removed: on node1");
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(daemon.skep("log", "--commands", "--object", "orders").orThrow())
+                    .contains("created: image alpine, volume orders", "removed: on node1"));
     assertThat(daemon.skep("log", "--commands", "--service", "ended").orThrow())
         .contains("removed: force, on node1", "kill");
   }

@@ -12,7 +12,6 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Router;
-import io.skep.api.json.DockerMapper;
 import io.skep.api.record.Bodies;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.audit.record.RecordIntake;
@@ -166,7 +165,7 @@ public final class AccessLog {
         name,
         service,
         command,
-        exec == null ? List.of() : Bodies.ofExec(DockerMapper.tree(exec)),
+        exec == null ? List.of() : Bodies.ofExec(request.json()),
         container == null ? "" : name.substring(name.lastIndexOf('.') + 1),
         (container == null ? here : Optional.of(container.node())).map(NodeId::value).orElse(null),
         Instant.now(),

@@ -188,7 +188,8 @@ final class Spool {
     open.values().forEach(each -> all.writeBytes(text(new Line(each, null, null))));
     if (all.size() == 0) {
       Files.deleteIfExists(file);
-    } else if (Files.isDirectory(file.toAbsolutePath().getParent())) { // else the node has left
+    } else if (Files.isDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()))) {
+      // Without the directory, the node has left its swarm.
       AtomicFile.replace(file, all.toByteArray(), AtomicFile.PRIVATE);
     }
     fileBytes = all.size();
