@@ -65,7 +65,10 @@ final class ClientLeavesTest extends ApiBench {
     assertThat(client.answer("POST").status()).isEqualTo(201);
     for (String path :
         List.of(
-            "why/service/web", "services/web/revisions", "history/service/web", "events?since=1")) {
+            "why/service/web",
+            "services/web/revisions",
+            "history/service/web",
+            "events?since=1d")) {
       left = () -> false;
       RawClient.Answer answer = client.get("/skep/v1/" + path);
       assertThat(answer.status()).as(answer.body()).isEqualTo(200);
