@@ -38,6 +38,8 @@ record Route(String method, String path, String scope, String rule) {
       case "some" -> needed + " for any object";
       case "list" -> needed + ", filtered";
       case "object" -> needed + " for the object";
+      case "history" -> needed + ", or `read` for some objects, filtered";
+      case "tasks" -> needed + ", or `read` for some services, filtered";
       case "container", "exec" -> "`" + rule.split(":")[0] + "` for the container";
       default -> throw new AssertionError(FILE + ": the scope " + scope + " has no wording");
     };

@@ -132,7 +132,7 @@ public final class Contract {
     return operations()
         .filter(each -> each.method().equalsIgnoreCase(method))
         .filter(each -> RoutePattern.of(spanning(each.path())).match(segments).isPresent())
-        .min(Comparator.comparing(each -> each.path().chars().filter(c -> c == '{').count()));
+        .min(Comparator.comparingLong(each -> each.path().chars().filter(c -> c == '{').count()));
   }
 
   private static String spanning(String path) {
