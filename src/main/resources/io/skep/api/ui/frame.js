@@ -37,7 +37,9 @@ function content() {
   if (!may("read", "service", "some")) {
     return html`<p class="empty">Your roles do not allow you to read any service.</p>`;
   }
-  const loading = !state.live.index || (address.parameters.at && !state.past && !state.error);
+  // The timeline stays, as the user may be dragging its slider.
+  const travelling = Number(address.parameters.at) && !state.past && address.view !== "timeline";
+  const loading = !state.live.index || travelling;
   return loading ? html`<p class="empty">Loading…</p>` : currentView().view();
 }
 

@@ -165,7 +165,7 @@ export interface SwarmEvent {
 }
 
 export interface Story {
-  reason: string;
+  subject: string;
   because: { time: string; text: string }[];
 }
 

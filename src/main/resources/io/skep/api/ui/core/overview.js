@@ -1,5 +1,6 @@
 // Keeps the swarm up to date from the overview's stream, and loads past ones.
 /** @import { Row, Stacks, Swarm, Task, Verdict } from "../types.js" */
+import { linkWith, replace } from "./address.js";
 import { call, pause, request, statusOf, wordsOf } from "./api.js";
 import { eventAt } from "./events.js";
 import { endSession, loadRights } from "./session.js";
@@ -112,6 +113,7 @@ export async function travel(index) {
     update({ error: "", past: index ? await swarmAt(index) : null });
   } catch (error) {
     report(error);
+    if (destination === index) replace(linkWith({ at: state.past?.index }));
   }
   travelling = false;
   if (destination !== index) travel(destination);

@@ -73,6 +73,16 @@ export function view() {
     ${chosen && keyed(chosen.id, details(chosen))}`;
 }
 
+/**
+ * Begins with the name of the object instead of a path with its id: "rollback web image ...".
+ * @param {Approval} approval
+ */
+const briefly = ({ request }) =>
+  request.replace(
+    /^(\w+) \S*\/\w{25}(?:\/(\w+))? \(([^)]*)\)/,
+    (_, method, operation, name) => `${operation ?? method.toLowerCase()} ${name}`,
+  );
+
 /** @param {Approval} approval */
 const stateOf = (approval) => badge({ state: LOOKS[approval.state] }, approval.state);
 
@@ -83,7 +93,7 @@ const row = (approval) =>
     href=${linkWith({ approval: approval.id })}
     aria-current=${isChosen(approval)}
   >
-    <div class="line"><b class="grow">${approval.request}</b>${stateOf(approval)}</div>
+    <div class="line"><b class="grow">${briefly(approval)}</b>${stateOf(approval)}</div>
     <div class="dim">${approval.subject}, ${age(approval.asked)}</div>
   </a>`;
 

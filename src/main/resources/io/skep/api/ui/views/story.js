@@ -30,7 +30,7 @@ export function story(service) {
     `${service.revision} ${service.update} ${service.tasks[0]?.time}`,
   );
   return html`<div id="why">
-    <h3>Why, the newest first</h3>
+    <h3>Why <span class="dim">${task && loaded.value?.subject}</span></h3>
     ${pending(loaded)}
     <dl>
       ${loaded.value?.because.map(
@@ -54,7 +54,7 @@ export function keptOutputs(service) {
 /** @param {Service} service */
 export function lastOutput(service) {
   const [output] = keptOutputs(service);
-  if (!output) return "";
+  if (!output || service.health.state === "healthy") return "";
   const task = service.tasks.find((each) => each.id === output.task);
   return html`<div id="output">
     <div class="heading">
