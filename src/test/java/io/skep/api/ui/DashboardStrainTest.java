@@ -1,0 +1,58 @@
+package io.skep.api.ui;
+
+import static io.skep.testbed.LocalDaemon.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.Browser;
+import io.skep.testbed.LocalDaemon;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The dashboard of a large swarm, which then loses its leader. */
+@Tag("exhaustive")
+final class DashboardStrainTest {
+  @Test
+  void aThousandServicesTakeFewRowsAndAreShownWithoutALeader(@TempDir Path folder)
+      throws IOException {
+    try (Browser browser = new Browser();
+        LocalDaemon first = new LocalDaemon(folder.resolve("first"))) {
+      String address = first.init();
+      browser.open(first.post("/skep/v1/ui/links", "{}").get("url").asText());
+      browser.see("#services", "No services");
+      browser.run(
+          """
+          import('./core/api.js').then(async ({call}) => {
+            for (let at = 0; at < 1000; at++) await call('/services/create', {json: {
+              Name: `s${at}`, Labels: {'com.docker.stack.namespace': `stack${at % 50}`},
+              Mode: {Replicated: {Replicas: 0}}, TaskTemplate: {ContainerSpec: {Image: 'a'}}}});
+          })
+          """);
+      await()
+          .atMost(SOON.multipliedBy(2))
+          .until(() -> browser.find(".filters").getText().contains("1000 idle"));
+      assertThat(browser.count("#services .row")).isLessThan(50);
+      browser.run("document.getElementById('services').scrollTop = 1e6");
+      browser.see("#services", "s999");
+      browser.press("/s777");
+      browser.click("[data-service=s777]");
+
+      try (LocalDaemon second = new LocalDaemon(folder.resolve("second"))) {
+        second.join(first, address, "Manager");
+        await().atMost(SOON).ignoreExceptions().until(() -> second.get("/nodes").size() == 2);
+        await()
+            .atMost(SOON)
+            .until(() -> first.get("/nodes").findValuesAsText("Reachability").size() == 2);
+      }
+      browser.see("#trouble", "Not live", "leader");
+      browser.run("location.reload()");
+      browser.see("#trouble", "Not live", "leader");
+      browser.see("aside", "s777", "Restart");
+      browser.photograph("leaderless");
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,332 @@
+package io.skep.api.ui;
+
+import static io.skep.testbed.LocalDaemon.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.Browser;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** Each view of the dashboard in Chromium, with one daemon whose containers are in memory. */
+@Tag("integration")
+final class DashboardTest {
+  @TempDir static Path folder;
+  private static Browser browser;
+  private static ShopSwarm swarm;
+  private static String admin;
+
+  @BeforeAll
+  static void start() throws IOException {
+    browser = new Browser();
+    swarm = new ShopSwarm(folder, "alpha");
+    swarm.root().skep("access", "enable").orThrow();
+    admin = swarm.tokenOf("adam", "admin");
+    browser.open(swarm.link());
+    browser.see("header", "Services");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (browser != null) {
+      browser.close();
+    }
+    if (swarm != null) {
+      swarm.close();
+    }
+  }
+
+  @BeforeEach
+  void begin() {
+    browser.resize(1280, 800);
+    browser.run("document.querySelector('dialog').close(); document.activeElement.blur()");
+    browser.go("services");
+    if (!browser.run("return localStorage.token").equals(admin)) {
+      signIn("adam", admin);
+    }
+    browser.see("#services", "shop");
+  }
+
+  @AfterEach
+  void noScriptHasFailed() {
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  private static void signIn(String user, String token) {
+    browser.run("localStorage.token = arguments[0]; location.reload()", token);
+    browser.see(".who", user);
+  }
+
+  @Test
+  void aCrashLoopStaysAtTheTopWhileItsTaskRuns() {
+    swarm.service("zoo_loop", "postgres:17", "", "", ShopSwarm.replicas(1));
+    swarm.end("zoo_loop", 3, "ERROR no <i>database</i>");
+    swarm.end("zoo_loop", 3, "ERROR no <i>database</i>");
+    browser.see("#services .group", "zoo", "failing");
+    browser.see("#services .row", "zoo_loop", "1/1", "non-zero exit (3)");
+    browser.press("j");
+    browser.see("#output pre", "ERROR no <i>database</i>");
+    browser.see("#why", "zoo_loop");
+    browser.press("l");
+    browser.see("#tasks", "Earlier tasks", "failed", "alpha");
+    browser.click("#services .group");
+    browser.miss("[data-service=zoo_loop]");
+    swarm.root().skep("api", "DELETE", "/services/zoo_loop").orThrow();
+    browser.see("aside", "no such service");
+  }
+
+  @Test
+  void theConstraintThatNoNodeMeetsIsNamedAlsoForAGlobalService() {
+    String placement = "'Placement':{'Constraints':['node.role==manager','node.labels.gpu==yes']},";
+    swarm.service("ml_train", "postgres:17", "", placement, "'Mode':{'Global':{}}");
+    browser.go("services/ml_train");
+    browser.see("#unmet", "node.labels.gpu==yes is met by none", "node.role==manager is met by 1");
+    browser.miss("[data-service=ml_train] .healthy");
+    swarm.root().skep("api", "DELETE", "/services/ml_train").orThrow();
+  }
+
+  @Test
+  void theConfigurationMasksCredentialsAndLinksToWhatIsUsed() {
+    browser.go("services/shop_web?tab=configuration");
+    browser.see("#configuration", "8443 → 443/tcp", "shop_default", "shop_nginx", "<b>Sale</b>");
+    assertThat(browser.find("aside").getText()).contains("PAYMENT_TOKEN").doesNotContain("hunter2");
+    browser.click("#reveal");
+    browser.see("#configuration", "hunter2");
+    browser.click("#configuration a[href*=secrets]");
+    browser.see("aside", "shop_db_password", "Used by", "shop_checkout", "shop_db", "shop_web");
+    browser.see("#resources", "Networks", "Volumes", "Secrets", "Configs");
+    browser.click("#resources a[href*=shop_data]");
+    browser.see("aside", "volume", "alpha");
+    browser.click("aside .entry a");
+    browser.see("#configuration", "shop_data → /var/lib/postgresql", "node.role==manager");
+  }
+
+  @Test
+  void aNumberTypedForOneServiceDoesNotReachAnother() {
+    browser.go("services/monitoring_prometheus");
+    browser.click("[name=replicas]");
+    browser.find("[name=replicas]").sendKeys(Keys.END, Keys.BACK_SPACE, "7");
+    browser.click("[data-service=monitoring_grafana]");
+    browser.see("aside h2", "monitoring_grafana");
+    browser.expect("return document.querySelector('[name=replicas]').value", "1");
+    browser.find("[name=replicas]").sendKeys(Keys.ARROW_UP, Keys.ENTER);
+    browser.see("dialog", "Scale monitoring_grafana", "replicas 1 -> 2", "start slot 2");
+    browser.click("#apply");
+    browser.see("[data-service=monitoring_grafana]", "2/2");
+    browser.go("revisions/monitoring_grafana?revision=1");
+    browser.click("#return");
+    browser.see("dialog", "replicas 2 -> 1");
+    browser.click("#apply");
+    browser.see("#revisions .row", "replicas 2 -> 1");
+  }
+
+  @Test
+  void theLogIsFollowedSearchedPagedAndDownloaded() throws IOException {
+    swarm.print("shop_db", List.of("FIRST-ERROR <script>"));
+    swarm.print("shop_db", IntStream.range(0, 1100).mapToObj(at -> "line " + at).toList());
+    browser.go("logs/shop_db");
+    browser.see("#extent", "The newest 1,000 lines");
+    swarm.print("shop_db", List.of("long " + "x".repeat(900)));
+    browser.see("#log > :last-child", "shop_db.1", "long xxx");
+    assertThat(browser.overflows()).isFalse();
+    browser.click("#older");
+    browser.see("#extent", "1,102 lines, from the beginning");
+    browser.press("/first-error");
+    browser.see("#extent", "1 matching line");
+    browser.see("#log", "FIRST-ERROR <script>");
+    browser.downloadTo(folder);
+    browser.click("#download");
+    Path file = folder.resolve("shop_db.log");
+    await()
+        .atMost(SOON)
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> assertThat(Files.readString(file)).contains("FIRST-ERROR", "line 1099"));
+  }
+
+  @Test
+  void chartsShowTheUsageOfAServiceAndOfANode() {
+    browser.go("services/shop_web?span=900");
+    browser.see(
+        "#usage", "Processor", "Memory", "limit 256 MiB a task", "shop_web.1", "shop_web.2");
+    assertThat(browser.count("#usage canvas")).isEqualTo(2);
+    browser.go("nodes?node=alpha&span=900");
+    browser.see("#usage", "of 8 GiB", "shop_web");
+  }
+
+  @Test
+  void aJobShowsItsRunsAndTheirOutput() {
+    browser.go("services/report?tab=runs");
+    browser.see("#runs", "completed", "1/1 done");
+    browser.click("#restart");
+    browser.click("#apply");
+    swarm.end("report", 1, "ERROR the disk is full");
+    browser.see("#runs .entry", "failed", "non-zero exit (1)", "the disk is full");
+    browser.click("#runs .entry:last-of-type a");
+    browser.see("#log", "wrote 1,204 orders");
+    swarm.update("report", spec -> spec.replace("\"ForceUpdate\":1", "\"ForceUpdate\":2"));
+    swarm.end("report", 0);
+  }
+
+  @Test
+  void aDrainShowsItsPlanAndAPausedNodeIsActivatedAgain() {
+    browser.press("3");
+    browser.see("[data-node=alpha]", "leader", "shop_web × 2", "1 core unreserved");
+    browser.press("j");
+    browser.see("aside", "28.2.2", "shop_db.1");
+    browser.click("#drain");
+    browser.see("dialog", "Drain alpha", "shop_db", "will wait", "stop slot 1");
+    browser.click("#cancel");
+    browser.click("#pause");
+    browser.click("#apply");
+    browser.see("[data-node=alpha] .badge", "pause");
+    browser.click("#active");
+    browser.click("#apply");
+    browser.see("[data-node=alpha] .badge", "ready");
+  }
+
+  @Test
+  void thePastHasAnAddressAndNoButtons() {
+    String index = swarm.root().get("/services/shop_web").at("/Version/Index").asText();
+    browser.go("timeline?event=" + index);
+    browser.see("aside", "Event " + index, "shop_web");
+    browser.click("aside .bar a");
+    browser.see("#past", "after event " + index);
+    browser.run("location.reload()");
+    browser.click("[data-service=shop_web]");
+    browser.see("aside h2", "shop_web");
+    browser.miss("[data-service=report], #restart");
+    browser.press("n");
+    browser.see("#restart", "Restart");
+    browser.see("#services", "report");
+    browser.go("services?at=99999999");
+    browser.see("#error", "99999999");
+    browser.see("#services", "report");
+    browser.click("#error button");
+  }
+
+  @Test
+  void aProtectedChangeWaitsForASecondPerson() {
+    swarm
+        .root()
+        .post(
+            "/services/create",
+            "{'Name':'pay','Labels':{'io.skep.approval':'required'},'TaskTemplate':{'ContainerSpec':{'Image':'postgres:17'}}}");
+    scalePay();
+    browser.click("dialog a");
+    browser.see("aside", "Request of adam", "pending", "replicas 1 -> 2");
+    browser.miss("#approve");
+    browser.click("#withdraw");
+    browser.see("aside .badge", "withdrawn");
+    scalePay();
+    browser.click("#cancel");
+    browser.see(".held", "Scale pay waits for a second person");
+    String id = browser.find(".held a").getDomAttribute("href").replaceAll(".*=", "");
+    swarm.root().skep("access", "approve", id).orThrow();
+    browser.click("#finish");
+    browser.see("[data-service=pay]", "2/2");
+
+    assertThat(swarm.root().skep("api", "DELETE", "/services/pay").exit()).isNotZero();
+    browser.go("approvals?q=root");
+    browser.click("#approvals .row");
+    browser.click("#reject");
+    browser.find("#reason").sendKeys("not today");
+    browser.click("#apply");
+    browser.see("aside", "rejected", "not today");
+    assertThat(swarm.root().skep("api", "DELETE", "/services/pay").exit()).isNotZero();
+    browser.see("#approvals .row", "pending");
+    browser.click("#approvals .row");
+    browser.click("#approve");
+    browser.see("aside", "Approved by", "adam");
+    swarm.root().skep("api", "DELETE", "/services/pay").orThrow();
+  }
+
+  private static void scalePay() {
+    browser.go("services/pay");
+    browser.see("aside", "Scale…");
+    browser.find("[name=replicas]").sendKeys(Keys.ARROW_UP, Keys.ENTER);
+    browser.click("#apply");
+    browser.see("dialog", "A second person must approve this");
+  }
+
+  @Test
+  void aTeamSeesItsOwnAndTheTrueRoomOfNodesAndIsNeverRefused() {
+    String rule = "read:service,network,secret,config:com.docker.stack.namespace=monitoring";
+    swarm.root().skep("access", "role", "watch", rule, "read:node").orThrow();
+    signIn("tina", swarm.tokenOf("tina", "watch"));
+    browser.go("services/monitoring_prometheus?span=900");
+    browser.see("#usage", "Memory");
+    browser.see("#why", "monitoring_prometheus");
+    browser.miss("[data-service=shop_web], #restart, #scale, a[href^='#logs']");
+    browser.go("nodes?node=alpha");
+    browser.see("[data-node=alpha]", "1 core unreserved");
+    browser.see("aside", "28.2.2", "other tasks");
+    browser.miss("#drain, #rebalance");
+    browser.press("2");
+    browser.see("#events", "monitoring_");
+    browser.press("6");
+    browser.see("#resources", "No networks");
+    assertThat(
+            browser.run(
+                "return performance.getEntriesByType('resource').filter(each => each.responseStatus == 403).map(each => each.name)"))
+        .isEqualTo("[]");
+  }
+
+  @Test
+  void everyViewFitsOnAPhone() {
+    browser.resize(360, 740);
+    for (String place :
+        List.of(
+            "services #services shop_web",
+            "services/shop_web?span=900 #usage Memory",
+            "services/shop_web?tab=tasks #tasks shop_web.2",
+            "services/shop_web?tab=configuration #configuration LOG_LEVEL",
+            "services/report?tab=runs #runs completed",
+            "timeline #events :",
+            "nodes #nodes monitoring_prometheus",
+            "nodes?node=alpha aside Engine",
+            "logs/report #log wrote",
+            "revisions/shop_web?revision=1 aside present",
+            "resources #resources shop_default")) {
+      String[] words = place.split(" ");
+      browser.go(words[0]);
+      browser.see(words[1], words[2]);
+      assertThat(browser.overflows()).as(place).isFalse();
+    }
+  }
+
+  @Test
+  void afterARestartThePageSaysHowToGetBackIn() throws IOException {
+    String link = swarm.link();
+    browser.run("localStorage.clear()");
+    browser.open(link);
+    browser.see(".who", "unix:");
+    browser.see("#services", "shop");
+    swarm.root().close();
+    try {
+      browser.see("#trouble", "no connection", "skep ui");
+    } finally {
+      swarm.manager().reopen();
+      String port = "{'port':%d}".formatted(URI.create(link).getPort());
+      await()
+          .atMost(SOON)
+          .ignoreExceptions()
+          .untilAsserted(() -> swarm.root().post("/skep/v1/ui/links", port));
+    }
+    browser.see(".sign-in", "session has ended", "skep ui");
+    browser.find("[name=token]").sendKeys(admin, Keys.ENTER);
+    browser.see("#services", "shop");
+  }
+}
