@@ -69,7 +69,8 @@ export class Pane extends HTMLElement {
   }
 
   #settle() {
-    this.#settling ||= requestAnimationFrame(() => {
+    if (this.#settling) return;
+    this.#settling = requestAnimationFrame(() => {
       if (this.#atEnd) this.scrollTop = this.scrollHeight;
       this.#top = this.scrollTop;
       this.#settling = 0;
