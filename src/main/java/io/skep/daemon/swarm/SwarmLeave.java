@@ -3,6 +3,8 @@ package io.skep.daemon.swarm;
 import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.network.NodeNetworks;
+import io.skep.agent.usage.UsageSampler;
+import io.skep.agent.usage.UsageSettings;
 import io.skep.api.http.ApiException;
 import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.Settings;
@@ -113,6 +115,8 @@ final class SwarmLeave {
                   around.options().containers(),
                   networks,
                   around.sockets(),
+                  new UsageSampler(
+                      UsageSettings.OFF, around.options().containers()::usage, around.clock()),
                   around.folder().resolve("agent"),
                   around.clock()));
       removeContainers(agent, node.actors());
