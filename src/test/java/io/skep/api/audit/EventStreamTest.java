@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.skep.audit.history.EventFilter;
 import io.skep.audit.history.EventHistory;
+import io.skep.audit.history.EventSight;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.model.Cause;
 import io.skep.testdata.MemoryLog;
@@ -125,7 +126,10 @@ final class EventStreamTest {
                 EventFilter.Part.ALL),
             eventHistory);
     return new EventStream(
-        new Audit(eventHistory, log.view(), log::lastIndex), filter, ForkJoinPool.commonPool());
+        new Audit(eventHistory, log.view(), log::lastIndex),
+        filter,
+        EventSight.whole(),
+        ForkJoinPool.commonPool());
   }
 
   private static String text(Source<ByteString, ?> source) {
