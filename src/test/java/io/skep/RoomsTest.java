@@ -36,6 +36,7 @@ final class RoomsTest {
           "automation",
           "whatif",
           "migration.*",
+          "diagnosis.verdict",
           "audit.proof",
           "audit.undo");
 
@@ -172,6 +173,7 @@ final class RoomsTest {
             "api.exec.TaskProxy",
             "api.revision.RevisionJson",
             "api.service.DryRun",
+            "audit.difference.Differences",
             "api.undo.StepRequest",
             "audit.undo.SpecMerge",
             "audit.undo.Specs",
@@ -245,7 +247,8 @@ final class RoomsTest {
   void theApiActsOnlyInTheNameOfItsClients() {
     assertThat(using(Pattern.compile("io\\.skep\\.model\\.Principal\\.system\\(.*"), in("api.*")))
         .as("these name a connection between nodes, and write no event in that name")
-        .containsOnly("api.forwarding.ForwardedRequest", "api.http.ForwardedApi");
+        .containsOnly(
+            "api.forwarding.ForwardedRequest", "api.http.ForwardedApi", "api.usage.UsageQuestions");
   }
 
   private static boolean isPure(JavaClass type) {
