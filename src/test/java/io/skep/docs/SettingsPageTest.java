@@ -22,6 +22,8 @@ final class SettingsPageTest {
           new Section("skep.nodes", "Node failures"),
           new Section("skep.autoscale", "Autoscaling"),
           new Section("skep.retention", "Retention"),
+          new Section("skep.last-output", "Last output"),
+          new Section("skep.usage", "Samples of processor and memory"),
           new Section("skep.checkpoints", "Checkpoints"),
           new Section("skep.raft-journal", "Raft"),
           new Section("skep.cassandra", "Cassandra"),
