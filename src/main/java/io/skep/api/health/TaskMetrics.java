@@ -42,8 +42,7 @@ final class TaskMetrics {
         .register(registry);
     GaugeWithCallback.builder()
         .name("skep_service_health")
-        .help(
-            "1 for the state of each service, else 0: failing, degraded, changing, healthy or idle")
+        .help("1 if a service is in this state: failing, degraded, changing, healthy or idle")
         .labelNames("service", "state")
         .callback(sample -> source.managing().ifPresent(it -> verdicts(it.view(), sample)))
         .register(registry);
