@@ -106,7 +106,13 @@ final class RecordedRoutesTest {
     await()
         .atMost(LocalDaemon.SOON)
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(() -> assertThat(manager.skep(command).orThrow()).contains(parts));
+        .untilAsserted(
+            () -> {
+              String log = manager.skep(command).orThrow();
+              assertThat(parts.stream().filter(part -> !log.contains(part)))
+                  .as("not in the log")
+                  .isEmpty();
+            });
   }
 
   @Test
@@ -126,6 +132,8 @@ final class RecordedRoutesTest {
     ObjectNode spec = (ObjectNode) manager.get("/swarm").path("Spec");
     spec.withObjectProperty("EncryptionConfig").put("AutoLockManagers", true);
     manager.post("/swarm/update" + tokens, spec.toString());
+    // With access control on, the cause has the id in place of a name.
+    String web = manager.get("/services/web").path("ID").asText();
     List<String> causes = new ArrayList<>();
     for (RouteRule rule : RouteRule.ALL) {
       if (Set.of(Recording.EVENTS, Recording.READ, Recording.STEP).contains(rule.recording())
@@ -136,7 +144,7 @@ final class RecordedRoutesTest {
           rule.kind().isShared() || path(rule).startsWith("/skep")
               ? List.of(manager)
               : List.of(manager, worker)) {
-        String object = rule.kind() == Kind.SERVICE ? "web" : node == manager ? "here" : "there";
+        String object = rule.kind() == Kind.SERVICE ? web : node == manager ? "here" : "there";
         String path = path(rule).replaceAll("\\{.*?}", object);
         String body =
             switch (rule.operation()) {
