@@ -37,7 +37,8 @@ final class CheckpointStartTest {
         manager.post(
             "/services/create",
             """
-            {"Name":"web%d","TaskTemplate":{"ContainerSpec":{"Image":"a:1"}}}
+            {"Name":"web%d","TaskTemplate":{"ContainerSpec":{"Image":"a:1"},
+             "RestartPolicy":{"Condition":"none"}}}
             """
                 .formatted(service));
       }
