@@ -213,8 +213,7 @@ final class ClientConnection implements Runnable {
     RequestHead lowered = to.request(head, request.target());
     var _ = BodyFraming.of(head);
     ProxyExchange.Server server = connect(to);
-    ProxyExchange proxyExchange =
-        new ProxyExchange(head, server, client, readerDone, request::ended);
+    ProxyExchange proxyExchange = new ProxyExchange(head, server, client, readerDone, request);
     current = proxyExchange;
     Thread.ofVirtual().name("api-answer").start(proxyExchange);
     watch(request, proxyExchange);

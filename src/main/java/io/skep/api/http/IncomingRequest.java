@@ -39,6 +39,7 @@ public final class IncomingRequest {
   private Rights shown = Rights.ALL;
   private final List<BooleanSupplier> conditions = new ArrayList<>();
   private final Queue<Outcome> listeners = new ConcurrentLinkedQueue<>();
+  private final Queue<Outcome> patient = new ConcurrentLinkedQueue<>();
   private boolean recorded;
 
   /** Learns how a request has ended, before its client does. */
@@ -164,6 +165,18 @@ public final class IncomingRequest {
     listeners.add(listener);
   }
 
+  /**
+   * Adds one who learns the outcome only at the end of the response. Of a body that is passed on
+   * from an engine it gets the last line, and of a response that breaks off the status 0.
+   */
+  public void onWholeAnswer(Outcome listener) {
+    patient.add(listener);
+  }
+
+  boolean awaitsWholeAnswer() {
+    return !patient.isEmpty();
+  }
+
   /** Notes that the request is in the log already. */
   public void markRecorded() {
     recorded = true;
@@ -175,6 +188,16 @@ public final class IncomingRequest {
 
   /** Tells the outcome, unless one was told before. Thread-safe. */
   void ended(int status, ByteString answered) {
+    tell(listeners, status, answered);
+    tell(patient, status, answered);
+  }
+
+  /** Tells the status of a response whose body is still to come. Thread-safe. */
+  void begunWith(int status) {
+    tell(listeners, status, ByteString.emptyByteString());
+  }
+
+  private static void tell(Queue<Outcome> listeners, int status, ByteString answered) {
     for (Outcome listener = listeners.poll(); listener != null; listener = listeners.poll()) {
       listener.ended(status, answered);
     }

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,21 +44,21 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
   private final CompletableFuture<ConnectionUse> verdict = new CompletableFuture<>();
   private final CompletableFuture<Void> requestSent = new CompletableFuture<>();
   private final CompletableFuture<Void> readerDone;
-  private final IntConsumer outcome;
+  private final IncomingRequest outcome;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
    * Creates an exchange that is not started yet.
    *
    * @param readerDone completes when the thread that reads from the client has ended
-   * @param outcome gets the status before the client does, and 0 at the end
+   * @param outcome is told the status before the client is, and how the response has ended
    */
   ProxyExchange(
       RequestHead request,
       Server server,
       Duplex client,
       CompletableFuture<Void> readerDone,
-      IntConsumer outcome) {
+      IncomingRequest outcome) {
     this.outcome = outcome;
     this.request = request;
     this.server = server;
@@ -118,7 +117,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
       server.duplex().close();
       client.close();
     } finally {
-      outcome.accept(0);
+      outcome.ended(0);
       verdict.complete(ConnectionUse.CLOSE);
       ended.complete(null);
       settle();
@@ -146,18 +145,28 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
       client.write(head.bytes());
       head = server.input().readResponse();
     }
-    outcome.accept(head.status());
+    outcome.begunWith(head.status());
     BodyFraming framing = BodyFraming.of(request.method(), head);
     client.write(server.change().apply(head).bytes());
     if (head.status() == 101 || framing instanceof BodyFraming.UntilClose) {
       verdict.complete(ConnectionUse.TUNNEL);
-      server.input().copyRest(client);
+      relayBody(head, new BodyFraming.UntilClose());
       client.shutdownOutput();
       return;
     }
-    server.input().copyBody(framing, client);
+    relayBody(head, framing);
     boolean keep = request.keepsAlive() && head.keepsAlive() && requestIsSent();
     verdict.complete(keep ? ConnectionUse.KEEP : ConnectionUse.CLOSE);
+  }
+
+  private void relayBody(ResponseHead head, BodyFraming framing) throws IOException {
+    if (outcome.awaitsWholeAnswer()) {
+      LastLine last = new LastLine();
+      server.input().copyBody(framing, client, last);
+      outcome.ended(head.status(), last.bytes());
+    } else {
+      server.input().copyBody(framing, client);
+    }
   }
 
   /**

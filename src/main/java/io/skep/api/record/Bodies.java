@@ -79,9 +79,20 @@ public final class Bodies {
 
   /** Names what a prune has removed. */
   static List<String> ofPruned(JsonNode answer) {
-    return Stream.of("VolumesDeleted", "NetworksDeleted")
-        .flatMap(list -> texts(answer.path(list)).stream())
+    return Stream.of(
+            texts(answer.path("VolumesDeleted")).stream(),
+            texts(answer.path("NetworksDeleted")).stream(),
+            texts(answer.path("ContainersDeleted")).stream().map(Bodies::brief),
+            answer.path("ImagesDeleted").findValuesAsText("Untagged").stream(),
+            answer.path("ImagesDeleted").findValuesAsText("Deleted").stream().map(Bodies::brief))
+        .flatMap(Function.identity())
         .map(name -> "removed " + name)
         .toList();
+  }
+
+  /** Returns an id as the Docker CLI lists it. */
+  private static String brief(String id) {
+    String digits = id.substring(id.indexOf(':') + 1);
+    return digits.substring(0, Math.min(12, digits.length()));
   }
 }

@@ -118,6 +118,12 @@ final class Description {
     }
   }
 
+  /** Whether the end of the response tells what was removed, or that the work has failed. */
+  boolean needsWholeAnswer() {
+    return Set.of("prune", "build", "pull", "import", "push", "load", "install", "upgrade")
+        .contains(action);
+  }
+
   /** Adds what only the response tells. */
   void learn(JsonNode answer) {
     String made = answer.path("Id").asText("");
@@ -126,6 +132,9 @@ final class Description {
           subject.name().isEmpty()
               ? subjects.find(operation.kind(), made)
               : Subject.named(subject.name(), made);
+    }
+    if (answer.has("errorDetail") || answer.has("error")) {
+      details.addFirst(RequestServed.FAILED); // the message may quote a secret
     }
     details.addAll(Bodies.ofPruned(answer));
   }

@@ -121,13 +121,18 @@ public final class Recorder {
 
   private void change(IncomingRequest request, Description description) {
     RequestLog.Begun begun = log.begin(description.record(request.principal(), 0));
-    request.onOutcome(
+    IncomingRequest.Outcome outcome =
         (status, body) -> {
           description.learn(Bodies.parse(body));
           begun.end(
               Optional.of(description.record(request.principal(), status))
                   .filter(record -> status != TOO_MANY_REQUESTS));
-        });
+        };
+    if (description.needsWholeAnswer()) {
+      request.onWholeAnswer(outcome);
+    } else {
+      request.onOutcome(outcome);
+    }
   }
 
   private void handedOut(

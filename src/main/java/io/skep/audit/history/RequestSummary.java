@@ -42,7 +42,9 @@ final class RequestSummary {
         it.task().isEmpty() ? (it.kind() + " " + it.name()).strip() : task(it),
         it.status() == 0
             ? "asked to " + it.action()
-            : it.status() >= 300 ? "tried to " + it.action() : past(it.action()),
+            : it.status() >= 300 || it.details().contains(RequestServed.FAILED)
+                ? "tried to " + it.action()
+                : past(it.action()),
         String.join(", ", parts));
   }
 

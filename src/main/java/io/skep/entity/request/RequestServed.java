@@ -40,6 +40,9 @@ public record RequestServed(
   /** The first format of a swarm that has this event. */
   public static final int FORMAT = 3;
 
+  /** The detail of work that has failed after the head of its response was sent. */
+  public static final String FAILED = "failed";
+
   /** Returns the id of the entities that collect what was done to the container of a task. */
   public static String entityOf(String task) {
     return "task-" + task;

@@ -86,11 +86,21 @@ final class RecordedRoutesTest {
             : path.endsWith("/version")
                 ? "{'ApiVersion':'1.47','MinAPIVersion':'1.24'}"
                 : path.endsWith("/networks") || path.endsWith("/containers/json") ? "[]" : "{}";
+    String query = String.valueOf(exchange.getRequestURI().getQuery());
+    if (query.contains("broken")) {
+      body = "{'stream':'Step 1/2'}\r\n{'errorDetail':{'message':'" + SECRET + "'}}\r\n";
+    } else if (path.endsWith("/containers/prune")) {
+      body = "{'ContainersDeleted':['0123456789abcdef']}\n";
+    } else if (path.endsWith("/images/prune")) {
+      body = "{'ImagesDeleted':[{'Untagged':'old:1'},{'Deleted':'sha256:fedcba9876543210'}]}\n";
+    }
     byte[] bytes = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     exchange.getResponseHeaders().add("Api-Version", "1.47");
     exchange.getResponseHeaders().add("Content-Type", "application/json");
     boolean head = exchange.getRequestMethod().equals("HEAD");
-    exchange.sendResponseHeaders(path.contains("/missing") ? 404 : 200, head ? -1 : bytes.length);
+    exchange.sendResponseHeaders(
+        path.contains("/missing") ? 404 : 200,
+        head ? -1 : query.contains("chunked") ? 0 : bytes.length);
     if (!head) {
       exchange.getResponseBody().write(bytes);
     }
@@ -190,6 +200,19 @@ final class RecordedRoutesTest {
         "--commands");
     awaitLog(List.of("container tool", "volume orders"), "--object", "orders");
     assertThat(manager.skep("log", "--json").orThrow()).doesNotContain(SECRET, "SWMTKN", "SWMKEY");
+  }
+
+  @Test
+  void theEndOfAnAnswerTellsWhatHasFailedAndWhatWasRemoved() {
+    var _ = worker.skep("api", "POST", "/build?t=broken:chunked", "-d", "{}");
+    var _ = worker.skep("api", "POST", "/images/create?fromImage=broken", "-d", "{}");
+    worker.post("/containers/prune", "{}");
+    worker.post("/images/prune", "{}");
+    awaitLog(List.of("tried to build: failed"), "--object", "broken:chunked");
+    awaitLog(List.of("tried to pull: failed"), "--object", "broken");
+    awaitLog(List.of("pruned: removed 0123456789ab,"), "--object", "0123456789ab");
+    awaitLog(List.of("pruned: removed old:1, removed fedcba987654,"), "--object", "old:1");
+    assertThat(manager.skep("log", "--json").orThrow()).doesNotContain(SECRET);
   }
 
   @Test

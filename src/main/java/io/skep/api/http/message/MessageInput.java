@@ -97,6 +97,20 @@ public final class MessageInput {
     }
   }
 
+  /** Copies a body unchanged, and before that its contents to a second output. */
+  public void copyBody(BodyFraming framing, ByteOutput to, ByteOutput contents) throws IOException {
+    if (framing instanceof BodyFraming.Chunked) {
+      copyChunks(to, contents);
+    } else {
+      copyBody(
+          framing,
+          piece -> {
+            contents.write(piece.duplicate());
+            to.write(piece);
+          });
+    }
+  }
+
   /** Copies the contents of a body, without the size lines of its chunks. */
   public void decodeBody(BodyFraming framing, ByteOutput to) throws IOException {
     switch (framing) {

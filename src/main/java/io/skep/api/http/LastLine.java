@@ -1,0 +1,37 @@
+package io.skep.api.http;
+
+import io.skep.api.http.message.ByteOutput;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import org.apache.pekko.util.ByteString;
+
+/** Keeps the last line of what is written to it that is not empty, up to a limit. */
+final class LastLine implements ByteOutput {
+
+  private static final int LONGEST = 1 << 20;
+
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private boolean complete;
+
+  @Override
+  public void write(ByteBuffer bytes) {
+    while (bytes.hasRemaining()) {
+      byte next = bytes.get();
+      if (next == '\n' || next == '\r') {
+        complete = true;
+        continue;
+      }
+      if (complete) {
+        line.reset();
+        complete = false;
+      }
+      if (line.size() < LONGEST) {
+        line.write(next);
+      }
+    }
+  }
+
+  ByteString bytes() {
+    return ByteString.fromArrayUnsafe(line.toByteArray());
+  }
+}
