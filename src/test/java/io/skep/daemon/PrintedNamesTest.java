@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,6 +65,25 @@ final class PrintedNamesTest {
     assertThat(skep("log", "--since", created.get(0), "--until", created.get(0))).hasLineCount(1);
     String week = skep("stats", "--service", "gone").lines().toList().get(1).split(" +")[1];
     assertThat(skep("stats", "--since", week, "--until", week)).contains(week);
+  }
+
+  @Test
+  void aSubscriptionBeginsAfterAnIndexOrATime() {
+    assertThat(cursorAfter("0")).isZero();
+    assertThat(cursorAfter("1d")).isZero();
+    JsonNode event =
+        LocalDaemon.json(skep("log", "--service", "gone", "--json").lines().toList().getFirst());
+    long created = event.path("index").asLong();
+    assertThat(cursorAfter(Long.toString(created))).isEqualTo(created);
+    Instant justBefore = Instant.parse(event.path("time").asText()).minusNanos(1_000);
+    assertThat(cursorAfter(justBefore.toString())).isBetween(1L, created - 1);
+  }
+
+  private long cursorAfter(String moment) {
+    String name = "s" + Integer.toHexString(moment.hashCode());
+    return LocalDaemon.json(skep("subscription", "create", name, "--after", moment, "--json"))
+        .path("cursor")
+        .asLong(-1);
   }
 
   @Test

@@ -66,7 +66,7 @@ public sealed interface AsOf {
   }
 
   /** Returns the error for a text that names no moment. */
-  static ApiException unreadable(String parameter, String text) {
+  public static ApiException unreadable(String parameter, String text) {
     return new ApiException(
         400, "%s: '%s' (expected: %s)".formatted(parameter, text, MomentText.EXPECTED));
   }

@@ -2,13 +2,18 @@ package io.skep.api.subscription;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
+import io.skep.api.http.AsOf;
 import io.skep.audit.history.EventTypes;
 import io.skep.audit.webhook.SigningKey;
 import io.skep.entity.subscription.EventSelection;
 import io.skep.entity.subscription.SubscriptionSpec;
 import io.skep.entity.subscription.SubscriptionSpec.Webhook;
+import io.skep.model.input.MomentText;
+import io.skep.model.input.When;
 import java.net.URI;
 import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,16 +24,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request for a new subscription.
  *
- * @param after the index of the event after which it begins; empty for new events only
+ * @param after the moment after which it begins; empty for new events only
  * @param key signs what is sent to the webhook; empty without one
  */
-record SubscriptionRequest(SubscriptionSpec spec, Optional<Long> after, Optional<SigningKey> key) {
+record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional<SigningKey> key) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");
   private static final long RETRY_SECONDS = 3_600;
   private static final long MOST_RETRY_SECONDS = 7L * 24 * 3_600;
 
   /** Reads and checks the body; throws {@link ApiException} 400 if a field is wrong. */
-  static SubscriptionRequest read(JsonNode sent, SecureRandom random) {
+  static SubscriptionRequest read(JsonNode sent, Instant now, SecureRandom random) {
     String name = sent.path("name").asText();
     require(NAME.matcher(name).matches(), "name", name, "1 to 64 of a-z, A-Z, 0-9, _, . and -");
     EventSelection events =
@@ -38,10 +43,7 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<Long> after, Optional
             types(sent.path("types")),
             sent.path("commands").asBoolean());
     JsonNode webhook = sent.path("webhook");
-    Optional<Long> after =
-        sent.has("after")
-            ? Optional.of(number(sent, "after", 0, 0, Long.MAX_VALUE))
-            : Optional.empty();
+    Optional<When> after = sent.has("after") ? Optional.of(after(sent, now)) : Optional.empty();
     return webhook.isObject()
         ? new SubscriptionRequest(
             new SubscriptionSpec(name, events, webhook(webhook)),
@@ -49,6 +51,15 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<Long> after, Optional
             Optional.of(key(webhook, random)))
         : new SubscriptionRequest(
             new SubscriptionSpec(name, events, null), after, Optional.empty());
+  }
+
+  private static When after(JsonNode sent, Instant now) {
+    String text = sent.path("after").textValue();
+    return text == null
+        ? new When.Event(number(sent, "after", 0, 0, Long.MAX_VALUE))
+        : new MomentText(now, ZoneOffset.UTC)
+            .parse(text)
+            .orElseThrow(() -> AsOf.unreadable("after", text));
   }
 
   private static @Nullable List<String> types(JsonNode sent) {

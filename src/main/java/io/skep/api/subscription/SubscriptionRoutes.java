@@ -16,6 +16,7 @@ import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
+import io.skep.audit.history.EventTimes;
 import io.skep.audit.webhook.SigningKey;
 import io.skep.entity.subscription.Subscription;
 import io.skep.entity.subscription.SubscriptionCommand;
@@ -27,6 +28,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.SealedBytes;
 import io.skep.model.SubscriptionId;
+import io.skep.model.input.When;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -102,11 +104,17 @@ public final class SubscriptionRoutes {
   }
 
   private CompletionStage<ApiResponse> create(ActiveSwarm swarm, ApiRequest request) {
-    SubscriptionRequest sent = SubscriptionRequest.read(request.json(), random);
+    SubscriptionRequest sent =
+        SubscriptionRequest.read(request.json(), request.receivedAt(), random);
     SubscriptionId id = new SubscriptionId(swarm.ids().next());
     SealedBytes secret = sent.key().map(key -> sealed(swarm, id, key)).orElse(null);
     long now = swarm.view().current().index();
-    long after = sent.after().orElse(now);
+    long after =
+        switch (sent.after().orElse(new When.Event(now))) {
+          case When.Event(long index) -> index;
+          case When.Time time ->
+              EventTimes.lastUntil(index -> swarm.history().after(index, 1), now, time.last());
+        };
     if (after > now) {
       throw new ApiException(400, "after: " + after + " (expected: at most " + now + ")");
     }

@@ -8,11 +8,13 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
+import io.skep.cli.client.PastMoment;
 import io.skep.text.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -62,9 +64,10 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
 
   @Option(
       names = "--after",
-      paramLabel = "INDEX",
-      description = "begin after this event; 0 for the whole log (default: new events only)")
-  @Nullable Long after;
+      paramLabel = "WHEN",
+      description =
+          "begin after this moment: " + PastMoment.FORMS + "; 0 for the whole log (default: now)")
+  @Nullable String after;
 
   @Option(names = "--webhook", paramLabel = "URL", description = "send the events to this URL")
   @Nullable String webhook;
@@ -114,7 +117,12 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
       body.put("commands", true);
     }
     if (after != null) {
-      body.put("after", after);
+      String moment = PastMoment.of(after, Clock.systemDefaultZone());
+      if (moment.matches("\\d+")) {
+        body.put("after", Long.parseLong(moment));
+      } else {
+        body.put("after", moment);
+      }
     }
     if (webhook == null) {
       if (retry != null || secret != null) {

@@ -150,8 +150,8 @@ components:
           type: boolean
           description: only the commands of users, without their consequences
         after:
-          type: integer
-          description: "begin after the event with this index (default: new events only)"
+          oneOf: [{ type: integer }, { type: string }]
+          description: "begin after the event with this index, or after this time (default: now)"
         webhook:
           $ref: "#/components/schemas/WebhookRequest"
           description: "where to send the events: `url`, `retrySeconds` and `secret`"
