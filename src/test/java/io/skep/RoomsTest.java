@@ -169,6 +169,7 @@ final class RoomsTest {
     assertThat(using(Pattern.compile(".*\\.(DockerMapper|SpecJson)\\.tree\\(.*"), type -> true))
         .as("these render, compare or merge")
         .containsOnly(
+            "api.access.AskedChanges",
             "api.access.RequestActions",
             "api.exec.TaskProxy",
             "api.revision.RevisionJson",

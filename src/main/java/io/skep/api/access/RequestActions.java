@@ -1,7 +1,6 @@
 package io.skep.api.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Needs;
@@ -20,19 +19,15 @@ import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.Versions;
 import io.skep.api.service.ServiceChanges;
-import io.skep.audit.difference.Difference;
-import io.skep.audit.difference.Differences;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.model.Immutable;
 import io.skep.model.ObjectRejection.OutOfSequence;
-import io.skep.model.display.Masking;
 import io.skep.model.json.DockerJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeSpec;
-import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.time.Instant;
@@ -42,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,10 +170,7 @@ final class RequestActions {
   }
 
   private void compare(JsonNode before, JsonNode after) {
-    changes =
-        Differences.in(Masking.ON, view).between(before, after).stream()
-            .map(Difference::text)
-            .toList();
+    changes = AskedChanges.between(view, before, after);
     detail = String.join(", ", changes);
   }
 
@@ -218,16 +209,7 @@ final class RequestActions {
     } else if (rule.kind() == Kind.SWARM
         && rule.operation().equals("update")
         && !request.body().isEmpty()) {
-      JsonNode spec = DockerMapper.tree(DockerMapper.read(request.json(), SwarmSpec.class));
-      boolean hasKey = spec.withObjectProperty("CAConfig").remove("SigningCAKey") != null;
-      compare(DockerMapper.tree(Objects.requireNonNull(view.cluster()).value().spec()), spec);
-      changes =
-          Stream.of(
-                  changes,
-                  hasKey ? List.of("a new key of the CA") : List.<String>of(),
-                  List.of(request.target().rawQuery()))
-              .flatMap(List::stream)
-              .toList();
+      changes = AskedChanges.ofSwarm(view, request);
       detail = String.join(", ", changes);
     }
   }
@@ -253,7 +235,7 @@ final class RequestActions {
     need(Kind.SERVICE, labels);
     ExecConfig exec = rule.operation().equals("exec") ? ExecConfig.of(request) : null;
     object = container.name();
-    detail = exec == null ? request.target().rawQuery() : words(exec);
+    detail = exec == null ? request.target().rawQuery() : AskedChanges.of(exec);
     if (rule.method().equals("PUT")) {
       detail += ", with any content";
     }
@@ -265,23 +247,6 @@ final class RequestActions {
           Needs.toEnter(
               service, container.task().spec(), labels, extended, new ViewReferences(view, names)));
     }
-  }
-
-  /** The values of variables are often passwords, and are not stored. */
-  private static String words(ExecConfig exec) {
-    ObjectNode told = (ObjectNode) DockerMapper.tree(exec);
-    List<String> variables =
-        told.path("Env").valueStream().map(each -> each.asText().split("=", 2)[0]).toList();
-    told.remove(
-        List.of("Cmd", "Env", "AttachStdin", "AttachStdout", "AttachStderr", "ConsoleSize"));
-    told.removeIf(
-        value ->
-            value.isNull()
-                || value.asText().equals("false")
-                || (value.isTextual() && value.asText().isEmpty()));
-    return Masking.ON.commandLine(Objects.requireNonNullElse(exec.cmd(), List.of()))
-        + (variables.isEmpty() ? "" : " with the variables " + String.join(", ", variables))
-        + (told.isEmpty() ? "" : " " + told);
   }
 
   private void object() throws IOException {

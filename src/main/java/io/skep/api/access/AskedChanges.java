@@ -1,0 +1,58 @@
+package io.skep.api.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.exec.ExecConfig;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.json.DockerMapper;
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
+import io.skep.model.display.Masking;
+import io.skep.model.spec.swarm.SwarmSpec;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Says what a request would do, for the person who approves it. Masks credentials. */
+final class AskedChanges {
+  private AskedChanges() {}
+
+  /** Returns the entries in which two specs differ. */
+  static List<String> between(SwarmView view, JsonNode before, JsonNode after) {
+    return Differences.in(Masking.ON, view).between(before, after).stream()
+        .map(Difference::text)
+        .toList();
+  }
+
+  /** Describes an update of the swarm, without the key of its CA. */
+  static List<String> ofSwarm(SwarmView view, IncomingRequest request) throws IOException {
+    JsonNode spec = DockerMapper.tree(DockerMapper.read(request.json(), SwarmSpec.class));
+    boolean hasKey = spec.withObjectProperty("CAConfig").remove("SigningCAKey") != null;
+    JsonNode old = DockerMapper.tree(Objects.requireNonNull(view.cluster()).value().spec());
+    return Stream.of(
+            between(view, old, spec),
+            hasKey ? List.of("a new key of the CA") : List.<String>of(),
+            List.of(request.target().rawQuery()))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** The values of variables are often passwords, and are not stored. */
+  static String of(ExecConfig exec) {
+    ObjectNode told = (ObjectNode) DockerMapper.tree(exec);
+    List<String> variables =
+        told.path("Env").valueStream().map(each -> each.asText().split("=", 2)[0]).toList();
+    told.remove(
+        List.of("Cmd", "Env", "AttachStdin", "AttachStdout", "AttachStderr", "ConsoleSize"));
+    told.removeIf(
+        value ->
+            value.isNull()
+                || value.asText().equals("false")
+                || (value.isTextual() && value.asText().isEmpty()));
+    return Masking.ON.commandLine(Objects.requireNonNullElse(exec.cmd(), List.of()))
+        + (variables.isEmpty() ? "" : " with the variables " + String.join(", ", variables))
+        + (told.isEmpty() ? "" : " " + told);
+  }
+}
