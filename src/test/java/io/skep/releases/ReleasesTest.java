@@ -79,6 +79,8 @@ final class ReleasesTest {
           .contains("service-rolled-back/1")
           .isSubsetOf(release.lines("events.txt"));
       daemon.skep("upgrade", "finish").orThrow();
+      assertThat(daemon.skep("log", "--commands", "--json").out())
+          .containsPattern("\"principal\":\"user:.* POST /skep/v1/upgrade/finish");
       assertThat(daemon.get("/skep/v1/upgrade").path("format").asInt())
           .isEqualTo(Release.CURRENT.format());
       daemon.skep("subscription", "create", "later").orThrow();

@@ -7,6 +7,7 @@ import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.api.access.EventsOfRoutes;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
 import io.skep.testbed.FreePorts;
@@ -80,6 +81,7 @@ final class AnswersTest {
         history();
         api.delete("/services/web");
         key = autolock();
+        everyChangeIsAnEventOfItsClient();
       }
       try (LocalDaemon locked = new LocalDaemon(folder.resolve("manager"), engine.address())) {
         api.at(locked.host()).refused(503, "GET", SKEP + "/health", "");
@@ -99,6 +101,13 @@ final class AnswersTest {
         .as("not described")
         .isEmpty();
     assertThat(api.get(SKEP + "/openapi.json")).isEqualTo(OpenApi.tree());
+  }
+
+  private void everyChangeIsAnEventOfItsClient() {
+    assertThat(EventsOfRoutes.missingFrom(api.messages(SKEP + "/events")))
+        .as("ReleasesTest has an upgrade to finish, and acknowledgements are written in batches")
+        .containsExactly(
+            "POST " + SKEP + "/upgrade/finish", "POST " + SKEP + "/subscriptions/{id}/ack");
   }
 
   private void payloads() {
@@ -214,6 +223,10 @@ final class AnswersTest {
     api.get(SKEP + "/nodes/" + first + "/usage");
     String token =
         api.post(SKEP + "/tokens", "{'ttlSeconds':3600,'uses':2}").path("token").asText();
+    api.post(
+        "/services/create",
+        "{'Name':'pair','Mode':{'Replicated':{'Replicas':2}},'TaskTemplate':{'ContainerSpec':{'Image':'a:1'}}}");
+    manager.awaitRunning(4);
     try (LocalDaemon worker = new LocalDaemon(folder.resolve("worker"))) {
       api.at(worker.host())
           .post(
@@ -222,6 +235,8 @@ final class AnswersTest {
                   .formatted(FreePorts.next(), address, token));
       api.at(worker.host()).post(SKEP + "/address", "{'address':'127.0.0.1'}");
       api.post(SKEP + "/rebalance?dryRun=true", "{'services':[]}");
+      until(() -> api.post(SKEP + "/rebalance", "{'services':['pair']}").findValue("to") != null);
+      api.delete("/services/pair");
       api.at(worker.host()).post("/swarm/leave?force=true");
     }
     for (JsonNode node : api.get("/nodes")) {
@@ -243,7 +258,13 @@ final class AnswersTest {
     api.post(all + "/pull/ack?index=" + batch.at("/0/id").asText());
     try (JsonServer receiver = new JsonServer()) {
       api.post(all, "{'name':'push','webhook':{'url':'%s'}}".formatted(receiver.url()));
-      api.post(all + "/push/redeliver");
+      api.post(
+          all,
+          "{'name':'lost','after':0,'types':['swarm'],'webhook':{'url':'http://127.0.0.1:%d','retrySeconds':1}}"
+              .formatted(FreePorts.next()));
+      until(() -> !api.get(all + "/lost").path("undelivered").isEmpty());
+      api.post(all + "/lost/redeliver");
+      api.delete(all + "/lost");
       api.get(all);
       api.get(all + "/push");
       api.delete(all + "/push");
