@@ -452,6 +452,10 @@
           <!-- Always a javac of its own: the toolchain's, not the one Maven runs on. -->
           <fork>true</fork>
           <maxmem>1024m</maxmem>
+          <compilerArgs>
+            <!-- The second JIT compiler takes more time from javac than it saves. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+          </compilerArgs>
         </configuration>
         <executions>
           <execution>
@@ -511,13 +515,14 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Swarms of several hosts take the whole machine. -->
+            <!-- Each swarm has a network of its own. Three at once would be too much for two cores. -->
             <id>many-hosts</id>
             <phase>integration-test</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
+              <forkCount>2</forkCount>
               <runOrder>alphabetical</runOrder>
               <includes>
                 <include>io/skep/multijvm/**/*Test.java</include>
@@ -659,8 +664,6 @@
                      path: the manifest of cron-utils, a test library, names a jar that it lacks. -->
                 <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
                 <arg>-Werror</arg>
-                <!-- The second JIT compiler takes more time from javac than it saves. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>

@@ -10,13 +10,15 @@ heavy='engine | cassandra | integration'
 
 test_usage() {
   cat <<'EOF'
-Usage: skep test [integration | all] [MAVEN OPTION...]
+Usage: skep test [checks | integration | all] [MAVEN OPTION...]
 
   (no tier)     format, linters, unit tests, simulation and a smoke test; needs no root
+  checks        only format, linters and the checks of the compiler
   integration   engines, Raft, Cassandra, browser, several hosts and some chaos faults
   all           both of these and the exhaustive tests, on two engines; packages and upgrades
 
   -Dtest=CLASS  runs this class, whatever its tier is
+  -Dquick       leaves out what "checks" does
   -Pcoverage    writes a coverage report to target/site/jacoco
 EOF
 }
@@ -24,13 +26,13 @@ EOF
 run_tests() {
   tier=fast
   case ${1:-} in
-    integration | all) tier=$1 && shift ;;
+    checks | integration | all) tier=$1 && shift ;;
     -h | --help) test_usage && exit 0 ;;
     '' | -* | *:* | clean | compile | test-compile | test | package | verify | install | site) ;;
-    *) die "tier: $1 (expected: integration or all; see 'skep test --help')" ;;
+    *) die "tier: $1 (expected: checks, integration or all; see 'skep test --help')" ;;
   esac
   case " $* " in *" -Dtest="* | *" -Dgroups="*) tier=chosen ;; esac
-  if [ "$tier" = fast ]; then want_build; else want_tests; fi
+  case $tier in fast | checks) want_build ;; *) want_tests ;; esac
   if is_root; then
     [ "$tier" != all ] || want sshd openssh-server
     [ "$tier" != all ] || want dnsmasq dnsmasq-base
@@ -42,12 +44,18 @@ run_tests() {
   rm -rf "$home/target/surefire-reports"
 
   linted=
-  case $tier in
-    fast | all)
+  case "$tier $* " in
+    *" -Dquick "*) ;;
+    fast* | checks* | all*)
       linted=$("$home/.ci/lint" 2>&1) || die "the linters failed:
 $linted"
       ;;
   esac
+  if [ "$tier" = checks ]; then
+    echo "$linted"
+    maven --no-transfer-progress spotless:check test-compile "$@"
+    return
+  fi
   if [ "$tier" != fast ] && modern=$("$home/.ci/modern-engine" "$home/target/modern-engine"); then
     set -- "-Dskep.modern.engine=$modern" "$@"
   elif [ "$tier" != fast ] && [ -n "${CI:-}" ]; then
