@@ -18,6 +18,7 @@ import io.skep.api.service.RebalanceRoutes;
 import io.skep.api.subscription.SubscriptionRoutes;
 import io.skep.api.swarm.TokenRoutes;
 import io.skep.api.swarm.UpgradeRoutes;
+import io.skep.api.task.LineRoutes;
 import io.skep.api.undo.UndoRoutes;
 import io.skep.api.whatif.WhatIfRoutes;
 import java.time.Duration;
@@ -45,6 +46,7 @@ public final class NativeRoutes {
     new WhatIfRoutes(gate, reader).addTo(routes);
     new RetentionRoutes(gate).addTo(routes);
     new OutputRoutes(gate, reader).addTo(routes);
+    new LineRoutes(gate, reader).addTo(routes);
     new UpgradeRoutes(gate).addTo(routes);
     new AccessRoutes(gate).addChanges(routes);
     new RebalanceRoutes(gate).addTo(routes);

@@ -18,7 +18,6 @@ import io.skep.api.http.ListenAddress;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.task.LineRoutes;
 import io.skep.api.ui.DetailRoutes;
 import io.skep.api.ui.OverviewRoute;
 import io.skep.api.ui.RunsRoute;
@@ -101,7 +100,6 @@ final class ClientAccess {
     new OverviewRoute(gate, identities, threads).addTo(routes);
     new DetailRoutes(gate, identities::rights).addTo(routes);
     new RunsRoute(gate, threads).addTo(routes);
-    new LineRoutes(gate, threads).addTo(routes);
     Duration interval = UsageSettings.of(settings.all()).interval();
     new UsageRoutes(gate, usage(gate, host), identities::rights, interval, threads).addTo(routes);
     new UiRoutes(

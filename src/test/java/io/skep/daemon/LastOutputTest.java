@@ -165,6 +165,25 @@ final class LastOutputTest {
     assertThat(onDisk("second") + onDisk("third")).doesNotContain("before they joined");
   }
 
+  /** A follower once had only the lines of its own node. */
+  @Test
+  void aFollowerHasTheLinesAndTheOutputOfTasksOnOtherNodes() throws IOException {
+    LocalDaemon leader = start("leader");
+    String address = leader.init();
+    create(leader, "manager");
+    crash(leader, leader, "far away");
+    awaitKept(leader, "far away");
+    LocalDaemon follower = start("follower");
+    follower.join(leader, address, "Manager");
+
+    awaitKept(follower, "far away");
+    JsonNode page = follower.get("/skep/v1/services/web/lines?search=far");
+    assertThat(page.path("missing")).isEmpty();
+    assertThat(page.findValuesAsText("text")).containsExactly("far away");
+    assertThat(follower.skep("api", "GET", "/skep/v1/services/web/lines?download=true").orThrow())
+        .contains("far away");
+  }
+
   private static void create(LocalDaemon manager, String role) {
     manager.post(
         "/services/create",

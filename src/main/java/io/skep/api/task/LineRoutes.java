@@ -33,13 +33,14 @@ import java.util.concurrent.Executor;
 
 /**
  * {@code GET /skep/v1/services/{id}/lines}: a service's log in pages from its end, or as a file.
+ * The leader answers, as only it has sessions with the agents.
  *
  * @param threads may block
  */
 public record LineRoutes(Gate gate, Executor threads) {
   /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/services/{id}/lines", gate.viewing(this::answer));
+    routes.get("/skep/v1/services/{id}/lines", gate.leading(this::answer));
   }
 
   private CompletionStage<ApiResponse> answer(ApiRequest request) {
@@ -65,7 +66,9 @@ public record LineRoutes(Gate gate, Executor threads) {
             query.text("search"),
             BoundedNumber.of(query, "limit", 1, 10_000).orElse(1000));
     return CompletableFuture.supplyAsync(
-        () -> ApiResponse.json(200, json(page.read(tasks.keySet(), request::requireClient), tasks)),
+        () ->
+            ApiResponse.json(
+                200, json(page.read(tasks.keySet(), request::requireClient), tasks, view)),
         threads);
   }
 
@@ -97,7 +100,7 @@ public record LineRoutes(Gate gate, Executor threads) {
     return names;
   }
 
-  private static ObjectNode json(LogPage.Lines page, Map<TaskId, String> names) {
+  private static ObjectNode json(LogPage.Lines page, Map<TaskId, String> names, SwarmView view) {
     ObjectNode json = Json.object();
     ArrayNode lines = json.putArray("lines");
     for (NewestLines.Line line : page.lines()) {
@@ -112,7 +115,21 @@ public record LineRoutes(Gate gate, Executor threads) {
     Optional.ofNullable(page.older()).ifPresent(older -> json.put("older", older.toString()));
     ArrayNode missing = json.putArray("missing");
     page.missing()
-        .forEach((task, why) -> missing.addObject().put("task", task.value()).put("reason", why));
+        .forEach(
+            (task, why) ->
+                missing
+                    .addObject()
+                    .put("task", task.value())
+                    .put("reason", plain(why, task, view)));
     return json;
+  }
+
+  /** Takes what Docker's clients expect out of an error, and names the task's node. */
+  private static String plain(String error, TaskId task, SwarmView view) {
+    String reason = error.replaceFirst("^rpc error: .*? for the following reasons: ", "");
+    return view.task(task)
+        .map(each -> each.value().nodeId())
+        .map(node -> reason.replace(node.value(), new DisplayNames(view).node(node)))
+        .orElse(reason);
   }
 }
