@@ -120,6 +120,15 @@ final class VerdictTest {
 
   /** With a history limit of 0 or 1, the reaper removes each task as soon as it is replaced. */
   @Test
+  void aLoopThatBeganBeforeARepeatedSpecDoesNotClaimToBeShorter() {
+    join("n1", Map.of());
+    create(web("crash:2").build(), 120);
+    assertThat(verdict()).containsPattern("has ended \\d\\d times");
+    update(web("crash:2"), 20);
+    assertThat(verdict()).startsWith("failing crash-loop").contains("has ended at least");
+  }
+
+  @Test
   void aLoopIsSeenWithoutEndedTasks() {
     join("n1", Map.of());
     create(web("crash:2").build(), 20);

@@ -180,6 +180,29 @@ final class WhyTest {
     }
   }
 
+  /** Each deploy of a stack repeats the specs of the services that it does not change. */
+  @Test
+  void anUpdateThatChangesNothingIsNotTheCause() {
+    Specs web = Specs.replicated("web", 1).image("web:1");
+    ServiceId id = create(web);
+    swarm.run(Duration.ofSeconds(10));
+    ServiceSpec second = web.image("web:2").build();
+    for (long revision = 1; revision <= 3; revision++) {
+      swarm.log().service(id, new ServiceCommand.UpdateService(second, revision), swarm.user());
+      swarm.run(Duration.ofSeconds(30));
+    }
+    String change = "root updated web: image web:1 -> web:2 (revision 2)";
+    assertThat(why("service", "web")).endsWith("root updated web: no change (revision 4)", change);
+
+    for (int crash = 0; crash < 2; crash++) {
+      nodeOfFirstTask().crashOne();
+      swarm.run(Duration.ofSeconds(30));
+      assertThat(why("task", "web.1"))
+          .endsWith(change)
+          .noneMatch(line -> line.contains("no change"));
+    }
+  }
+
   @Test
   void aTaskThatNoNodeCanTakeIsWhatItsServiceMisses() {
     create(Specs.replicated("web", 1).image("web:1").constraints("node.labels.x==1"));

@@ -44,7 +44,10 @@ final class RevisionJson {
     if (automatic != null) {
       json.put("automatic", automatic.name().toLowerCase(Locale.ROOT));
     }
-    json.put("changesApplication", revision.changesApplication());
+    json.put(
+        "changesApplication",
+        revision.changesApplication()
+            && (before == null || !before.spec().equals(revision.spec())));
     Series series = line.series();
     if (series != null) {
       json.set("folded", folded(series, revision));

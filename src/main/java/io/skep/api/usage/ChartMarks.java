@@ -6,9 +6,11 @@ import io.skep.api.http.Json;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.LoggedEvents;
+import io.skep.audit.history.RepeatedSpecs;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
+import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -18,8 +20,8 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,16 +47,7 @@ final class ChartMarks {
 
   /** Marks the changes of a service, and its failures, also those whose tasks are gone. */
   ChartMarks ofService(ServiceId id, EntityEvents events) {
-    events
-        .backFrom(
-            events.last(),
-            Math.max(1, events.last() - MOST),
-            stored ->
-                Optional.of(LoggedEvents.of(stored).recorded())
-                    .map(it -> Map.entry(it.meta().time(), deploy(it.event()))))
-        .takeWhile(each -> each.getKey().isAfter(from))
-        .filter(each -> !each.getValue().isEmpty())
-        .forEach(each -> deploys.put(each.getKey(), each.getValue()));
+    markDeploys(events);
     DisplayNames names = new DisplayNames(view);
     view.restarts()
         .getOrDefault(id, HashTreePMap.<Slot, RestartHistory>empty())
@@ -77,6 +70,29 @@ final class ChartMarks {
     }
     tasks(view.tasksOf(id)).forEach(this::markFailure);
     return this;
+  }
+
+  private void markDeploys(EntityEvents events) {
+    Iterator<Recorded<?>> specs =
+        events
+            .<Recorded<?>>backFrom(
+                events.last(),
+                Math.max(1, events.last() - MOST),
+                stored -> Optional.of(LoggedEvents.of(stored).recorded()))
+            .filter(each -> RepeatedSpecs.specOf(each.event()).isPresent())
+            .iterator();
+    Recorded<?> later = specs.hasNext() ? specs.next() : null;
+    while (later != null && later.meta().time().isAfter(from)) {
+      Recorded<?> earlier = specs.hasNext() ? specs.next() : null;
+      String text = deploy(later.event());
+      if (!text.isEmpty()
+          && !RepeatedSpecs.repeats(
+              earlier == null ? null : RepeatedSpecs.specOf(earlier.event()).orElseThrow(),
+              RepeatedSpecs.specOf(later.event()).orElseThrow())) {
+        deploys.put(later.meta().time(), text);
+      }
+      later = earlier;
+    }
   }
 
   /** Marks what has happened to the tasks of these services on a node. */

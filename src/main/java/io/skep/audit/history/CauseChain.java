@@ -89,8 +89,15 @@ public final class CauseChain {
         isService ? missing(view, new ServiceId(object.id())) : Optional.empty();
     return missing
         .or(() -> eventHistory.get(object.lastIndex()))
-        .map(event -> from(view, event, isService))
+        .map(event -> withOrigin(causes, from(view, event, isService)))
         .orElse(List.of());
+  }
+
+  /** Continues a chain that ends with an update which changed nothing, up to the last real one. */
+  private List<LoggedEvent> withOrigin(CauseOfEvent causes, List<LoggedEvent> chain) {
+    return RepeatedSpecs.origin(eventHistory, chain.getLast())
+        .map(origin -> Stream.concat(chain.stream(), back(causes, origin).stream()).toList())
+        .orElse(chain);
   }
 
   /** Returns the chain for the swarm, a refusal, or an event; empty if there is no such thing. */

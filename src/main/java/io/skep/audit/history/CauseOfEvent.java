@@ -140,7 +140,7 @@ final class CauseOfEvent {
   }
 
   /**
-   * Returns the revision of a task whose predecessor failed and had an older one. The failure is
+   * Returns the revision of a task whose predecessor failed and had another spec. The failure is
    * why the task exists, but the revision is why it is not the same again.
    */
   private Optional<LoggedEvent> newRevision(LoggedEvent event, TaskCreated created) {
@@ -150,7 +150,8 @@ final class CauseOfEvent {
         .filter(
             first ->
                 first.recorded().event() instanceof TaskCreated before
-                    && before.revision() < created.revision())
+                    && before.revision() < created.revision()
+                    && !before.spec().equals(created.spec()))
         .flatMap(before -> revisionOf(event))
         .filter(revision -> revision.index() < event.index());
   }

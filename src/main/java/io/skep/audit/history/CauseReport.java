@@ -14,6 +14,7 @@ import io.skep.model.TaskId;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
@@ -79,7 +80,13 @@ public record CauseReport(
       Optional<Task> task = then.task(id).map(Versioned::value);
       if (task.isPresent()) {
         String reason = EventSummary.reason(task.get().status());
-        CauseReport report = of(then, id, task.get(), lines(chain, reason, before, masking));
+        CauseReport report =
+            of(
+                then,
+                id,
+                task.get(),
+                lines(chain, reason, before, masking),
+                lastGood(chain, before));
         return now.task(id).isPresent() ? report : report.ofForgotten(task.get());
       }
     }
@@ -92,7 +99,23 @@ public record CauseReport(
         List.of());
   }
 
-  private static CauseReport of(SwarmView view, TaskId id, Task task, List<Line> because) {
+  /** Returns the revision before the last change in the chain; 0 if there is none. */
+  private static long lastGood(List<LoggedEvent> chain, LongFunction<SwarmView> before) {
+    for (LoggedEvent event : chain) {
+      ServiceSpec spec = RepeatedSpecs.specOf(event.recorded().event()).orElse(null);
+      if (spec != null) {
+        Optional<Service> old =
+            before.apply(event.index()).service(new ServiceId(event.id())).map(Versioned::value);
+        if (!spec.equals(old.map(Service::spec).orElse(null))) {
+          return old.map(Service::revision).orElse(0L);
+        }
+      }
+    }
+    return 0;
+  }
+
+  private static CauseReport of(
+      SwarmView view, TaskId id, Task task, List<Line> because, long lastGood) {
     DisplayNames displayNames = new DisplayNames(view);
     NodeId node = task.nodeId();
     return new CauseReport(
@@ -100,7 +123,7 @@ public record CauseReport(
         task.state().toString(),
         reason(view, task),
         because,
-        next(view, id, task));
+        next(view, id, task, lastGood));
   }
 
   /** A task that is gone does not run, whatever its node last said, and no command helps it. */
@@ -183,11 +206,13 @@ public record CauseReport(
     Set<Long> changedService = causesOfChanges(chain);
     List<Line> lines = new ArrayList<>();
     int replaced = 0;
+    Instant since = Instant.MIN;
     for (LoggedEvent event :
         chain.stream().sorted(Comparator.comparingLong(LoggedEvent::index).reversed()).toList()) {
       Instant time = event.recorded().meta().time();
       switch (event.recorded().event()) {
         case TaskEvent.TaskCreated created when created.replaces() != null -> {
+          since = time;
           if (replaced++ == 0) {
             LoggedEvent last = chain.getFirst();
             boolean isOther = last.kind() == EntityKind.TASK && !last.id().equals(event.id());
@@ -199,7 +224,7 @@ public record CauseReport(
             when !changedService.contains(event.index()) && !CauseChain.isMove(event) -> {}
         default -> {
           if (replaced > 1) {
-            lines.add(more(event, replaced));
+            lines.add(more(since, replaced));
           }
           replaced = 0;
           EventSummary summary = EventSummary.of(before.apply(event.index()), event, masking);
@@ -211,7 +236,7 @@ public record CauseReport(
       }
     }
     if (replaced > 1) {
-      lines.add(more(chain.getLast(), replaced));
+      lines.add(more(since, replaced));
     }
     return lines;
   }
@@ -224,12 +249,13 @@ public record CauseReport(
         .collect(Collectors.toSet());
   }
 
-  private static Line more(LoggedEvent before, int replaced) {
+  private static Line more(Instant since, int replaced) {
     String count =
         replaced > CauseChain.MOST_REPLACED
             ? "at least " + CauseChain.MOST_REPLACED
             : Integer.toString(replaced - 1);
-    return new Line(before.recorded().meta().time(), count + " more were replaced before it");
+    return new Line(
+        since, count + (replaced == 2 ? " more was" : " more were") + " replaced before it");
   }
 
   private static String replaced(SwarmView before, TaskEvent.TaskCreated created, String reason) {
@@ -249,7 +275,7 @@ public record CauseReport(
   }
 
   /** Suggests commands for a task that does not run. */
-  private static List<String> next(SwarmView view, TaskId id, Task task) {
+  private static List<String> next(SwarmView view, TaskId id, Task task, long lastGood) {
     String brief = DisplayNames.brief(id.value());
     boolean wrong = !EventSummary.reason(task.status()).isEmpty();
     if (!wrong || view.service(task.serviceId()).isEmpty()) {
@@ -263,19 +289,20 @@ public record CauseReport(
     List<String> next =
         LostPayloads.advice(
                 EventSummary.reason(task.status()), task.spec(), task.serviceName(), present)
-            .orElseGet(() -> afterFailure(brief, task, service));
+            .orElseGet(() -> afterFailure(brief, task, service, lastGood));
     return next.isEmpty() ? List.of("docker service inspect --pretty " + task.serviceName()) : next;
   }
 
-  private static List<String> afterFailure(String brief, Task task, Service service) {
+  private static List<String> afterFailure(
+      String brief, Task task, Service service, long lastGood) {
     List<String> next = new ArrayList<>();
     if (Schedule.isAsked(service.spec()) || Autoscaling.isAsked(service.spec())) {
       // The revision before the task's is mostly a run or a scaling of the same application.
       if (service.previousSpec() != null && task.state().isTerminal()) {
         next.add("skep rollback " + task.serviceName());
       }
-    } else if (task.revision() > 1 && task.state().isTerminal()) {
-      next.add("skep rollback " + task.serviceName() + " --revision " + (task.revision() - 1));
+    } else if (lastGood > 0 && task.state().isTerminal()) {
+      next.add("skep rollback " + task.serviceName() + " --revision " + lastGood);
     }
     if (task.state() == TaskState.FAILED) {
       next.add("docker service logs " + brief);

@@ -4,8 +4,10 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
 import io.skep.model.spec.RestartPolicy;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.state.RestartHistory;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,10 +29,12 @@ import org.jspecify.annotations.Nullable;
  * with each revision, even a scaling, and of the latter the swarm may keep none.
  *
  * @param count how many there were; at least one
+ * @param isWhole false if there may have been more, which the view has forgotten
  * @param proof how long a task must run to end the series
  * @param last the last task that failed; null if the view does not have it any more
  */
-record FailureSeries(int count, Instant latest, Duration proof, SlotHistory.@Nullable Entry last) {
+record FailureSeries(
+    int count, boolean isWhole, Instant latest, Duration proof, SlotHistory.@Nullable Entry last) {
   /** Failures that are further apart, without the restart delay, are not of one series. */
   private static final Duration LONGEST_GAP = Duration.ofMinutes(30);
 
@@ -66,9 +70,22 @@ record FailureSeries(int count, Instant latest, Duration proof, SlotHistory.@Nul
         runs.isEmpty()
             ? afterOne(service, last, times.last())
             : runs.stream().limit(GAPS).max(Duration::compareTo).orElseThrow().multipliedBy(2);
+    Task oldest = slot.tasks().getFirst().task();
+    ServiceSpec previous = service.previousSpec();
+    boolean isCut =
+        runs.size() + 1 >= RestartHistory.LIMIT
+            || (later.equals(times.first())
+                && oldest.replaces() != null
+                && counts.test(oldest)
+                && previous != null
+                && Objects.equals(previous.taskTemplate(), service.spec().taskTemplate()));
     return Optional.of(
         new FailureSeries(
-            runs.size() + 1, times.last(), Collections.max(List.of(proof, SHORTEST_PROOF)), last));
+            runs.size() + 1,
+            !isCut,
+            times.last(),
+            Collections.max(List.of(proof, SHORTEST_PROOF)),
+            last));
   }
 
   /** Whether the task ended by itself although it should not have. */

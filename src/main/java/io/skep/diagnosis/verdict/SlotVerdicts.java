@@ -11,7 +11,6 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Restarts;
-import io.skep.state.RestartHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -126,10 +125,7 @@ final class SlotVerdicts {
   }
 
   private static String inARow(FailureSeries series) {
-    return (series.count() >= RestartHistory.LIMIT
-            ? "at least " + RestartHistory.LIMIT
-            : Integer.toString(series.count()))
-        + " times in a row";
+    return (series.isWhole() ? "" : "at least ") + series.count() + " times in a row";
   }
 
   private Judged withoutFailures(SlotHistory slot) {

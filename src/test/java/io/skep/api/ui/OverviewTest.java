@@ -83,6 +83,9 @@ final class OverviewTest {
   }
 
   private static void usageIsPartial(LocalDaemon follower) {
+    JsonNode db = follower.get("/services/db");
+    follower.post("/services/db/update?version=" + db.at("/Version/Index"), "" + db.path("Spec"));
+    assertThat(follower.skep("rollback", "db").err()).contains("no earlier revision");
     JsonNode usage = follower.get("/skep/v1/services/db/usage?seconds=600");
     assertThat(usage.path("times")).hasSize(60).hasSameSizeAs(usage.at("/total/cpu"));
     assertThat(usage.at("/reservation/memory").asLong()).isEqualTo(8 << 20);
