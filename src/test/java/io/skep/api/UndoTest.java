@@ -118,6 +118,29 @@ final class UndoTest extends ApiBench {
         .isEqualTo(configId());
   }
 
+  @Test
+  void aRepeatedDeployIsPassedOverAndAnUndoIsOneCommand() throws IOException {
+    String label = "{\"Labels\":{\"com.docker.stack.namespace\":\"shop\"},";
+    change("POST", "/networks/create", "{\"Name\":\"x\",\"Driver\":\"overlay\"}");
+    change("POST", "/services/create", label + spec("old", "a:1", 1, "x").substring(1));
+    change("POST", "/services/create", label + spec("web", "a:1", 1, "x").substring(1));
+    String web = label + spec("web", "a:2", 1, "x").substring(1);
+    change("DELETE", "/services/old", "");
+    change("POST", "/configs/create", label + "\"Name\":\"c\",\"Data\":\"eA==\"}");
+    change("POST", "/services/create", label + spec("new", "a:1", 1, "x").substring(1));
+    change("POST", update("web"), web);
+    change("POST", update("web"), web);
+
+    assertThat(undo(lastOfShop().path("id").asText()))
+        .containsExactly(
+            "remove new: ", "update web: image a:2 -> a:1", "create old: ", "remove c: ");
+    assertThat(lastOfShop().path("requests")).hasSize(4);
+  }
+
+  private JsonNode lastOfShop() throws IOException {
+    return JSON.readTree(ask("GET", "/skep/v1/undo?stack=shop", "").body()).at("/stacks/0");
+  }
+
   /** It went in a circle: the config stayed a conflict after it was created again. */
   @Test
   void aRemovedStackComesBackByItsName() throws IOException {

@@ -45,6 +45,13 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
     return StackCommand.among(found).reversed().stream().filter(wanted).findFirst();
   }
 
+  /** Whether a command has done more than to repeat specs. */
+  boolean changesSomething(StackCommand command) {
+    return command.requests().stream()
+        .map(request -> history.after(request.index() - 1, 1).getFirst())
+        .anyMatch(event -> !StackRequest.specIn(event).equals(lastSpec(event)));
+  }
+
   /** Whether no earlier request can belong to the same command as those that were found. */
   private static boolean isWhole(List<StackRequest> found, Instant reached) {
     return found.isEmpty() || reached.isBefore(found.getFirst().time().minus(StackCommand.PAUSE));
@@ -70,10 +77,17 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
     return began;
   }
 
-  private Optional<Record> lastSpec(LoggedEvent removal) {
-    EntityEvents events = history.eventsOf(removal.persistenceId());
+  /** Returns the spec that an object had before an event. */
+  private Optional<Record> lastSpec(LoggedEvent event) {
+    EntityEvents events = history.eventsOf(event.persistenceId());
     return events
-        .backFrom(events.last(), 1, stored -> StackRequest.specIn(LoggedEvents.of(stored)))
+        .backFrom(
+            events.last(),
+            1,
+            stored ->
+                stored.index() < event.index()
+                    ? StackRequest.specIn(LoggedEvents.of(stored))
+                    : Optional.<Record>empty())
         .findFirst();
   }
 }

@@ -117,7 +117,7 @@ public final class UndoRoutes {
     for (String stack : query.all("stack")) {
       commands.add(
           stacks
-              .newest(stack, command -> true)
+              .newest(stack, stacks::changesSomething)
               .orElseThrow(
                   () -> LostHistory.notFound(now, "stack " + stack + " was never deployed")));
     }

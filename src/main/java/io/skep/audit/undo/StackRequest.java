@@ -82,14 +82,15 @@ public record StackRequest(
 
   /** Whether one command of Docker's client can send a later request after this one. */
   boolean mayPrecede(StackRequest later) {
-    return phase() <= later.phase() && !(kind == later.kind && name.equals(later.name));
+    return phase(kind, removes) <= phase(later.kind, later.removes)
+        && !(kind == later.kind && name.equals(later.name));
   }
 
   /**
    * {@code deploy} prunes services, and then sends networks, secrets and configs, and services.
    * {@code rm} removes services, secrets and configs, and networks.
    */
-  private int phase() {
+  static int phase(EntityKind kind, boolean removes) {
     if (kind == EntityKind.SERVICE) {
       return removes ? 0 : 3;
     }

@@ -11,6 +11,7 @@ import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +123,28 @@ final class UndoPlanner {
     }
     List<Step> steps = new ArrayList<>();
     targets.values().forEach(target -> step(target).ifPresent(steps::add));
-    return new UndoPlan(steps, conflicts, notes);
+    return new UndoPlan(asOneCommand(steps), conflicts, notes);
+  }
+
+  /**
+   * Puts steps into the order of {@code docker stack}, so that they count as one command in turn. A
+   * network that takes the name or the subnet of another has to wait for its removal, though.
+   */
+  private static List<Step> asOneCommand(List<Step> steps) {
+    boolean replacesNetwork =
+        steps.stream()
+                .filter(step -> step.kind() == EntityKind.NETWORK)
+                .map(Step::action)
+                .distinct()
+                .count()
+            > 1;
+    return replacesNetwork
+        ? steps
+        : steps.stream()
+            .sorted(
+                Comparator.comparingInt(
+                    step -> StackRequest.phase(step.kind(), step.action() == Action.REMOVE)))
+            .toList();
   }
 
   private Optional<Step> step(Target target) {

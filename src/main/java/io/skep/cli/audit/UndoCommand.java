@@ -83,7 +83,9 @@ public final class UndoCommand implements Callable<Integer> {
       ServerSentEvents.read(response.getBody(), (id, data) -> list.add(parsed(data)));
     }
     apiClientOptions.print(
-        spec, list.json(), Table.of(list.json(), "request", "time", "by", "what", "change")::print);
+        spec,
+        list.json(),
+        Table.of(list.brief(), "request", "time", "by", "what", "change")::print);
     return 0;
   }
 
@@ -173,7 +175,10 @@ public final class UndoCommand implements Callable<Integer> {
         }
       } catch (CommandFailed e) {
         throw new CommandFailed(
-            words(step) + ": " + e.getMessage() + "; the steps before are done");
+            words(step)
+                + ": "
+                + e.getMessage()
+                + (step.equals(steps.get(0)) ? "" : "; the steps before are done"));
       }
     }
   }

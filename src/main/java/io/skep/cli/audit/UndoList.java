@@ -11,6 +11,7 @@ import java.util.Set;
 
 /** The lines of {@code skep undo}: one for each request, or for all of one command for a stack. */
 final class UndoList {
+  private static final int LONGEST = 160;
   private static final Set<String> UNDOABLE =
       Set.of("service", "network", "secret", "config", "node", "swarm");
 
@@ -35,6 +36,9 @@ final class UndoList {
     String request = event.path("cause").asText().replaceFirst("^command:", "").split(" ", 2)[0];
     String subject = event.at("/told/subject").asText();
     String what = event.at("/told/what").asText();
+    if (what.startsWith("updated: no change") || what.equals("joined")) {
+      return;
+    }
     JsonNode command = commandOfRequest.get(request);
     if (command == null) {
       line(request, event, subject).put("change", what);
@@ -46,10 +50,8 @@ final class UndoList {
             id ->
                 line(id, event, "stack " + command.path("stack").asText())
                     .put("change", command.path("action").asText()));
-    if (!what.startsWith("updated: no change")) {
-      String earlier = line.path("change").asText();
-      line.put("change", earlier + (earlier.contains(":") ? "; " : ": ") + subject + " " + what);
-    }
+    String earlier = line.path("change").asText();
+    line.put("change", earlier + (earlier.contains(":") ? "; " : ": ") + subject + " " + what);
   }
 
   private ObjectNode line(String id, JsonNode event, String subject) {
@@ -63,5 +65,18 @@ final class UndoList {
 
   JsonNode json() {
     return lines;
+  }
+
+  /** Returns the lines with their changes cut, as a deploy may have hundreds. */
+  JsonNode brief() {
+    ArrayNode brief = lines.deepCopy();
+    for (JsonNode line : brief) {
+      String change = line.path("change").asText();
+      if (change.codePointCount(0, change.length()) > LONGEST) {
+        ((ObjectNode) line)
+            .put("change", change.substring(0, change.offsetByCodePoints(0, LONGEST)) + "...");
+      }
+    }
+    return brief;
   }
 }
