@@ -93,6 +93,12 @@ final class RollingUpdate {
     }
     List<SlotTasks> dirty = slots.stream().filter(this::hasDrifted).toList();
     List<SlotTasks> all = Stream.concat(slots.stream(), refilled.stream()).toList();
+    if (status == null && !madeIn(all).isEmpty()) {
+      // Only the tasks of the first plan were stored. Their failures count before it goes on.
+      begin();
+      tidy(slots);
+      return;
+    }
     if (isUnderWay() && hasFailed(all, others)) {
       return;
     }
@@ -102,13 +108,17 @@ final class RollingUpdate {
     if (dirty.isEmpty()) {
       return;
     }
-    if (status == null) {
-      set(
-          new UpdateStatus(UpdateState.UPDATING, service.now(), null, "update in progress"),
-          service.desiredIndex());
+    if (status == null && dirty.stream().anyMatch(this::isOutdated)) {
+      begin();
     }
     dirty.forEach(this::finish);
     start(slots, others);
+  }
+
+  private void begin() {
+    set(
+        new UpdateStatus(UpdateState.UPDATING, service.now(), null, "update in progress"),
+        service.desiredIndex());
   }
 
   /** Plans what concerns only this slot, and returns its load; empty if a failure in it counts. */
@@ -158,9 +168,14 @@ final class RollingUpdate {
     return wanted.isEmpty() ? List.of(slot.newest()) : wanted;
   }
 
+  /** Whether the slot is outdated or has a surplus task, which a restart may leave too. */
   private boolean hasDrifted(SlotTasks slot) {
     List<SlotTask> judged = judged(slot);
     return judged.size() > 1 || specDrift.isOn(judged.getFirst());
+  }
+
+  private boolean isOutdated(SlotTasks slot) {
+    return judged(slot).stream().anyMatch(specDrift::isOn);
   }
 
   private List<SlotTask> clean(SlotTasks slot) {

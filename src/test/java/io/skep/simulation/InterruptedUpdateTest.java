@@ -3,12 +3,15 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
+import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.ServicePlanner;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What may interrupt an update. Each case was found by a seed of the simulation. */
+/** What may interrupt an update. Most cases were found by a seed of the simulation. */
 final class InterruptedUpdateTest {
   private static final Duration LONG = Duration.ofMinutes(3);
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -117,6 +120,57 @@ final class InterruptedUpdateTest {
     assertThat(state(id)).isEqualTo("paused");
     assertThat(running(id)).hasSize(2).allMatch(task -> task.revision() == 1);
     assertThat(new ServiceConvergence(swarm.view(), id).problems()).isEmpty();
+  }
+
+  /** The leader has created the replacement, but has not told the old task to stop. */
+  @Test
+  void aRestartThatWasStoredInPartIsNoUpdate() {
+    NodeId lost = swarm.join("n1", 4, Map.of());
+    ServiceId id = swarm.create(Specs.replicated("web", 1).build());
+    swarm.settle(LONG);
+    swarm.join("n2", 4, Map.of());
+    swarm.up(lost, false);
+    storeOfNextPlan(id, TaskCommand.CreateTask.class);
+    assertThat(swarm.tasks(id)).hasSize(2).allMatch(Task::isRunnable);
+
+    swarm.settle(LONG);
+
+    assertThat(swarm.service(id).updateStatus()).isNull();
+    assertThat(swarm.tasks(id))
+        .filteredOn(Task::isRunnable)
+        .singleElement()
+        .matches(task -> task.state() == TaskState.RUNNING && !lost.equals(task.nodeId()));
+  }
+
+  /** The leader has replaced the only task, but has not stored that an update began. */
+  @Test
+  void anUpdateWhoseStatusWasNotStoredStillRollsBack() {
+    swarm.join("n1", 4, Map.of());
+    Specs web =
+        Specs.replicated("web", 1)
+            .update(new UpdateConfig(1, 0, "rollback", SECOND, 0, "stop-first"));
+    ServiceId id = swarm.create(web.build());
+    swarm.settle(LONG);
+    swarm.update(id, web.image("bad:1").build());
+    storeOfNextPlan(id, TaskCommand.class);
+
+    swarm.settle(LONG);
+
+    assertThat(swarm.service(id).spec()).isEqualTo(web.build());
+    assertThat(state(id)).isEqualTo("rollback_completed");
+  }
+
+  /** Stores only these commands of the next plan, like a leader that stops amid them. */
+  private void storeOfNextPlan(ServiceId id, Class<? extends TaskCommand> stored) {
+    new ServicePlanner(() -> new TaskId("replacement"))
+        .plan(swarm.view(), id, swarm.clock().instant())
+        .orders()
+        .forEach(
+            order -> {
+              if (order instanceof PlannedCommand.ToTask to && stored.isInstance(to.command())) {
+                swarm.commands().task(to.id(), to.command(), swarm.user());
+              }
+            });
   }
 
   private static UpdateConfig startFirst(String action, long atOnce) {

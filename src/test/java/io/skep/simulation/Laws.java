@@ -37,6 +37,7 @@ final class Laws {
   private final RestartLaws restarts = new RestartLaws();
   private final JobLaws jobs = new JobLaws();
   private final DataLaws data = new DataLaws();
+  private final UpdateStatusLaws updates = new UpdateStatusLaws();
 
   static void hold(String law, boolean holds, Object... what) {
     if (!holds) {
@@ -63,6 +64,7 @@ final class Laws {
                     cause,
                     logged));
     data.event(after, logged);
+    updates.event(logged);
     Instant now = logged.recorded().meta().time();
     switch (logged.recorded().event()) {
       case TaskEvent event -> task(before, after, logged, event, now);
