@@ -37,8 +37,7 @@ final class CheckpointStartTest {
         manager.post(
             "/services/create",
             """
-            {"Name":"web%d","TaskTemplate":{"ContainerSpec":{"Image":"a:1"},
-             "RestartPolicy":{"Condition":"none"}}}
+            {"Name":"web%d","TaskTemplate":{"ContainerSpec":{"Image":"a:1"}}}
             """
                 .formatted(service));
       }
