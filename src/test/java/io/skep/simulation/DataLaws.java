@@ -39,6 +39,9 @@ final class DataLaws {
   /** By service and slot: the nodes that an unfinished update has ruled out. */
   private final Map<String, Map<String, NodeId>> left = new HashMap<>();
 
+  /** Their tasks are created for a node, so they leave no slot to a later service of their name. */
+  private final Set<ServiceId> global = new HashSet<>();
+
   private static String slot(Task task) {
     return task.serviceName() + "." + task.slot();
   }
@@ -60,7 +63,7 @@ final class DataLaws {
         .orElse("300s");
   }
 
-  /** Follows the moves that a rollback must take back. */
+  /** Follows the moves that a rollback must take back, and notes which services are global. */
   void event(SwarmView view, LoggedEvent logged) {
     switch (logged.recorded().event()) {
       case TaskEvent.TaskAssigned assigned when assigned.leftBehind() != null -> {
@@ -71,6 +74,8 @@ final class DataLaws {
               .putIfAbsent(slot(task), writers.get(slot(task)).node());
         }
       }
+      case TaskEvent.TaskCreated created when created.nodeId() != null ->
+          global.add(created.serviceId());
       case ServiceEvent.ServiceRolledBack back -> {
         left.getOrDefault(logged.id(), Map.of())
             .forEach((slot, node) -> writers.put(slot, new Writer(node, logged.index())));
@@ -87,7 +92,10 @@ final class DataLaws {
   /** Takes note of a task's new status. */
   void seen(SwarmView view, Versioned<Task> entry) {
     Task task = entry.value();
-    if (!hasVolume(task) || task.nodeId() == null || view.node(task.nodeId()).isEmpty()) {
+    if (!hasVolume(task)
+        || global.contains(task.serviceId())
+        || task.nodeId() == null
+        || view.node(task.nodeId()).isEmpty()) {
       return;
     }
     Writer writer = new Writer(task.nodeId(), entry.createdIndex());
@@ -149,6 +157,7 @@ final class DataLaws {
         writers.keySet().containsAll(filled)
             || writers.keySet().stream()
                 .filter(slot -> slot.startsWith(service.name() + "."))
+                .filter(slot -> number(slot) > 0) // Only a job of the same name had a slot 0.
                 .allMatch(slot -> before.contains(slot) || filled.contains(slot)),
         filled);
   }

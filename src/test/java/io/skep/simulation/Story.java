@@ -149,10 +149,9 @@ final class Story {
     }
   }
 
-  /** Names with volumes are not used again, as {@link DataLaws} know a slot only by its name. */
   private String nextName() {
-    for (int number : new int[] {0, 2, 4}) {
-      if (reusesNames && number < names && swarm.view().serviceNamed("s" + number).isEmpty()) {
+    for (int number = 0; reusesNames && number < names; number++) {
+      if (swarm.view().serviceNamed("s" + number).isEmpty()) {
         return "s" + number;
       }
     }
