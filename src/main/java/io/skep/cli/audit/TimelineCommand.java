@@ -19,9 +19,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -141,9 +144,9 @@ public final class TimelineCommand implements Callable<Integer> {
     return Instant.parse(last.get());
   }
 
-  /** Whether the change of a state is for the worse. */
+  /** Whether a summary is the change of a state for the worse; that of a spec never is. */
   public static boolean isFailure(String what) {
-    return what.matches(".*-> (failed|rejected|orphaned|down|paused|rollback_started)\\b.*");
+    return what.matches("\\w+ -> (failed|rejected|orphaned|down|(rollback_)?paused)\\b.*");
   }
 
   private void read(ApiClient apiClient, Instant from, Instant to, Consumer<JsonNode> each)
@@ -171,44 +174,43 @@ public final class TimelineCommand implements Callable<Integer> {
   public static List<String> lines(List<JsonNode> events) {
     Map<Long, JsonNode> known = new TreeMap<>();
     events.forEach(event -> known.put(event.path("index").asLong(), event));
-    Map<Long, Set<Long>> effects = new TreeMap<>();
+    Map<Long, List<Long>> effects = new TreeMap<>();
     Set<Long> first = new TreeSet<>();
     known.forEach(
         (index, event) -> {
           String cause = event.path("cause").asText();
           long by = cause.startsWith(EVENT) ? Long.parseLong(cause.substring(EVENT.length())) : 0;
           if (known.containsKey(by)) {
-            effects.computeIfAbsent(by, missing -> new TreeSet<>()).add(index);
+            effects.computeIfAbsent(by, missing -> new ArrayList<>()).add(index);
           } else {
             first.add(index);
           }
         });
     List<String> lines = new ArrayList<>();
-    first.forEach(index -> add(lines, known, effects, index, 0));
+    // Not recursive, as the chain of a task that fails again and again is too long for the stack.
+    Deque<Place> next = new ArrayDeque<>();
+    first.forEach(index -> next.add(new Place(index, 0)));
+    while (!next.isEmpty()) {
+      Place place = next.removeFirst();
+      lines.add(line(Objects.requireNonNull(known.get(place.index())), place));
+      effects
+          .getOrDefault(place.index(), List.of())
+          .reversed()
+          .forEach(effect -> next.addFirst(new Place(effect, place.depth() + 1)));
+    }
     return lines;
   }
 
-  private static void add(
-      List<String> lines,
-      Map<Long, JsonNode> known,
-      Map<Long, Set<Long>> effects,
-      long index,
-      int depth) {
-    JsonNode event = known.get(index);
-    if (event == null) {
-      return;
-    }
-    lines.add(
-        "%7d  %s  %s%s  %s"
-            .formatted(
-                index,
-                Moment.whole(event.path("time").asText()),
-                "  ".repeat(Math.min(depth, DEEPEST)),
-                event.at("/told/subject").asText(),
-                event.at("/told/what").asText())
-            .stripTrailing());
-    effects
-        .getOrDefault(index, Set.of())
-        .forEach(effect -> add(lines, known, effects, effect, depth + 1));
+  private record Place(long index, int depth) {}
+
+  private static String line(JsonNode event, Place place) {
+    return "%7d  %s  %s%s  %s"
+        .formatted(
+            place.index(),
+            Moment.whole(event.path("time").asText()),
+            "  ".repeat(Math.min(place.depth(), DEEPEST)),
+            event.at("/told/subject").asText(),
+            event.at("/told/what").asText())
+        .stripTrailing();
   }
 }
