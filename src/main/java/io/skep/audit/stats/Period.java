@@ -2,9 +2,11 @@ package io.skep.audit.stats;
 
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.EventTimes;
+import io.skep.audit.history.Restores;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.Horizon;
 import io.skep.state.LiveView;
+import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -72,10 +74,24 @@ public record Period(Instant start, Instant end) {
     long first =
         Math.max(view.current().horizon().index(), lastUntil(history, last, start.minus(APART)));
     SwarmView before = history.before(view, first + 1);
-    ServiceStatistics statistics = new ServiceStatistics(before, this, service, visible);
+    ServiceStatistics statistics =
+        new ServiceStatistics(before, this, unknown(history), service, visible);
     history.forEach(
         first, lastUntil(history, last, end.plus(APART)), statistics::concerns, statistics::next);
     return statistics.end();
+  }
+
+  /** Returns the times from the last event of a backup to its restore, which no event covers. */
+  private static List<Period> unknown(EventHistory history) {
+    return Restores.in(history)
+        .flatMap(
+            restore ->
+                history.get(restore.index() - 1).map(last -> between(last, restore)).stream())
+        .toList();
+  }
+
+  private static Period between(LoggedEvent first, LoggedEvent last) {
+    return new Period(first.recorded().meta().time(), last.recorded().meta().time());
   }
 
   private static long lastUntil(EventHistory history, long last, Instant time) {

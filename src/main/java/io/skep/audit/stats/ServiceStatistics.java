@@ -51,14 +51,22 @@ public final class ServiceStatistics {
    * @param service the name or id of the only service that counts; empty for all
    */
   public ServiceStatistics(SwarmView before, Period period, Optional<String> service) {
-    this(before, period, service, spec -> true);
+    this(before, period, List.of(), service, spec -> true);
   }
 
-  /** The same for a client to whom a service exists only while its spec is visible. */
+  /**
+   * The same for a client to whom a service exists only while its spec is visible.
+   *
+   * @param unknown times of which the log knows nothing, and which do not count
+   */
   public ServiceStatistics(
-      SwarmView before, Period period, Optional<String> service, Predicate<ServiceSpec> visible) {
+      SwarmView before,
+      Period period,
+      List<Period> unknown,
+      Optional<String> service,
+      Predicate<ServiceSpec> visible) {
     this.visible = visible;
-    this.weeks = new Weeks(period);
+    this.weeks = new Weeks(period, unknown);
     this.asked = service;
     before.nodes().forEach((id, node) -> nodes.put(id, tracked(node.value())));
     before.services().forEach((id, known) -> begin(id, known.value()));

@@ -15,10 +15,12 @@ final class Weeks {
 
   private final long start;
   private final long end;
+  private final List<Period> unknown;
   private final Map<String, Map<Long, WeekTally>> tallies = new TreeMap<>();
 
-  /** Creates it for a period; what happened before or after it is ignored. */
-  Weeks(Period period) {
+  /** Creates it for a period; what happened before or after it is ignored, as are unknown times. */
+  Weeks(Period period, List<Period> unknown) {
+    this.unknown = unknown;
     this.start = period.start().toEpochMilli();
     this.end = period.end().toEpochMilli();
   }
@@ -53,13 +55,22 @@ final class Weeks {
     long last = Math.clamp(Math.max(from, to), start, end);
     while (level.isWanted() && first < last) {
       long next = Math.min(last, mondayOf(first) + WEEK);
-      long time = from < to ? next - first : first - next;
+      long time = from < to ? known(first, next) : -known(first, next);
       WeekTally tally = at(service, first);
       tally.wanted += time;
       tally.available += level.isAvailable() ? time : 0;
       tally.complete += level.isComplete() ? time : 0;
       first = next;
     }
+  }
+
+  private long known(long from, long to) {
+    long known = to - from;
+    for (Period gap : unknown) {
+      long first = Math.max(from, gap.start().toEpochMilli());
+      known -= Math.max(0, Math.min(to, gap.end().toEpochMilli()) - first);
+    }
+    return known;
   }
 
   /** Returns the results, by service and week. */

@@ -1,0 +1,22 @@
+package io.skep.audit.history;
+
+import io.skep.entity.cluster.ClusterEvent;
+import io.skep.model.EntityKind;
+import io.skep.state.LoggedEvent;
+import java.util.stream.Stream;
+
+/** Finds where {@code skep restore} has continued the log. */
+public final class Restores {
+  private Restores() {}
+
+  /** Returns the first event of each restore, the oldest first; reads from disk. */
+  public static Stream<LoggedEvent> in(EventHistory history) {
+    return history
+        .of(EntityKind.SWARM.persistenceId("swarm"))
+        .filter(
+            event ->
+                event.recorded().event() instanceof ClusterEvent.SwarmUpdated updated
+                    && updated.branch() != null)
+        .filter(CauseOfEvent::isRestore);
+  }
+}
