@@ -7,9 +7,13 @@ import io.skep.api.audit.StatsRoutes;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.audit.history.EventHistory;
+import io.skep.cli.Main;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRemoved;
 import io.skep.model.Cause;
+import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
+import io.skep.testdata.FinishedLog;
 import io.skep.testdata.MemoryLog;
 import io.skep.testdata.Specs;
 import java.io.IOException;
@@ -22,10 +26,10 @@ final class StatsTest extends ApiBench {
   private static final Cause COMMAND = Cause.command("r1", "test");
 
   private final MemoryLog log = new MemoryLog();
+  private volatile Audit audit = new Audit(new EventHistory(log), log.view(), log::lastIndex);
 
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
-    Audit audit = new Audit(new EventHistory(log), log.view(), log::lastIndex);
     new StatsRoutes(world, () -> Optional.of(audit)).addTo(routes);
   }
 
@@ -69,6 +73,46 @@ final class StatsTest extends ApiBench {
     assertThat(stats("since=2026-01-05T00:00:00Z&until=2026-01-01T00:00:00Z"))
         .contains("since: 2026-01-05T00:00:00Z (expected: a time before 2026-01-01T00:00:00Z)");
     assertThat(stats("since=soon")).contains("since: 'soon' (expected: the index of");
+  }
+
+  @Test
+  void aWeekWithTheHorizonCountsFromThere() throws IOException {
+    retainFrom(3);
+
+    assertThat(stats("since=2026-01-01T00:00:00Z&until=2026-01-01T00:00:00Z"))
+        .startsWith(
+            """
+            {"from":"2026-01-01T00:00:03Z","to":"2026-01-05T00:00:00Z",\
+            "horizon":"2026-01-01T00:00:03Z","weeks":[\
+            {"service":"web","week":"2026-W01","wantedSeconds":1.0,\
+            """)
+        .doesNotContain("db");
+    Ran ran = command("2026-01-01T00:00:00Z");
+    assertThat(ran.out()).contains("web", "2026-W01");
+    assertThat(ran.err()).startsWith("The retention has removed the history before ");
+  }
+
+  @Test
+  void weeksBeforeTheHorizonAreNotKnown() throws IOException {
+    retainFrom(3);
+
+    assertThat(stats("until=2025-12-01T00:00:00Z"))
+        .isEqualTo(
+            """
+            {"from":"2025-12-08T00:00:00Z","to":"2025-12-08T00:00:00Z",\
+            "horizon":"2026-01-01T00:00:03Z","weeks":[]}\
+            """);
+    assertThat(command("2025-12-01T00:00:00Z").out()).contains("nothing is known of that time");
+  }
+
+  private void retainFrom(int horizon) {
+    FinishedLog left = FinishedLog.retained(audit.history().after(0, 100), horizon);
+    audit = new Audit(left.history(), left.view(), left::lastIndex);
+  }
+
+  private Ran command(String until) {
+    return LocalDaemon.run(
+        Main.commandLine(), "stats", "--until", until, "--host", facade.unix().toString());
   }
 
   private String stats(String query) throws IOException {
