@@ -120,12 +120,12 @@ public final class NaiveScheduler {
     List<Platform> platforms = placement == null ? null : placement.platforms();
     return platforms == null
         || platforms.isEmpty()
-        || platforms.stream().anyMatch(each -> each.equals(node.description().platform()));
+        || (node.description() != null && platforms.contains(node.description().platform()));
   }
 
   private boolean hasRoom(NodeId id, Node node, Task task) {
     Resources wanted = reserved(task);
-    Resources has = node.description().resources();
+    Resources has = resources(node);
     long cpus = has.nanoCpus() - on(id).mapToLong(t -> reserved(t).nanoCpus()).sum();
     long memory = has.memoryBytes() - on(id).mapToLong(t -> reserved(t).memoryBytes()).sum();
     // A node whose resources were reduced may be overcommitted; tasks without reservations can
@@ -160,6 +160,11 @@ public final class NaiveScheduler {
       }
     }
     return kinds;
+  }
+
+  /** Returns what a node has; nothing before it has described itself, as after a restore. */
+  public static Resources resources(Node node) {
+    return node.description() == null ? new Resources(0, 0, null) : node.description().resources();
   }
 
   private static Resources reserved(Task task) {

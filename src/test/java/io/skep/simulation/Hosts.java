@@ -3,6 +3,7 @@ package io.skep.simulation;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand;
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -33,6 +34,17 @@ final class Hosts {
       NodeSpec spec = Specs.node("active", random.labels());
       swarm.join(spec, random.node("n" + names++));
     }
+  }
+
+  void joinManager() {
+    swarm.join(
+        Specs.node("active", random.labels()).withRole(NodeRole.MANAGER),
+        random.node("n" + names++));
+  }
+
+  /** Restores the swarm on a new host. */
+  Restore restore() {
+    return Restore.of(swarm, random.node("n" + names++));
   }
 
   /** Decides how often leaders, the journal and the network fail from now on. */
@@ -67,11 +79,14 @@ final class Hosts {
     }
   }
 
-  /** Removes a node, unless it is the last one. */
+  /** Removes a node, unless it is the last one or a manager. */
   void lose() {
     if (swarm.nodes().size() > 1) {
       any(
           node -> {
+            if (isManager(node)) {
+              return;
+            }
             if (chance.half()) {
               node.leave();
               swarm.run(Duration.ofSeconds(1));
@@ -81,6 +96,14 @@ final class Hosts {
             swarm.users().node(node.id(), new NodeCommand.RemoveNode(true), swarm.user());
           });
     }
+  }
+
+  private boolean isManager(SimulatedNode node) {
+    return swarm
+        .view()
+        .node(node.id())
+        .filter(it -> NodeRole.MANAGER.is(it.value().spec().role()))
+        .isPresent();
   }
 
   void changeAvailability() {

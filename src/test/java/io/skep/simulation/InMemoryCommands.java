@@ -17,11 +17,14 @@ import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.cluster.ClusterDecider;
+import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigDecider;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkDecider;
+import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeDecider;
+import io.skep.entity.node.NodeEvent;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestCommand;
@@ -174,6 +177,18 @@ public class InMemoryCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> history(HistoryRemoved removed, Meta meta) {
     return decide("history|swarm", new RetentionDecider(), removed, meta);
+  }
+
+  /** Stores an event of the swarm or a node that was decided elsewhere. */
+  synchronized void append(LoggedEvent logged) {
+    String id = logged.persistenceId();
+    Meta meta = logged.recorded().meta();
+    switch (logged.recorded().event()) {
+      case ClusterEvent event -> store(id, new ClusterDecider(), cluster(), List.of(event), meta);
+      case NodeEvent event ->
+          store(id, new NodeDecider(logged.id()), (Node) states.get(id), List.of(event), meta);
+      default -> throw new IllegalArgumentException("not of the swarm or a node: " + logged);
+    }
   }
 
   /** Returns the state of the cluster object, if there is one. */

@@ -33,7 +33,7 @@ final class NodeLaws {
     if (node == null) {
       return;
     }
-    Resources has = node.description().resources();
+    Resources has = NaiveScheduler.resources(node);
     long cpus = 0;
     long memory = 0;
     Map<String, Long> kinds = new HashMap<>();

@@ -16,6 +16,7 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.whatif.Timeline;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,8 +42,8 @@ final class SimulatedSwarm {
     double answerLost;
   }
 
-  private final Timeline time = new Timeline(VirtualClock.START);
-  private final WallClock clock = new WallClock(time);
+  private final Timeline time;
+  private final WallClock clock;
   private final LiveView live = new LiveView();
   private final InMemoryCommands log = new InMemoryCommands(live);
   private final Set<Class<?>> given = new HashSet<>();
@@ -59,6 +60,7 @@ final class SimulatedSwarm {
   private @Nullable SimulatedLeader leader;
   private SwarmView seen = SwarmView.empty();
   private long term;
+  private boolean hasManagers = true;
 
   /**
    * Creates a swarm.
@@ -67,6 +69,13 @@ final class SimulatedSwarm {
    * @param kept how many steps to keep for reports
    */
   SimulatedSwarm(RandomGenerator random, int kept) {
+    this(random, kept, VirtualClock.START);
+  }
+
+  /** The same, from another time on. */
+  SimulatedSwarm(RandomGenerator random, int kept, Instant start) {
+    this.time = new Timeline(start);
+    this.clock = new WallClock(time);
     this.trace = new Trace(time, kept);
     this.chance = new Chance(random);
     this.ids = new IdSource(random);
@@ -85,6 +94,9 @@ final class SimulatedSwarm {
   }
 
   private void elect() {
+    if (!hasManagers) {
+      return;
+    }
     term++;
     trace.word("a leader takes office, term " + term);
     leader =
@@ -161,6 +173,20 @@ final class SimulatedSwarm {
     leader = null;
     nodes.values().forEach(node -> node.follow(null));
     time.after(chance.millis(chance.any(1, 20, 2000)), this::elect);
+  }
+
+  /** Lets this time pass without managers, which must be longer than an election takes. */
+  void loseManagers(Duration time) {
+    hasManagers = false;
+    killLeader();
+    run(time);
+  }
+
+  /** Goes on with a new manager, which the log already has. */
+  void resume(NodeId manager, NodeDescription description) {
+    nodes.put(manager, new SimulatedNode(manager, description, time, chance, weather));
+    hasManagers = true;
+    elect();
   }
 
   /** Adds a host. */

@@ -4,34 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.audit.stats.Period;
 import io.skep.audit.stats.ServiceStatistics;
-import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
-import io.skep.entity.task.Task;
-import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
-import io.skep.model.TaskId;
-import io.skep.model.spec.RestartPolicy;
-import io.skep.model.spec.ServiceMode;
-import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.testdata.Seeds;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,9 +26,6 @@ import org.junit.jupiter.api.Test;
  * after each event.
  */
 final class StatisticsTest {
-  private static final Set<TaskState> FAILED =
-      Set.of(TaskState.FAILED, TaskState.REJECTED, TaskState.ORPHANED);
-
   /** For how long tasks should have run, any ran, and all ran, in milliseconds. */
   private record Times(long wanted, long available, long complete) {
     static final BinaryOperator<Times> SUM =
@@ -101,9 +85,8 @@ final class StatisticsTest {
         continue;
       }
       for (Map.Entry<ServiceId, Versioned<Service>> service : view.services().entrySet()) {
-        long wanted = wanted(view, service.getKey(), service.getValue().value());
-        long running =
-            tasks(view, service.getKey()).stream().filter(new Present(view)::runs).count();
+        long wanted = new Census(view).wanted(service.getKey(), service.getValue().value());
+        long running = new Census(view).running(service.getKey());
         if (wanted > 0) {
           times.merge(
               service.getValue().value().name(),
@@ -113,72 +96,6 @@ final class StatisticsTest {
       }
     }
     return times;
-  }
-
-  private static List<Task> tasks(SwarmView view, ServiceId service) {
-    return view.tasksOf(service).stream()
-        .map((TaskId id) -> view.task(id).orElseThrow())
-        .sorted(Comparator.comparingLong(Versioned::createdIndex))
-        .map(Versioned::value)
-        .toList();
-  }
-
-  private static long wanted(SwarmView view, ServiceId id, Service service) {
-    ServiceMode mode = service.spec().mode();
-    Present present = new Present(view);
-    if (mode.global() != null) {
-      return newest(tasks(view, id), task -> String.valueOf(task.nodeId())).stream()
-          .filter(present::isExpected)
-          .count();
-    }
-    if (mode.replicated() == null) {
-      return 0;
-    }
-    long finished =
-        newest(tasks(view, id), task -> String.valueOf(task.slot())).stream()
-            .filter(Present::hasFinished)
-            .count();
-    return Math.max(0, mode.replicated().replicas() - finished);
-  }
-
-  private static Collection<Task> newest(List<Task> tasks, Function<Task, String> slot) {
-    return tasks.stream().collect(Collectors.toMap(slot, task -> task, (a, b) -> b)).values();
-  }
-
-  /** The definitions, for one view. */
-  private record Present(SwarmView view) {
-    private @Nullable Node node(@Nullable NodeId id) {
-      return id == null ? null : view.node(id).map(Versioned::value).orElse(null);
-    }
-
-    boolean runs(Task task) {
-      Node node = node(task.nodeId());
-      return task.state() == TaskState.RUNNING
-          && task.desired() == TaskState.RUNNING
-          && node != null
-          && !node.isDown();
-    }
-
-    static boolean hasFinished(Task task) {
-      RestartPolicy policy = task.spec().restartPolicy();
-      return task.state() == TaskState.COMPLETE
-          && task.desired() != TaskState.REMOVE
-          && policy != null
-          && Set.of("none", "on-failure").contains(String.valueOf(policy.condition()));
-    }
-
-    boolean isExpected(Task task) {
-      Node node = node(task.nodeId());
-      if (node == null || node.isDown() || hasFinished(task)) {
-        return false;
-      }
-      boolean failed =
-          FAILED.contains(task.state()) && !TaskStatus.EVICTED.equals(task.status().message());
-      return !task.desired().isAfter(TaskState.COMPLETE)
-          || (task.desired() == TaskState.SHUTDOWN
-              && !node.isDrained()
-              && (failed || task.state() == TaskState.COMPLETE));
-    }
   }
 
   @Test

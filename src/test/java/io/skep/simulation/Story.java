@@ -3,6 +3,7 @@ package io.skep.simulation;
 import io.skep.entity.CommandResult;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
+import io.skep.model.Release;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.Replicated;
@@ -14,6 +15,8 @@ import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Versioned;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,7 @@ final class Story {
   private static final Duration LONGEST_MONITOR = Duration.ofSeconds(10);
   private static final int MOST_SERVICES = 6;
   private static final int ACTS = 14;
+  private static final Instant MONDAY = Instant.parse("2026-01-05T00:00:00Z");
 
   private final SimulatedSwarm swarm;
   private final Chance chance;
@@ -36,11 +40,17 @@ final class Story {
   private final Map<ServiceId, Specs> services = new LinkedHashMap<>();
   private final Hosts hosts;
   private final boolean dark;
+  private final boolean eventful;
+  private final List<Restore> restores = new ArrayList<>();
   private int names;
-  private boolean reusesNames;
 
   Story(RandomGenerator random, int kept) {
-    this.swarm = new SimulatedSwarm(random, kept);
+    this(new SimulatedSwarm(random, kept), false);
+  }
+
+  private Story(SimulatedSwarm swarm, boolean eventful) {
+    this.swarm = swarm;
+    this.eventful = eventful;
     this.chance = swarm.chance();
     this.random = new RandomSpecs(chance);
     this.hosts = new Hosts(swarm);
@@ -78,10 +88,17 @@ final class Story {
     return swarm.trace().sum();
   }
 
-  /** Lets new services take the names of removed ones. */
-  Story reusingNames() {
-    reusesNames = true;
-    return this;
+  /**
+   * Returns a story with what makes its past hard to tell: services take the names of removed ones,
+   * the swarm is restored from backups, and a week ends.
+   */
+  static Story withEventfulPast(RandomGenerator random) {
+    Instant start = MONDAY.minusSeconds(random.nextInt(120));
+    return new Story(new SimulatedSwarm(random, 0, start), true);
+  }
+
+  List<Restore> restores() {
+    return List.copyOf(restores);
   }
 
   LiveView live() {
@@ -102,6 +119,10 @@ final class Story {
   }
 
   private void trouble() {
+    if (eventful) {
+      new Administrator(swarm).initialize(Release.CURRENT.format());
+      hosts.joinManager();
+    }
     int count = chance.below(10) == 0 ? 10 + chance.below(10) : 1 + chance.below(5);
     for (int i = 0; i < count; i++) {
       hosts.join();
@@ -111,7 +132,11 @@ final class Story {
     }
     int acts = 10 + chance.below(50);
     for (int i = 0; i < acts; i++) {
-      act();
+      if (eventful && chance.below(30) == 0) {
+        restores.add(hosts.restore());
+      } else {
+        act();
+      }
       swarm.run(chance.millis(chance.any(10, 500, 3000, 12_000)));
     }
   }
@@ -150,7 +175,7 @@ final class Story {
   }
 
   private String nextName() {
-    for (int number = 0; reusesNames && number < names; number++) {
+    for (int number = 0; eventful && number < names; number++) {
       if (swarm.view().serviceNamed("s" + number).isEmpty()) {
         return "s" + number;
       }

@@ -1,5 +1,6 @@
 package io.skep.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
@@ -8,33 +9,53 @@ import io.skep.model.Recorded;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.testdata.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** On random histories, the answers about the past are what a {@link Witness} has seen. */
 final class TrueAnswersTest {
+  @AutoClose private static TimelineServer server;
+
+  @BeforeAll
+  static void serve(@TempDir Path folder) throws IOException {
+    server = new TimelineServer(folder);
+  }
+
   @Test
   void theAnswersAreTrue() {
-    Seeds.check(10, TrueAnswersTest::check);
+    check(10);
   }
 
   @Test
   @Tag("exhaustive")
   void theAnswersAreTrueInManyHistories() {
-    Seeds.check(100, TrueAnswersTest::check);
+    check(100);
   }
 
-  private static void check(RandomGenerator random) {
-    Witness witness = watched(random);
-    witness.check(witness.events(), random);
-    witness.checkRetained(random);
+  private static void check(int seeds) {
+    List<Restore> restores = new ArrayList<>();
+    Seeds.check(
+        seeds,
+        random -> {
+          Story story = Story.withEventfulPast(random);
+          Witness witness = watched(story);
+          witness.check(witness.events(), random);
+          witness.checkRetained(random);
+          witness.checkReports(story.restores(), server, random);
+          restores.addAll(story.restores());
+        });
+    assertThat(restores).hasSizeGreaterThan(seeds / 2);
   }
 
-  private static Witness watched(RandomGenerator random) {
-    Story story = new Story(random, 0).reusingNames();
+  private static Witness watched(Story story) {
     Witness witness = new Witness(story.live());
     story.run();
     return witness;
@@ -42,7 +63,7 @@ final class TrueAnswersTest {
 
   @Test
   void theWitnessNoticesALogThatIsReadWrongly() {
-    Witness witness = watched(Seeds.generator(1));
+    Witness witness = watched(Story.withEventfulPast(Seeds.generator(1)));
     List<UnaryOperator<Object>> defects =
         List.of(
             event ->

@@ -16,9 +16,6 @@ import io.skep.audit.history.ViewDiff;
 import io.skep.audit.undo.UndoPlan;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
-import io.skep.journal.EventListener;
-import io.skep.journal.EventLog;
-import io.skep.journal.StoredEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -26,10 +23,10 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
+import io.skep.testdata.FinishedLog;
 import io.skep.testdata.RemovedHistory;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,9 +82,23 @@ final class Witness {
     return List.copyOf(events);
   }
 
+  /** Asks for statistics, timelines and undo, of the whole log and of what a retention leaves. */
+  void checkReports(List<Restore> restores, TimelineServer server, RandomGenerator random) {
+    Past past = new Past(views, events(), restores);
+    FinishedLog whole = new FinishedLog(events);
+    new RestoreWitness(past, whole).check();
+    StatisticsWitness statistics = new StatisticsWitness(past);
+    long horizon = views.lowerKey(past.anyFrom(2, random));
+    for (FinishedLog log : List.of(whole, FinishedLog.retained(events, (int) horizon))) {
+      statistics.check(log, random);
+      new TimelineWitness(past, server).check(log, random);
+      new UndoWitness(past, log).check(random);
+    }
+  }
+
   /** Asks about the past in a log; throws {@link AssertionError} at the first false answer. */
   void check(List<LoggedEvent> log, RandomGenerator random) {
-    EventHistory history = new EventHistory(new Stored(log));
+    EventHistory history = new FinishedLog(log).history();
     ObjectNames names = new ObjectNames(history, live.current());
     revisions.keySet().forEach(id -> checkService(history, names, log, id));
     nodes.forEach(
@@ -114,7 +125,7 @@ final class Witness {
     long horizon = moments.get(1 + random.nextInt(moments.size() - 1));
     List<LoggedEvent> left = RemovedHistory.of(events, (int) horizon);
     SwarmView now = SwarmView.empty().applyAll(left);
-    EventHistory history = new EventHistory(new Stored(left));
+    EventHistory history = new FinishedLog(left).history();
     ObjectNames names = new ObjectNames(history, now);
     for (ServiceId id : revisions.keySet()) {
       NamedObject found = names.find(EntityKind.SERVICE, id.value()).orElseThrow();
@@ -265,53 +276,5 @@ final class Witness {
             Optional.empty(),
             EventFilter.Part.ALL);
     return log.stream().filter(new EventFilter(query, history)).map(LoggedEvent::index).toList();
-  }
-
-  /** A finished log with an index of its entities. */
-  private static final class Stored implements EventLog {
-    private final List<StoredEvent> all = new ArrayList<>();
-    private final Map<String, List<StoredEvent>> entities = new HashMap<>();
-
-    Stored(List<LoggedEvent> log) {
-      for (LoggedEvent event : log) {
-        List<StoredEvent> own =
-            entities.computeIfAbsent(event.persistenceId(), id -> new ArrayList<>());
-        own.add(
-            StoredEvent.of(
-                event.index(),
-                1,
-                event.recorded().meta().time(),
-                event.persistenceId(),
-                own.size() + 1L,
-                event.recorded()));
-        all.add(own.getLast());
-      }
-    }
-
-    @Override
-    public long lastIndex() {
-      return all.size();
-    }
-
-    @Override
-    public List<StoredEvent> read(long after, int limit) {
-      return all.subList(
-          (int) Math.min(after, all.size()), (int) Math.min(after + limit, all.size()));
-    }
-
-    @Override
-    public Optional<StoredEvent> get(long index) {
-      return read(index - 1, 1).stream().findFirst();
-    }
-
-    @Override
-    public List<StoredEvent> readEntity(String persistenceId) {
-      return entities.getOrDefault(persistenceId, List.of());
-    }
-
-    @Override
-    public Subscription subscribe(long afterIndex, EventListener listener) {
-      throw new UnsupportedOperationException("a finished log is not followed");
-    }
   }
 }
