@@ -72,7 +72,7 @@ final class UndoWitness {
     SwarmView after = past.after(index);
     Node was = Past.node(before, new NodeId(id));
     Node is = Past.node(after, new NodeId(id));
-    return was != null && is != null
+    return (was != null && is != null)
         ? !was.spec().equals(is.spec())
         : !Objects.equals(spec(before, id), spec(after, id));
   }
