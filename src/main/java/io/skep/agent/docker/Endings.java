@@ -51,10 +51,12 @@ final class Endings {
   Optional<Ending> of(JsonNode container) {
     Instant ended = Instant.parse(container.at("/State/FinishedAt").asText());
     if (engineStarted().filter(ended::isBefore).isPresent()) {
-      return Optional.of(Ending.of(Kind.ENGINE_STOPPED));
+      return Optional.of(Ending.of(Kind.ENGINE_STOPPED).at(ended));
     }
     List<JsonNode> events = events(container);
-    return byClient(container, events).or(() -> byKernel(container, events));
+    return byClient(container, events)
+        .or(() -> byKernel(container, events))
+        .map(it -> it.at(ended));
   }
 
   /** The event {@code stop} follows the container's end, so it may not be there yet. */

@@ -119,7 +119,9 @@ public final class ContainerEnd {
             .flatMap(each -> deed(names, node, each).stream())
             .sorted(Comparator.comparing(Deed::at).reversed())
             .toList();
-    Instant end = task.state().isTerminal() ? task.status().timestamp() : null;
+    Ending ending = task.status().ending();
+    Instant seen = task.state().isTerminal() ? task.status().timestamp() : null;
+    Instant end = ending == null || ending.at() == null ? seen : ending.at();
     List<Deed> telling = telling(deeds, end);
     List<Line> lines = new ArrayList<>();
     for (Deed deed : telling.subList(0, Math.min(SHOWN, telling.size()))) {
@@ -127,7 +129,6 @@ public final class ContainerEnd {
           deed.certain() ? RequestSummary.past(deed.action()) : "asked to " + deed.action();
       lines.add(new Line(deed.at(), deed.who() + " " + verb + " " + container + deed.how()));
     }
-    Ending ending = task.status().ending();
     if (end != null && ending != null) {
       boolean named =
           telling.stream()

@@ -3,6 +3,7 @@ package io.skep.model.spec;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.skep.model.json.DockerJson;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +14,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param signal the number of the signal that was sent through the engine; null if none is known
  * @param memoryLimit the container's limit in bytes if it ran out of memory; null if it had none
+ * @param at when the container ended, which may be long before its agent saw it; null if unknown
  */
 @DockerJson
-public record Ending(Kind kind, @Nullable Integer signal, @Nullable Long memoryLimit) {
+public record Ending(
+    Kind kind, @Nullable Integer signal, @Nullable Long memoryLimit, @Nullable Instant at) {
+  /** An ending without a time. */
+  public Ending(Kind kind, @Nullable Integer signal, @Nullable Long memoryLimit) {
+    this(kind, signal, memoryLimit, null);
+  }
+
   /** The ways in which a container is ended. */
   public enum Kind {
     /** The kernel's OOM killer has killed a process of the container. */
@@ -53,6 +61,11 @@ public record Ending(Kind kind, @Nullable Integer signal, @Nullable Long memoryL
   /** An ending of which only the kind is known. */
   public static Ending of(Kind kind) {
     return new Ending(kind, null, null);
+  }
+
+  /** Returns it with its time. */
+  public Ending at(Instant time) {
+    return new Ending(kind, signal, memoryLimit, time);
   }
 
   /** Whether a user, the engine or the host has ended it, so that its program is not at fault. */

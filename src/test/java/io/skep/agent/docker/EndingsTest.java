@@ -144,6 +144,11 @@ final class EndingsTest {
 
   private static void assertEnded(TaskStatus status, String error, Ending ending) {
     assertThat(status.err()).isEqualTo(error);
-    assertThat(status.ending()).isEqualTo(ending);
+    if (ending == null) {
+      assertThat(status.ending()).isNull();
+      return;
+    }
+    assertThat(status.ending()).isEqualTo(ending.at(status.ending().at()));
+    assertThat(status.ending().at()).isBeforeOrEqualTo(status.timestamp());
   }
 }

@@ -117,6 +117,15 @@ final class ContainerEndTest {
         .contains("at the engine itself");
   }
 
+  /** Its agent saw the end an hour later, and a signal from that time has not caused it. */
+  @Test
+  void theTimeOfTheEngineCounts() {
+    assertThat(explain(KILLED.at(END.minusSeconds(3600)), served("stop", "n1", -10, 204)))
+        .anyMatch(line -> line.contains("was killed at the engine itself"));
+    assertThat(explain(KILLED, served("stop", "n1", -10, 204)))
+        .containsExactly("alice stopped the container of t on n1");
+  }
+
   @Test
   void theOomKillerIsNamedWithTheLimit() {
     assertThat(explain(new Ending(Ending.Kind.OUT_OF_MEMORY, null, 64L << 20)))
