@@ -7,8 +7,10 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Ending;
+import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -44,7 +46,8 @@ public final class ContainerEnd {
   private ContainerEnd() {}
 
   /**
-   * Adds to a report what is known of the containers of its task and of the one that it replaced.
+   * Adds to a report what is known of the containers of its task and of the one that it replaced,
+   * or of the task of its service that failed last.
    *
    * @param chain the one from which the report was made
    * @param before returns the view before the event with an index
@@ -56,7 +59,10 @@ public final class ContainerEnd {
       LongFunction<SwarmView> before,
       Function<String, EntityEvents> events) {
     List<Line> lines = new ArrayList<>(report.because());
-    for (TaskId id : chain.stream().flatMap(ContainerEnd::tasks).distinct().limit(2).toList()) {
+    Stream<TaskId> concerned =
+        Stream.concat(
+            chain.stream().flatMap(ContainerEnd::tasks), lastFailed(now, chain.getFirst()));
+    for (TaskId id : concerned.distinct().limit(2).toList()) {
       SwarmView view = now.task(id).isPresent() ? now : lastWith(id, before, events).orElse(now);
       for (Line line :
           view.task(id)
@@ -67,6 +73,14 @@ public final class ContainerEnd {
       }
     }
     return new CauseReport(report.subject(), report.state(), report.reason(), lines, report.next());
+  }
+
+  /** Returns the latest failure of a service, if the event is one of its own. */
+  private static Stream<TaskId> lastFailed(SwarmView now, LoggedEvent subject) {
+    return now.tasksOf(new ServiceId(subject.id())).stream()
+        .filter(id -> now.task(id).orElseThrow().value().state() == TaskState.FAILED)
+        .max(Comparator.comparingLong(id -> now.task(id).orElseThrow().createdIndex()))
+        .stream();
   }
 
   private static Stream<TaskId> tasks(LoggedEvent event) {

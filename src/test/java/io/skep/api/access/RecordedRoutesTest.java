@@ -225,6 +225,14 @@ final class RecordedRoutesTest {
     assertThat(manager.skep("why", "web.1").orThrow())
         .contains(System.getProperty("user.name") + " stopped the container of")
         .doesNotContain("restarted");
+
+    manager.engine().crash(name, 137);
+    await()
+        .atMost(LocalDaemon.SOON)
+        .untilAsserted(
+            () ->
+                assertThat(manager.skep("why", "web").orThrow())
+                    .contains("1 of 1 task runs", " stopped the container of"));
   }
 
   @Test
