@@ -67,7 +67,9 @@ public final class AccessLog {
   /** Does not wait; in a flood, some are not recorded. */
   void refused(IncomingRequest request, String reason) {
     if (refusals.tryAcquire()) {
-      send(request, new Note(words(request), cut(reason), null, null, null))
+      // The client can read its refusals, so they must not tell the ids behind foreign names.
+      String asked = cut(request.head().method() + " " + request.sentPath());
+      send(request, new Note(asked, cut(reason), null, null, null))
           .whenComplete((done, failure) -> refusals.release());
     }
   }

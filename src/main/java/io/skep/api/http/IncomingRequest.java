@@ -41,6 +41,7 @@ public final class IncomingRequest {
   private final Queue<Outcome> listeners = new ConcurrentLinkedQueue<>();
   private final Queue<Outcome> patient = new ConcurrentLinkedQueue<>();
   private boolean recorded;
+  private @Nullable String sentPath;
 
   /** Learns how a request has ended, before its client does. */
   @FunctionalInterface
@@ -116,12 +117,18 @@ public final class IncomingRequest {
 
   /** Replaces a segment of the path, counted from 0, by an id. */
   public void pin(int segment, String id) {
+    sentPath = sentPath();
     String[] parts = target.path().split("/", -1);
     parts[segment + 1] = URLEncoder.encode(id, StandardCharsets.UTF_8);
     target =
         new RequestTarget(
             target.version(), target.versionText(), String.join("/", parts), target.rawQuery());
     head = head.withTarget(target.toString());
+  }
+
+  /** Returns the path with the names that the client has used. */
+  public String sentPath() {
+    return sentPath == null ? target.path() : sentPath;
   }
 
   /** Replaces the query, given without the question mark. */
