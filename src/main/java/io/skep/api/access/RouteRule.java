@@ -88,7 +88,10 @@ record RouteRule(
   /** Whether the whole response may have objects or join tokens that these rights do not cover. */
   boolean mayShowMoreThan(Rights rights) {
     if (scope == Scope.HISTORY) {
-      return !rights.allow(Sight.WHOLE_HISTORY);
+      // The answer of why also says whether the client can read the last output.
+      return !rights.allow(Sight.WHOLE_HISTORY)
+          || (path.segments().contains("why")
+              && !rights.allow(new Action(Verb.LOGS, Kind.SERVICE)));
     }
     return scope == Scope.LIST
         ? !rights.allow(new Action(Verb.READ, kind))

@@ -173,7 +173,7 @@ public final class AuditRoutes {
             line ->
                 because.addObject().put("time", line.time().toString()).put("text", line.text()));
     causeReport.next().forEach(json.putArray("next")::add);
-    TasksConcerned.addTo(json, now, chain, before);
+    TasksConcerned.addTo(json, now, chain, before, sight.sight().rights());
     return json;
   }
 

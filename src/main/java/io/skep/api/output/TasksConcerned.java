@@ -2,8 +2,14 @@ package io.skep.api.output;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
+import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -21,14 +27,19 @@ public final class TasksConcerned {
   private TasksConcerned() {}
 
   /**
-   * Adds {@code service}, and the {@code tasks} of the chain with those that they replaced. Adds
-   * nothing unless the chain is about a service or a task.
+   * Adds {@code service}, and the {@code tasks} of the chain with those that they replaced, and in
+   * {@code output} whether the client can read their output. Adds nothing unless the chain is about
+   * a service or a task.
    *
    * @param chain not empty; its subject comes first
    * @param before returns the view before the event with an index
    */
   public static void addTo(
-      ObjectNode story, SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
+      ObjectNode story,
+      SwarmView now,
+      List<LoggedEvent> chain,
+      LongFunction<SwarmView> before,
+      Rights rights) {
     Optional<String> service = service(now, chain.getFirst(), before);
     if (service.isEmpty()) {
       return;
@@ -45,6 +56,13 @@ public final class TasksConcerned {
     }
     ArrayNode tasks = story.put("service", service.get()).putArray("tasks");
     ids.forEach(tasks::add);
+    story.put(
+        "output",
+        now.service(new ServiceId(service.get()))
+            .map(each -> Immutable.sortedOrEmpty(each.value().spec().labels()))
+            .map(labels -> rights.allow(new Action(Verb.LOGS, Kind.SERVICE, labels)))
+            .map(allowed -> allowed ? "readable" : "denied")
+            .orElse("removed"));
   }
 
   private static Optional<String> service(

@@ -13,6 +13,7 @@ import java.util.Optional;
 /** Prints the last output of failed tasks. Each line has a margin, so none can pass for Skep's. */
 final class OutputLines {
   private static final int IN_WHY = 10;
+  private static final String NO_RIGHT = "needs the right logs:service";
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
 
@@ -31,14 +32,19 @@ final class OutputLines {
       return;
     }
     boolean failed = (story.path("state").asText() + story.path("reason")).contains("failed");
+    String access = story.path("output").asText("readable");
+    if (!access.equals("readable")) { // Asking would leave a refusal in the log.
+      if (failed && access.equals("denied")) {
+        out.println("  Last output: " + NO_RIGHT);
+      }
+      return;
+    }
     JsonNode kept;
     try {
       kept = apiClient.get(path(story.path("service").asText()));
     } catch (CommandFailed e) {
       if (failed && e.status() != NOT_FOUND) {
-        out.println(
-            "  Last output: "
-                + (e.status() == FORBIDDEN ? "needs the right logs:service" : e.getMessage()));
+        out.println("  Last output: " + (e.status() == FORBIDDEN ? NO_RIGHT : e.getMessage()));
       }
       return;
     }

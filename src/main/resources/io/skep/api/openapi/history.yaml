@@ -201,6 +201,10 @@ components:
           type: array
           items: { type: string }
           description: the IDs of the tasks that it is about
+        output:
+          type: string
+          enum: [readable, denied, removed]
+          description: whether the client can read the last output of that service
     StoryLine:
       type: object
       required: [time, text]

@@ -197,6 +197,23 @@ final class TeamHistoryTest {
       assertThat(swarm.get(who, tried).status()).as("docker inspect goes on").isEqualTo(404);
       assertThat(swarm.get(user("b"), tried).status()).isEqualTo(403);
     }
+    String id = LocalDaemon.json(swarm.get(who, "/services/web").body()).path("ID").asText();
+    assertThat(swarm.get(who, "/skep/v1/why/service/web?told=true").body())
+        .contains("\"output\":\"readable\"");
+    swarm
+        .send("adam", "POST", "/skep/v1/access/roles", "{'role':'r','rules':['read:history']}")
+        .ok();
+    swarm.user("rita", "r");
+    assertThat(swarm.get("rita", "/skep/v1/why/service/web?told=true").body())
+        .contains("\"output\":\"denied\"");
+    assertThat(swarm.get(user("b"), "/skep/v1/services/web/health").status()).isEqualTo(403);
+    await()
+        .atMost(LocalDaemon.SOON)
+        .untilAsserted(
+            () ->
+                assertThat(swarm.get(user("b"), LOG + "&refused=true").body())
+                    .contains("/services/web/health")
+                    .doesNotContain(id));
     assertThat(swarm.get(who, "/skep/v1/export").body()).contains("read:history", "all teams");
 
     swarm.send(who, "DELETE", "/services/web", "").ok();
