@@ -66,7 +66,14 @@ public final class ContainerEnd {
       SwarmView view = now.task(id).isPresent() ? now : lastWith(id, before, events).orElse(now);
       for (Line line :
           view.task(id)
-              .map(task -> explain(new DisplayNames(view), id, task.value(), records(events, id)))
+              .map(
+                  task ->
+                      explain(
+                          new DisplayNames(view),
+                          id,
+                          task.value(),
+                          records(events, id),
+                          now.horizon().time()))
               .orElse(List.of())) {
         long later = lines.stream().takeWhile(each -> each.time().isAfter(line.time())).count();
         lines.add((int) later, line);
@@ -120,8 +127,13 @@ public final class ContainerEnd {
         .toList();
   }
 
-  /** Returns lines for {@code skep why}, the latest first; none if the program ended by itself. */
-  static List<Line> explain(DisplayNames names, TaskId id, Task task, List<LoggedEvent> records) {
+  /**
+   * Returns lines for {@code skep why}, the latest first; none if the program ended by itself.
+   *
+   * @param horizon up to when the retention may have removed records
+   */
+  static List<Line> explain(
+      DisplayNames names, TaskId id, Task task, List<LoggedEvent> records, Instant horizon) {
     NodeId node = task.nodeId();
     if (node == null) {
       return List.of();
@@ -147,7 +159,8 @@ public final class ContainerEnd {
       boolean named =
           telling.stream()
               .anyMatch(it -> !it.action().equals("pause") && it.at().isBefore(end.plus(SKEW)));
-      observed(ending, container, named).ifPresent(text -> lines.add(new Line(end, text)));
+      observed(ending, container, named, end.minus(SIGNAL).isBefore(horizon))
+          .ifPresent(text -> lines.add(new Line(end, text)));
     }
     return lines.stream().sorted(Comparator.comparing(Line::time).reversed()).toList();
   }
@@ -172,9 +185,13 @@ public final class ContainerEnd {
     return telling;
   }
 
-  private static Optional<String> observed(Ending ending, String container, boolean named) {
+  private static Optional<String> observed(
+      Ending ending, String container, boolean named, boolean mayBeLost) {
     Long limit = ending.memoryLimit();
-    String atTheEngine = " at the engine itself: Skep has no record of a request for it";
+    String atTheEngine =
+        mayBeLost
+            ? "; the retention has removed the records of requests from that time"
+            : " at the engine itself: Skep has no record of a request for it";
     return Optional.ofNullable(
         switch (ending.kind()) {
           case OUT_OF_MEMORY ->

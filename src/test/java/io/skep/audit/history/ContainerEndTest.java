@@ -29,6 +29,10 @@ final class ContainerEndTest {
   private static final Ending KILLED = Ending.of(Ending.Kind.KILLED);
 
   private static List<String> explain(Ending ending, Object... records) {
+    return explainAfter(Instant.EPOCH, ending, records);
+  }
+
+  private static List<String> explainAfter(Instant horizon, Ending ending, Object... records) {
     TaskState state = ending == null ? TaskState.RUNNING : TaskState.FAILED;
     TaskStatus status = new TaskStatus(END, state, null, null, null, null, ending);
     Task task =
@@ -58,7 +62,8 @@ final class ContainerEndTest {
         Stream.of(records)
             .map(each -> new LoggedEvent(1, "request|task-t", new Recorded<>(meta, each)))
             .toList();
-    return ContainerEnd.explain(new DisplayNames(SwarmView.empty()), new TaskId("t"), task, events)
+    return ContainerEnd.explain(
+            new DisplayNames(SwarmView.empty()), new TaskId("t"), task, events, horizon)
         .stream()
         .map(CauseReport.Line::text)
         .toList();
@@ -124,6 +129,16 @@ final class ContainerEndTest {
         .anyMatch(line -> line.contains("was killed at the engine itself"));
     assertThat(explain(KILLED, served("stop", "n1", -10, 204)))
         .containsExactly("alice stopped the container of t on n1");
+  }
+
+  /** It once said that nobody had asked Skep for it. */
+  @Test
+  void aRecordThatTheRetentionMayHaveRemovedIsNotDenied() {
+    assertThat(explainAfter(END.plusSeconds(5), KILLED))
+        .singleElement()
+        .asString()
+        .contains("was killed; the retention has removed");
+    assertThat(explainAfter(END.minusSeconds(600), KILLED).getFirst()).contains("engine itself");
   }
 
   @Test
