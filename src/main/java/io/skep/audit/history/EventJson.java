@@ -97,7 +97,7 @@ public final class EventJson {
   }
 
   /** Converts a value that is part of an event. */
-  static JsonNode tree(Object value) {
+  public static JsonNode tree(Object value) {
     return MAPPER.valueToTree(value);
   }
 

@@ -1,6 +1,7 @@
 package io.skep.audit.output;
 
 import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.EventJson;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * A failed task, with all that is shown of it when the task and its node are gone.
  *
  * @param name that of the task and its container
+ * @param spec a hash of the task's spec, which many revisions leave as it is
  * @param time when the managers learned of the failure
  */
 public record Failure(
@@ -24,6 +26,7 @@ public record Failure(
     NodeId node,
     String hostname,
     long revision,
+    int spec,
     Instant time,
     String error) {
   static final Comparator<Failure> NEWEST_FIRST =
@@ -50,6 +53,7 @@ public record Failure(
             node,
             new DisplayNames(view).node(node),
             task.revision(),
+            EventJson.tree(Objects.requireNonNullElse(task.spec(), "")).toString().hashCode(),
             time,
             error.substring(0, error.offsetByCodePoints(0, length))));
   }

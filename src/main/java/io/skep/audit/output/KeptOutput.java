@@ -27,7 +27,7 @@ public record KeptOutput(
   /** How many of the latest failures are kept, beside the first of their series. */
   static final int LATEST = 9;
 
-  /** A failure after such a pause, or of another revision, begins a new series. */
+  /** A failure after such a pause, or of another spec, begins a new series. */
   private static final Duration PAUSE = Duration.ofHours(1);
 
   /** Two leaders may have asked for one task, the second when its container was gone. */
@@ -86,7 +86,7 @@ public record KeptOutput(
   KeptOutput with(Failure failure, TaskOutput output) {
     boolean first =
         entries.stream()
-            .filter(entry -> entry.failure().revision() == failure.revision())
+            .filter(entry -> entry.failure().spec() == failure.spec())
             .noneMatch(
                 entry -> Duration.between(time(entry), failure.time()).abs().compareTo(PAUSE) < 0);
     Entry added = new Entry(failure, first, output);

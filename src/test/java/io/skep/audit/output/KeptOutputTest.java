@@ -18,21 +18,22 @@ final class KeptOutputTest {
   private static final KeptOutput NONE =
       new KeptOutput(new ServiceId("s"), 1, Instant.EPOCH, List.of());
 
-  private static Failure failure(long minute, long revision) {
+  private static Failure failure(long minute, int spec) {
     return new Failure(
         new TaskId("t" + minute),
         "web.1.t" + minute,
         new NodeId("n"),
         "host",
-        revision,
+        minute,
+        spec,
         START.plusSeconds(60 * minute),
         "exit");
   }
 
-  private static KeptOutput failing(KeptOutput before, long from, long to, long revision) {
+  private static KeptOutput failing(KeptOutput before, long from, long to, int spec) {
     KeptOutput kept = before;
     for (long minute = from; minute <= to; minute++) {
-      kept = kept.with(failure(minute, revision), TaskOutput.missing("none"));
+      kept = kept.with(failure(minute, spec), TaskOutput.missing("none"));
     }
     return kept;
   }
@@ -54,7 +55,7 @@ final class KeptOutputTest {
   }
 
   @Test
-  void aPauseOrAnotherRevisionBeginsASeries() {
+  void aPauseOrAnotherSpecBeginsASeries() {
     KeptOutput kept = failing(NONE, 1, 20, 1);
     assertThat(minutes(failing(kept, 100, 120, 1))).hasSize(10).endsWith(100);
     assertThat(minutes(failing(kept, 21, 40, 2))).hasSize(10).endsWith(21);

@@ -35,7 +35,7 @@ final class OutputCopiesTest implements OtherManagers {
   private static final KeptOutput KEPT =
       new KeptOutput(WEB, 1, Instant.EPOCH, List.of())
           .with(
-              new Failure(new TaskId("t"), "web.1.t", new NodeId("n"), "host", 1, TIME, "exit"),
+              new Failure(new TaskId("t"), "web.1.t", new NodeId("n"), "host", 1, 1, TIME, "exit"),
               new TaskOutput(List.of(new TaskOutput.Line(TIME, true, "oh")), false, null, null));
 
   private final Map<String, OutputStore> stores = new ConcurrentHashMap<>();
