@@ -68,6 +68,12 @@ final class LastOutputTest {
     assertThat(manager.skep("why", "web").orThrow()).contains("Last output of web.1." + second);
     assertThat(manager.skep("output", first).orThrow()).contains("hunter2").doesNotContain("luck");
     assertThat(manager.skep("output", "web.1").orThrow()).containsSubsequence("hunter2", "luck");
+    assertThat(manager.skep("output", "web.1 (" + first.substring(0, 7) + ")").orThrow())
+        .contains("hunter2")
+        .doesNotContain("luck");
+    assertThat(manager.skep("why", second).orThrow())
+        .containsPattern("^web.1 \\(\\w+\\) on memory")
+        .doesNotContain("docker service logs");
     assertThat(manager.skep("output", "nobody").err()).contains("no service or task is called");
     assertThat(manager.skep("log", "--json").orThrow()).contains(first).doesNotContain("hunter2");
     assertThat(manager.skep("why", first, "--json").orThrow()).doesNotContain("hunter2");
@@ -105,6 +111,7 @@ final class LastOutputTest {
                 assertThat(restored.skep("log", "--service", "web").orThrow())
                     .contains("last output"));
     restored.skep("api", "DELETE", "/services/web").orThrow();
+    assertThat(restored.skep("output", "web").err()).contains("the service is removed");
     await().atMost(SOON).ignoreExceptions().until(() -> onDisk("restored").isEmpty());
   }
 
@@ -163,6 +170,19 @@ final class LastOutputTest {
     start("first");
     awaitGone("first", "before they joined");
     assertThat(onDisk("second") + onDisk("third")).doesNotContain("before they joined");
+  }
+
+  @Test
+  void aGlobalTaskIsFoundByItsHost() throws IOException {
+    LocalDaemon manager = start("manager");
+    manager.init();
+    manager.post(
+        "/services/create",
+        "{'Name':'web','Mode':{'Global':{}},'TaskTemplate':{'ContainerSpec':{'Image':'a'}}}");
+    crash(manager, manager, "everywhere");
+    awaitKept(manager, "everywhere");
+    assertThat(manager.skep("output", "web.memory").orThrow()).contains("everywhere");
+    assertThat(manager.skep("output", "web.other").orThrow()).doesNotContain("everywhere");
   }
 
   /** A follower once had only the lines of its own node. */

@@ -87,6 +87,26 @@ final class PrintedNamesTest {
   }
 
   @Test
+  void theIdOfAStacksCommandSelectsItsEvents() {
+    for (String name : List.of("shop_a", "shop_b")) {
+      daemon.post(
+          "/services/create",
+          "{'Name':'%s','Labels':{'com.docker.stack.namespace':'shop'},'Mode':{'Replicated':{'Replicas':0}},'TaskTemplate':{'ContainerSpec':{'Image':'a'}}}"
+              .formatted(name));
+    }
+    String id = skep("undo").lines().toList().getLast().split(" ")[0];
+    assertThat(id).startsWith("shop@");
+    assertThat(skep("log", "--request", id)).hasLineCount(2).contains("shop_a", "shop_b");
+  }
+
+  @Test
+  void aRemovedServiceHasItsLastTaskExplained() {
+    for (String name : List.of("gone", task.path("ServiceID").asText().substring(0, 7))) {
+      assertThat(skep("explain", name)).startsWith("gone.1 (");
+    }
+  }
+
+  @Test
   void aPeriodThatBeginsBeforeTheSwarmBeginsWithIt() {
     assertThat(skep("diff", "--from", "1d")).contains("web");
     assertThat(skep("what-if", "--from", "1w", "--add-nodes", "1:4cpu:8GiB")).isNotEmpty();

@@ -79,7 +79,18 @@ public final class ExplainRoutes {
             .map(TaskId::value)
             .orElse(asked);
     SwarmHistory history = swarm.history().readFor(request);
-    NamedObject named = new HistoryLookup(history, present).object(EntityKind.TASK, id);
+    HistoryLookup lookup = new HistoryLookup(history, present);
+    NamedObject named =
+        lookup
+            .find(List.of(EntityKind.TASK), id)
+            .orElseGet(
+                () ->
+                    lookup.object(
+                        EntityKind.TASK,
+                        lookup
+                            .find(List.of(EntityKind.SERVICE), id)
+                            .flatMap(service -> newest(swarm, history, service))
+                            .orElse(id)));
     SwarmView view = present;
     if (named.isRemoved()) {
       LostHistory.requireKept(present, named.lastIndex() - 1);
@@ -118,6 +129,20 @@ public final class ExplainRoutes {
     json.set("decision", decision(event));
     json.set("nodes", nodes(verdicts(swarm, event, request), task.nodeId()));
     return json;
+  }
+
+  /** Returns the id of the newest task of a service, which may be removed. */
+  private static Optional<String> newest(
+      ActiveSwarm swarm, SwarmHistory history, NamedObject service) {
+    SwarmView view = swarm.view().current();
+    if (service.isRemoved()) {
+      LostHistory.requireKept(view, service.lastIndex() - 1);
+      view =
+          swarm
+              .view()
+              .at(service.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE));
+    }
+    return TraceEnds.newest(view, service.name()).map(TaskId::value);
   }
 
   private static void schedule(ObjectNode json, Service service, Instant now) {

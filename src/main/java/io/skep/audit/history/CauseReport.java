@@ -83,6 +83,7 @@ public record CauseReport(
         CauseReport report =
             of(
                 then,
+                new DisplayNames(withNode(then, id, before)),
                 id,
                 task.get(),
                 lines(chain, reason, before, masking),
@@ -97,6 +98,17 @@ public record CauseReport(
         reason(now, last),
         lines(chain, "", before, masking),
         List.of());
+  }
+
+  /** Returns a view that has the task's node, even if that has been removed since. */
+  private static SwarmView withNode(SwarmView view, TaskId id, LongFunction<SwarmView> before) {
+    Versioned<Task> task = view.task(id).orElseThrow();
+    NodeId node = task.value().nodeId();
+    return node == null
+            || view.node(node).isPresent()
+            || task.createdIndex() <= view.horizon().index()
+        ? view
+        : before.apply(task.createdIndex());
   }
 
   /** Returns the revision before the last change in the chain; 0 if there is none. */
@@ -115,8 +127,12 @@ public record CauseReport(
   }
 
   private static CauseReport of(
-      SwarmView view, TaskId id, Task task, List<Line> because, long lastGood) {
-    DisplayNames displayNames = new DisplayNames(view);
+      SwarmView view,
+      DisplayNames displayNames,
+      TaskId id,
+      Task task,
+      List<Line> because,
+      long lastGood) {
     NodeId node = task.nodeId();
     return new CauseReport(
         displayNames.task(id, task) + (node == null ? "" : " on " + displayNames.node(node)),
@@ -285,16 +301,17 @@ public record CauseReport(
       return List.of("skep explain " + brief);
     }
     Service service = view.service(task.serviceId()).orElseThrow().value();
+    boolean hasNode = view.node(task.nodeId()).isPresent();
     TaskSpec present = service.spec().taskTemplate();
     List<String> next =
         LostPayloads.advice(
                 EventSummary.reason(task.status()), task.spec(), task.serviceName(), present)
-            .orElseGet(() -> afterFailure(brief, task, service, lastGood));
+            .orElseGet(() -> afterFailure(brief, task, service, lastGood, hasNode));
     return next.isEmpty() ? List.of("docker service inspect --pretty " + task.serviceName()) : next;
   }
 
   private static List<String> afterFailure(
-      String brief, Task task, Service service, long lastGood) {
+      String brief, Task task, Service service, long lastGood, boolean hasNode) {
     List<String> next = new ArrayList<>();
     if (Schedule.isAsked(service.spec()) || Autoscaling.isAsked(service.spec())) {
       // The revision before the task's is mostly a run or a scaling of the same application.
@@ -304,7 +321,7 @@ public record CauseReport(
     } else if (lastGood > 0 && task.state().isTerminal()) {
       next.add("skep rollback " + task.serviceName() + " --revision " + lastGood);
     }
-    if (task.state() == TaskState.FAILED) {
+    if (task.state() == TaskState.FAILED && hasNode) {
       next.add("docker service logs " + brief);
     }
     return next;

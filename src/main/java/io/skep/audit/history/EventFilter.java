@@ -28,7 +28,8 @@ public final class EventFilter implements Predicate<LoggedEvent> {
    *     hostname
    * @param since the first moment
    * @param until the last moment
-   * @param request the id of a request: selects what it did, and all that followed from it
+   * @param request the ids of requests, separated by commas: selects what they did, and all that
+   *     followed
    */
   public record Query(
       Optional<String> service,
@@ -101,7 +102,9 @@ public final class EventFilter implements Predicate<LoggedEvent> {
     Cause cause = event.recorded().meta().cause();
     OptionalLong earlier = cause.eventIndex();
     boolean follows =
-        earlier.isPresent() ? consequences.contains(earlier.getAsLong()) : cause.isOf(request);
+        earlier.isPresent()
+            ? consequences.contains(earlier.getAsLong())
+            : Stream.of(request.split(",")).anyMatch(cause::isOf);
     if (follows) {
       consequences.add(event.index());
       if (consequences.size() > CONSEQUENCES) {

@@ -1,11 +1,13 @@
 package io.skep.cli.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
+import io.skep.cli.client.Paths;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.output.EventLine;
 import io.skep.cli.output.RevealOption;
@@ -19,6 +21,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -108,6 +111,7 @@ public final class LogCommand implements Callable<Integer> {
     Instant lastHeard = clock.instant();
     try (ApiClient apiClient =
         ApiClient.streaming(apiClientOptions.uri(System.getenv()), System.getenv())) {
+      request = request == null ? null : parts(apiClient, request);
       do {
         try {
           read(apiClient);
@@ -125,6 +129,18 @@ public final class LogCommand implements Callable<Integer> {
       } while (follow);
     }
     return 0;
+  }
+
+  /** Returns the ids of the requests of a stack's command, or else the id itself. */
+  private static String parts(ApiClient apiClient, String id) {
+    return id.indexOf('@') < 0
+        ? id
+        : apiClient
+            .get("/skep/v1/undo?request=" + Paths.part(id))
+            .at("/stacks/0/requests")
+            .valueStream()
+            .map(JsonNode::asText)
+            .collect(Collectors.joining(","));
   }
 
   /**

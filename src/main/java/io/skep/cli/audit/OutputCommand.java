@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -78,20 +79,36 @@ public final class OutputCommand implements Callable<Integer> {
   }
 
   /** A slot such as web.1 is not the start of web.12, but a task's id may be shortened. */
+  /** Takes the place of a task as a slot, a hostname or a node's id, and then the task's id. */
   private boolean isNamed(JsonNode task) {
-    boolean isSlot = id.matches("[^.]+\\.\\d+");
-    return task.path("name").asText().startsWith(isSlot ? id + "." : id);
+    String[] own = task.path("name").asText().split("\\.", 3);
+    String asked = id.substring(id.indexOf('.') + 1).replaceFirst(" \\((\\w+)\\)$", ".$1");
+    boolean hasSlot = own[1].matches("\\d+");
+    return (hasSlot ? Stream.of(own[1]) : Stream.of(own[1], "0", task.path("hostname").asText()))
+        .anyMatch(
+            place ->
+                asked.equals(place)
+                    || (asked.startsWith(place + ".")
+                        && task.path("task")
+                            .asText()
+                            .startsWith(
+                                asked.substring(place.length() + 1).replaceFirst("@.*", ""))));
   }
 
-  /** Only the history knows the service of a task that was removed. */
   private JsonNode ofTask(ApiClient apiClient) {
     JsonNode story;
     try {
-      story = apiClient.get("/skep/v1/why/task/" + encoded(id) + "?told=true");
+      story = apiClient.get("/skep/v1/why/any/" + encoded(id) + "?told=true");
     } catch (CommandFailed e) {
       throw e.status() == NOT_FOUND
           ? new CommandFailed("no service or task is called " + id, NOT_FOUND)
           : e;
+    }
+    if (!story.has("service")) {
+      throw new CommandFailed("no service or task is called " + id, NOT_FOUND);
+    }
+    if (story.path("output").asText().equals("removed")) {
+      throw new CommandFailed(id + ": the service is removed, and its output with it");
     }
     return only(
         apiClient.get(OutputLines.path(story.path("service").asText(encoded(id)))),
