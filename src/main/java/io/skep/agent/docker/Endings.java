@@ -8,10 +8,10 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.agent.engine.EngineException;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.Ending.Kind;
+import io.skep.model.spec.Signals;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,15 +27,11 @@ import java.util.Set;
  * itself.
  */
 final class Endings {
-  private static final int SIGKILL = 9;
+  private static final int SIGKILL = Signals.KILL;
   private static final Set<Integer> DEADLY = Set.of(2, 3, SIGKILL, 15);
 
   /** The exit code of a process that a signal has ended is this number plus the signal's. */
   private static final int SIGNALLED = 128;
-
-  /** The other signals that images name as their stop signal, with Linux's numbers. */
-  private static final Map<String, Integer> SIGNALS =
-      Map.of("HUP", 1, "USR1", 10, "USR2", 12, "WINCH", 28, "PWR", 30, "RTMIN+3", 37);
 
   private final EngineApi api;
 
@@ -61,7 +57,7 @@ final class Endings {
 
   /** The event {@code stop} follows the container's end, so it may not be there yet. */
   private static Optional<Ending> byClient(JsonNode container, List<JsonNode> events) {
-    int stopSignal = number(container.at("/Config/StopSignal").asText());
+    int stopSignal = Signals.number(container.at("/Config/StopSignal").asText());
     int code = container.at("/State/ExitCode").asInt();
     for (JsonNode event : events) {
       int sent = event.at("/Actor/Attributes/signal").asInt(-1);
@@ -86,12 +82,6 @@ final class Endings {
 
   private static boolean has(List<JsonNode> events, String action) {
     return events.stream().anyMatch(event -> action.equals(event.path("Action").asText()));
-  }
-
-  private static int number(String signal) {
-    return signal.matches("\\d{1,2}")
-        ? Integer.parseInt(signal)
-        : SIGNALS.getOrDefault(signal.toUpperCase(Locale.ROOT).replaceFirst("^SIG", ""), 0);
   }
 
   private List<JsonNode> events(JsonNode container) {

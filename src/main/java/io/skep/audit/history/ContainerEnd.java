@@ -10,6 +10,7 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Ending;
+import io.skep.model.spec.Signals;
 import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -36,12 +37,35 @@ public final class ContainerEnd {
   /** How much later than the end its cause may seem, as clocks differ. */
   private static final Duration SKEW = Duration.ofSeconds(2);
 
+  /** How far the leader's clock may be behind that of a node. */
+  private static final Duration CLOCKS = Duration.ofSeconds(10);
+
   /** How many of the latest records of a task are read, and how many are shown. */
   private static final int READ = 50;
 
   private static final int SHOWN = 4;
 
-  private record Deed(String who, String action, String how, Instant at, boolean certain) {}
+  /**
+   * A request for a container.
+   *
+   * @param signal that of a kill; empty for SIGKILL and for other actions
+   * @param written when it got into the log, which is after its response
+   */
+  private record Deed(
+      String who, String action, String signal, Instant at, Instant written, boolean certain) {
+    /** Whether this may be what the engine has seen. A program survives a reload or a restart. */
+    boolean mayExplain(Ending ending, Instant end) {
+      Integer seen = ending.signal();
+      int sent = signal.isEmpty() ? Signals.KILL : Signals.number(signal);
+      return at.isBefore(end.plus(SKEW))
+          && switch (action) {
+            case "kill" -> seen == null || sent == 0 || seen == sent;
+            case "stop", "restart" -> ending.at() == null || written.plus(CLOCKS).isAfter(end);
+            case "remove" -> true;
+            default -> false;
+          };
+    }
+  }
 
   private ContainerEnd() {}
 
@@ -151,14 +175,13 @@ public final class ContainerEnd {
     List<Deed> telling = telling(deeds, end);
     List<Line> lines = new ArrayList<>();
     for (Deed deed : telling.subList(0, Math.min(SHOWN, telling.size()))) {
-      String verb =
-          deed.certain() ? RequestSummary.past(deed.action()) : "asked to " + deed.action();
-      lines.add(new Line(deed.at(), deed.who() + " " + verb + " " + container + deed.how()));
+      boolean isSignal = !deed.signal().isEmpty() && Signals.number(deed.signal()) != Signals.KILL;
+      String action = isSignal ? "send the signal " + deed.signal() + " to" : deed.action();
+      String verb = deed.certain() ? RequestSummary.past(action) : "asked to " + action;
+      lines.add(new Line(deed.at(), deed.who() + " " + verb + " " + container));
     }
     if (end != null && ending != null) {
-      boolean named =
-          telling.stream()
-              .anyMatch(it -> !it.action().equals("pause") && it.at().isBefore(end.plus(SKEW)));
+      boolean named = telling.stream().anyMatch(it -> it.mayExplain(ending, end));
       observed(ending, container, named, end.minus(SIGNAL).isBefore(horizon))
           .ifPresent(text -> lines.add(new Line(end, text)));
     }
@@ -211,17 +234,19 @@ public final class ContainerEnd {
   /** Only a request that the task's own node may have carried out counts. */
   private static Optional<Deed> deed(DisplayNames names, NodeId node, LoggedEvent logged) {
     String who = names.who(logged.recorded().meta().principal());
+    Instant written = logged.recorded().meta().time();
     return switch (logged.recorded().event()) {
       case RequestServed it when node.value().equals(it.node()) && it.status() < 300 ->
-          Optional.of(new Deed(who, it.action(), "", it.at(), it.status() != 0));
+          Optional.of(new Deed(who, it.action(), "", it.at(), written, it.status() != 0));
       case ContainerEntered it
           when node.value().equals(it.node()) && (it.status() == null || it.status() < 300) ->
           Optional.of(
               new Deed(
                   who,
                   it.action(),
-                  it.command().isEmpty() ? "" : " with signal " + it.command().getFirst(),
-                  Objects.requireNonNullElse(it.at(), logged.recorded().meta().time()),
+                  it.command().isEmpty() ? "" : it.command().getFirst(),
+                  Objects.requireNonNullElse(it.at(), written),
+                  written,
                   !Objects.equals(it.status(), 0)));
       default -> Optional.empty();
     };

@@ -104,7 +104,7 @@ final class ContainerEndTest {
         .containsExactly(
             "alice removed the container of t on n1", "alice stopped the container of t on n1");
     assertThat(explain(KILLED, kill("TERM", -3)))
-        .containsExactly("alice killed the container of t on n1 with signal TERM");
+        .containsExactly("alice sent the signal TERM to the container of t on n1");
   }
 
   @Test
@@ -139,6 +139,23 @@ final class ContainerEndTest {
         .asString()
         .contains("was killed; the retention has removed");
     assertThat(explainAfter(END.minusSeconds(600), KILLED).getFirst()).contains("engine itself");
+  }
+
+  @Test
+  void aRequestThatTheContainerSurvivedDoesNotHideAKillAtTheEngine() {
+    Ending killed = new Ending(Ending.Kind.KILLED, 9, null, END);
+    assertThat(explain(killed, kill("HUP", -5)))
+        .containsExactly(
+            "the container of t on n1 was killed at the engine itself: Skep has no record of a request for it",
+            "alice sent the signal HUP to the container of t on n1");
+    assertThat(explain(killed, kill("SIGKILL", -1)))
+        .containsExactly("alice killed the container of t on n1");
+
+    // The record of the restart is written an hour after END.
+    assertThat(explain(killed.at(END.plusSeconds(3640)), served("restart", "n1", 3599, 204)))
+        .anyMatch(line -> line.contains("killed at the engine itself"));
+    assertThat(explain(killed.at(END.plusSeconds(3599)), served("restart", "n1", 3500, 204)))
+        .containsExactly("alice restarted the container of t on n1");
   }
 
   @Test
