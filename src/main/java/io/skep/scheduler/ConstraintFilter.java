@@ -5,6 +5,7 @@ import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.Placement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts nodes that meet the placement constraints. */
@@ -37,6 +38,14 @@ record ConstraintFilter(List<Constraint> constraints) implements Filter {
       }
     }
     return true;
+  }
+
+  @Override
+  public String explain(NodeInfo node) {
+    return constraints.stream()
+        .filter(constraint -> !constraint.matches(node.facts()))
+        .map(each -> each.key() + (each.equal() ? "==" : "!=") + each.value())
+        .collect(Collectors.joining(", ", "scheduling constraints not satisfied: ", ""));
   }
 
   @Override

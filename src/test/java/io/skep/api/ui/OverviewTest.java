@@ -63,6 +63,8 @@ final class OverviewTest {
           .satisfiesExactly(
               web -> assertThat(web).contains("web", "failing", "constraint node.labels.gpu==yes"),
               db -> assertThat(db).contains("db", "2 of 2 tasks run"));
+      assertThat(follower.skep("explain", "web").out())
+          .contains("not satisfied: node.labels.gpu==yes");
       assertThat(follower.skep("health").out()).contains("web is failing");
       assertThat(follower.skep("api", "GET", "/skep/v1/metrics").out())
           .contains("skep_service_health{service=\"web\",state=\"failing\"} 1");
