@@ -6,6 +6,7 @@ import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.HealthVerdict.State;
 import io.skep.diagnosis.verdict.JobRun;
 import io.skep.diagnosis.verdict.ServiceHealth;
+import io.skep.entity.node.Node;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
@@ -157,8 +158,17 @@ final class VerdictTest {
       assertThat(verdict()).startsWith("healthy");
     }
     assertThat(swarm.view().nodes().values())
-        .extracting(node -> HealthVerdict.ofNode(node.value()).code())
+        .extracting(node -> HealthVerdict.ofNode(node.value(), 0).code())
         .containsExactlyInAnyOrder("down", "down", "ready");
+  }
+
+  @Test
+  void aDrainedNodeIsIdleOnlyWithoutTasks() {
+    SimulatedNode joined = swarm.join(Specs.node("drain", Map.of()), Specs.description("n1", 8));
+    run(5);
+    Node node = swarm.view().node(joined.id()).orElseThrow().value();
+    assertThat(HealthVerdict.ofNode(node, 1).code()).isEqualTo("draining");
+    assertThat(HealthVerdict.ofNode(node, 0).state()).isEqualTo(State.IDLE);
   }
 
   @Test

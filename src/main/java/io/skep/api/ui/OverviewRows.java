@@ -44,7 +44,7 @@ final class OverviewRows {
         .put("tasks", reserved.tasks())
         .put("reservedCpus", reserved.nanoCpus() / 1e9)
         .put("reservedMemory", reserved.memoryBytes())
-        .set("health", Verdicts.json(HealthVerdict.ofNode(node)));
+        .set("health", Verdicts.json(HealthVerdict.ofNode(node, reserved.tasks())));
   }
 
   static ObjectNode service(Service service, ServiceHealth health) {

@@ -62,8 +62,8 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
         verdict.task());
   }
 
-  /** Returns the verdict of a node. */
-  public static HealthVerdict ofNode(Node node) {
+  /** Returns the verdict of a node on which so many tasks have not ended. */
+  public static HealthVerdict ofNode(Node node, long tasks) {
     String message = Objects.requireNonNullElse(node.status().message(), "");
     ManagerStatus manages = node.managerStatus();
     if (node.isDown()) {
@@ -83,6 +83,14 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     }
     if (node.isActive()) {
       return new HealthVerdict(State.HEALTHY, "ready", "it is ready");
+    }
+    if (node.isDrained() && tasks > 0) {
+      return new HealthVerdict(
+          State.CHANGING,
+          "draining",
+          "it is drained, but "
+              + (tasks == 1 ? "1 task has" : tasks + " tasks have")
+              + " not stopped yet");
     }
     return node.isDrained()
         ? new HealthVerdict(State.IDLE, "drained", "it is drained and runs no tasks")

@@ -82,7 +82,15 @@ final class SlotVerdicts {
     if (!task.isRunnable() && !Restarts.follow(view, slot.slot(), current.id(), time.now())) {
       return task.state() == TaskState.COMPLETE && !isRestartedAlways(task)
           ? of(slot, Phase.COMPLETED, current, () -> "has completed")
-          : of(slot, Phase.GAVE_UP, current, () -> "is not restarted any more: " + ending(task));
+          : of(
+              slot,
+              Phase.GAVE_UP,
+              current,
+              () ->
+                  (service.spec().runsToCompletion()
+                          ? "has failed in this run: "
+                          : "is not restarted any more: ")
+                      + ending(task));
     }
     if (task.isRunnable()
         && task.state() == TaskState.PENDING

@@ -51,7 +51,7 @@ export function details(node) {
     ${state.past ? "" : usageCharts("nodes", node.id)}
     <h3>Tasks</h3>
     ${taskList(node.placed, taskRow) ?? (hidden > 0 ? "" : html`<p class="dim">None.</p>`)}
-    ${hidden > 0 ? html`<p class="dim">${count(hidden, "other task")}</p>` : ""}
+    ${hidden > 0 ? html`<p class="dim">${count(hidden, "other task")}, stopping or not yours</p>` : ""}
   </aside>`;
 }
 
