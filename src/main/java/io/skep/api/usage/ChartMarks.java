@@ -3,6 +3,7 @@ package io.skep.api.usage;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Json;
+import io.skep.audit.difference.Differences;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.LoggedEvents;
@@ -13,6 +14,8 @@ import io.skep.model.NodeId;
 import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.RestartHistory;
 import io.skep.state.Slot;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 
 /** The deploys and failures since a time. */
@@ -84,11 +88,11 @@ final class ChartMarks {
     Recorded<?> later = specs.hasNext() ? specs.next() : null;
     while (later != null && later.meta().time().isAfter(from)) {
       Recorded<?> earlier = specs.hasNext() ? specs.next() : null;
-      String text = deploy(later.event());
+      ServiceSpec old =
+          earlier == null ? null : RepeatedSpecs.specOf(earlier.event()).orElseThrow();
+      String text = deploy(later.event(), old);
       if (!text.isEmpty()
-          && !RepeatedSpecs.repeats(
-              earlier == null ? null : RepeatedSpecs.specOf(earlier.event()).orElseThrow(),
-              RepeatedSpecs.specOf(later.event()).orElseThrow())) {
+          && !RepeatedSpecs.repeats(old, RepeatedSpecs.specOf(later.event()).orElseThrow())) {
         deploys.put(later.meta().time(), text);
       }
       later = earlier;
@@ -131,14 +135,26 @@ final class ChartMarks {
   }
 
   /** Returns the text of an event's mark; empty if it gets none. */
-  private static String deploy(Object event) {
+  private String deploy(Object event, @Nullable ServiceSpec old) {
     return switch (event) {
       case ServiceEvent.ServiceCreated _ -> "created";
       case ServiceEvent.ServiceRolledBack _ -> "rolled back";
       case ServiceEvent.ServiceUpdated updated when updated.changesApplication() ->
-          "updated: " + updated.spec().image().replaceFirst("@.*", "");
+          "updated: " + changed(old, updated.spec());
       default -> "";
     };
+  }
+
+  /** Names the new image, or else the fields. The old values may be another team's. */
+  private String changed(@Nullable ServiceSpec old, ServiceSpec spec) {
+    List<String> fields =
+        old == null || !old.image().equals(spec.image())
+            ? List.of()
+            : Differences.in(Masking.ON, view).between(old, spec).stream()
+                .map(each -> each.field().split(" ", 2)[0])
+                .distinct()
+                .toList();
+    return fields.isEmpty() ? spec.image().replaceFirst("@.*", "") : String.join(", ", fields);
   }
 
   ArrayNode json() {

@@ -116,6 +116,7 @@ export interface Run {
   state: "running" | "completed" | "failed" | "replaced";
   scheduled: boolean;
   completed: number;
+  failed: number;
   wanted: number;
   error?: string;
   tasks: string[];
@@ -166,11 +167,13 @@ export interface SwarmEvent {
 
 export interface Story {
   subject: string;
+  reason: string;
   because: { time: string; text: string }[];
 }
 
 export interface Output {
   task: string;
+  revision: number;
   hostname: string;
   time: string;
   error: string;

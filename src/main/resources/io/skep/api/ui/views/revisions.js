@@ -64,7 +64,7 @@ export function view() {
 /** @param {Revision} revision */
 const whenAndWho = ({ folded, time, principal, approver }) =>
   `${folded?.firstTime ? `${clock(folded.firstTime)} to ` : ""}${clock(time)}, ` +
-  `${principal.replace(/@\w{25}$/, "")}${approver ? `, approved by ${approver}` : ""}`;
+  `${principal.replace(/^\w+:|(\(\d+\))?(@\w{25})?$/g, "")}${approver ? `, approved by ${approver}` : ""}`;
 
 /** @param {Revision} each */
 const row = (each) =>

@@ -37,7 +37,9 @@ export function runs(service) {
  * @param {Run} run
  */
 function row(service, run) {
-  const output = keptOutputs(service).find((each) => run.tasks.includes(each.task));
+  const output = keptOutputs(service, run.failed > 0).find(
+    (each) => each.revision === run.revision,
+  );
   const logged = allows(service, "logs")
     ? service.tasks.filter((task) => run.tasks.includes(task.id)).slice(0, MOST_LINKS)
     : [];

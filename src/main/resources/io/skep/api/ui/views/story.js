@@ -30,7 +30,7 @@ export function story(service) {
     `${service.revision} ${service.update} ${service.tasks[0]?.time}`,
   );
   return html`<div id="why">
-    <h3>Why <span class="dim">${task && loaded.value?.subject}</span></h3>
+    <h3>Why <span class="dim">${task && `${loaded.value?.subject ?? ""} ${loaded.value?.reason ?? ""}`}</span></h3>
     ${pending(loaded)}
     <dl>
       ${loaded.value?.because.map(
@@ -45,9 +45,10 @@ export function story(service) {
 /**
  * What is kept of the service's failed tasks, the newest first.
  * @param {Service} service
+ * @param {boolean} anyway whether to ask although none of its present tasks has failed
  */
-export function keptOutputs(service) {
-  if (!allows(service, "logs") || !service.tasks.some((task) => task.error)) return [];
+export function keptOutputs(service, anyway = false) {
+  if (!allows(service, "logs") || !(anyway || service.tasks.some((task) => task.error))) return [];
   return outputs(service.id, Math.floor(Date.now() / OUTPUT_MILLIS)).value ?? [];
 }
 
