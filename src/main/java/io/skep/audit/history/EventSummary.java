@@ -4,7 +4,6 @@ import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
-import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
 import io.skep.entity.node.ManagerStatus;
@@ -105,7 +104,9 @@ public record EventSummary(
               event.kind() + " " + event.target(),
               REFUSED,
               event.reason()
-                  + (event.repeated() == null ? "" : ", " + event.repeated() + " times"));
+                  + (event.repeated() == null
+                      ? ""
+                      : ", " + event.repeated() + (event.repeated() == 1 ? " time" : " times")));
       case ContainerEntered event ->
           RequestSummary.of(
               by, new DisplayNames(after), logged.recorded().meta(), event, specs.masking());
@@ -126,15 +127,7 @@ public record EventSummary(
         String leader = new DisplayNames(after).node(new NodeId(event.node()));
         yield new EventSummary(by, "swarm", "", leader + " leads (term " + event.term() + ")");
       }
-      case ClusterEvent.SwarmUpdated(var spec, Branch branch) when branch != null ->
-          new EventSummary(by, "swarm", "", "the log branches after event " + branch.after());
-      case ClusterEvent.SwarmUpdated it when before.cluster() != null ->
-          listing(
-              by,
-              "swarm",
-              "updated",
-              specs.between(before.cluster().value().spec(), it.spec()),
-              "");
+      case ClusterEvent event -> SwarmSummary.of(by, before, logged, event, specs);
       case SecretEvent.SecretUpdated it -> {
         var old = before.shared().secrets().get(new SecretId(logged.id()));
         yield relabelled(by, shared(before, after, logged), old, it.spec(), specs);
@@ -149,7 +142,7 @@ public record EventSummary(
     };
   }
 
-  private static EventSummary listing(
+  static EventSummary listing(
       String by, String subject, String deed, List<Difference> differences, String suffix) {
     return new EventSummary(by, subject, deed, Difference.words(differences) + suffix, differences);
   }
@@ -195,7 +188,7 @@ public record EventSummary(
    * Returns the action from the type of the event, such as {@code removed} for {@code
    * SecretRemoved}.
    */
-  private static String deed(LoggedEvent logged) {
+  static String deed(LoggedEvent logged) {
     String words =
         logged
             .recorded()
@@ -328,6 +321,8 @@ public record EventSummary(
       case ServiceEvent.ServiceUpdated it
           when it.automatic() != null && it.automatic().kind() == Automatic.Kind.RUN ->
           new EventSummary(by, subject, "updated", "scheduled run" + revision);
+      case ServiceEvent.ServiceUpdated it when changed.isEmpty() && it.spec().runsToCompletion() ->
+          new EventSummary(by, subject, "updated", "no change, the job runs again" + revision);
       case ServiceEvent.ServiceUpdated it -> listing(by, subject, "updated", changed, revision);
       case ServiceEvent.ServiceRemoved it -> new EventSummary(by, subject, "removed", "");
     };

@@ -56,11 +56,13 @@ final class RequestSummary {
       parts.addAll(outcome(meta, it.at(), it.status()));
     }
     String more = parts.isEmpty() ? "" : "  (" + String.join(", ", parts) + ")";
-    return new EventSummary(
-        by,
-        it.container(),
-        it.action(),
-        (String.join(" ", masking.command(it.command())) + more).strip());
+    String command =
+        switch (it.action()) {
+          case "exec" -> masking.commandLine(it.command());
+          case "kill" -> it.command().isEmpty() ? "KILL" : it.command().getFirst();
+          default -> String.join(" ", masking.command(it.command()));
+        };
+    return new EventSummary(by, it.container(), it.action(), (command + more).strip());
   }
 
   private static String task(RequestServed it) {
