@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /** Has the leader write down what this manager has decided on its clients. */
 public final class AccessLog {
   private static final String PATH = InternalRequest.PREFIX + "access";
+  private static final String NEEDED =
+      "a valid token or client certificate is needed; see 'skep access --help'";
   private static final int LONGEST = 300;
 
   /** One of refusal, entered and asked is set. */
@@ -66,7 +68,12 @@ public final class AccessLog {
 
   /** Does not wait; in a flood, some are not recorded. */
   void refused(IncomingRequest request, String reason) {
-    if (refusals.tryAcquire()) {
+    // With this, the dashboard finds out whether it has to show its sign-in page.
+    boolean asksWhoItIs =
+        reason.equals(NEEDED)
+            && request.sentPath().equals("/skep/v1/access/self")
+            && request.head().headers().value("Authorization").isEmpty();
+    if (!asksWhoItIs && refusals.tryAcquire()) {
       // The client can read its refusals, so they must not tell the ids behind foreign names.
       String asked = cut(request.head().method() + " " + request.sentPath());
       send(request, new Note(asked, cut(reason), null, null, null))
@@ -76,14 +83,15 @@ public final class AccessLog {
 
   /** Says why a client is not accepted, and names a credential that was valid once. */
   String whyUnknown(IncomingRequest request) {
-    String needed = "a valid token or client certificate is needed; see 'skep access --help'";
     try {
       return former
           .explain(gate.manager(), request.peer(), request.head().headers(), Instant.now())
-          .map(why -> why + ": " + needed)
-          .orElse(needed);
+          .map(why -> why + ": " + NEEDED)
+          .orElse(NEEDED);
     } catch (ApiException noManager) {
-      return needed;
+      return gate.isWorker()
+          ? "this node is a worker, which takes no tokens or certificates"
+          : NEEDED;
     }
   }
 

@@ -117,7 +117,10 @@ final class RequestActions {
     ApprovalRequested asked =
         view.policy()
             .approval(rule.asked(request.target()), Instant.now())
-            .orElseThrow(() -> new ApiException(404, "request not found, or expired"))
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        404, "request not found, or expired (expected: all 32 digits of its ID)"))
             .asked();
     if (!rule.method().equals("DELETE") || !asked.subject().equals(request.principal().subject())) {
       actions.addAll(asked.actions());
@@ -357,8 +360,14 @@ final class RequestActions {
     if (wanted.changesNothing()) {
       unchanged = ServiceChanges.updated();
     } else if (changes.isEmpty()) {
-      detail = "the same spec, to store registry credentials, resume its update or run it again";
+      detail =
+          wanted.spec().runsToCompletion()
+              ? "the same spec, which runs the job again"
+              : "the same spec, to store registry credentials or to resume its update";
       changes = List.of(detail);
+    }
+    if (id != null && wanted.body() == null) {
+      detail = "a rollback: " + detail;
     }
     outcome = DockerMapper.tree(wanted.asked()).toString();
   }

@@ -216,6 +216,17 @@ final class RecordedRoutesTest {
   }
 
   @Test
+  void tokensSignalsAndCommandsAreReadable() {
+    String id = manager.post("/skep/v1/tokens", "{'ttlSeconds':3600,'uses':2}").path("id").asText();
+    worker.post("/containers/quiet/kill", "{}");
+    worker.post("/containers/quiet/exec", "{'Cmd':['sh','-c','date; id']}");
+    awaitLog(
+        List.of(
+            "join token " + id, "role worker, uses 2, until", "kill: KILL", "sh -c \"date; id\""),
+        "--commands");
+  }
+
+  @Test
   void whyNamesWhoStoppedAContainerButOnlyOnItsOwnNode() {
     String name = "web.1." + manager.awaitRunning(1).getFirst().path("ID").asText();
     worker.post("/containers/" + name + "/restart", "{}");
@@ -263,6 +274,16 @@ final class RecordedRoutesTest {
     String certificate = Files.readString(own.resolve("cert.pem"));
     Instant end = Pem.certificates(certificate).getFirst().getNotAfter().toInstant().plusSeconds(1);
     await().atMost(LocalDaemon.SOON).until(() -> Instant.now().isAfter(end));
+    try (HttpClient stranger =
+        HttpClient.newBuilder().sslContext(PemContext.of(ca, "", "")).build()) {
+      URI self = URI.create("https://127.0.0.1:" + PORT + "/skep/v1/access/self");
+      assertThat(
+              stranger
+                  .send(
+                      HttpRequest.newBuilder(self).build(), HttpResponse.BodyHandlers.discarding())
+                  .statusCode())
+          .isEqualTo(401);
+    }
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + PORT + "/nodes"));
     try (HttpClient client =
@@ -281,5 +302,6 @@ final class RecordedRoutesTest {
         List.of(
             "of alice has expired", "token " + token.path("id").asText() + " of bob was revoked"),
         "--refused");
+    assertThat(manager.skep("log", "--refused").orThrow()).doesNotContain("access/self");
   }
 }
