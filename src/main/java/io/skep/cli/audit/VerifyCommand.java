@@ -74,7 +74,10 @@ public final class VerifyCommand implements Callable<Integer> {
     List<VerifierKey> trusted = keys.stream().map(VerifyCommand::key).toList();
     print(spec, json, verify(trusted));
     if (trusted.isEmpty() && !json) {
-      spec.commandLine().getErr().println("The key is that in the file; see --key.");
+      spec.commandLine()
+          .getErr()
+          .println(
+              "Checked with the key in the file itself; --key checks with one that you trust.");
       spec.commandLine().getErr().flush();
     }
     return 0;

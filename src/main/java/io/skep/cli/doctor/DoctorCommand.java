@@ -59,6 +59,7 @@ public final class DoctorCommand implements Callable<Integer> {
               + switch (e.status()) {
                 case 0 ->
                     " See \"systemctl status skep\" and \"skep config check\"; users need the group skep.";
+                case 403 -> ". For your own services, use \"skep health --services\".";
                 case 404 ->
                     ": this is a Docker Engine or an older Skep. Check --host and DOCKER_HOST.";
                 default -> "";

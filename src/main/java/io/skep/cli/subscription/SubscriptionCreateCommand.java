@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +118,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
       body.put("commands", true);
     }
     if (after != null) {
-      String moment = PastMoment.of(after, Clock.systemDefaultZone());
+      String moment = PastMoment.of(after, Clock.system(ZoneId.systemDefault()));
       if (moment.matches("\\d+")) {
         body.put("after", Long.parseLong(moment));
       } else {
