@@ -43,7 +43,7 @@ paths:
           schema: { type: string }
           description: >-
             only the events of this request and their consequences; the ID is in the cause of its
-            events
+            events, and several are separated by commas
         - name: commands
           in: query
           schema: { type: boolean }

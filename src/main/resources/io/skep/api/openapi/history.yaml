@@ -51,7 +51,7 @@ paths:
           in: path
           required: true
           schema: { type: string }
-          description: the object's name or ID; a removed object needs its full ID
+          description: the object's name or ID, also of a removed one
         - { $ref: "#/components/parameters/Stale" }
         - { $ref: "#/components/parameters/Reveal" }
       responses:

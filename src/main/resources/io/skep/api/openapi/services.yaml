@@ -5,8 +5,8 @@ paths:
       operationId: listRevisions
       tags: [Services and tasks]
       summary: >-
-        Lists the revisions of a service, oldest first: all, or a page of the newest. A removed
-        service needs its full ID
+        Lists the revisions of a service, oldest first: all, or a page of the newest. The service
+        may be a removed one
       parameters:
         - name: id
           in: path
