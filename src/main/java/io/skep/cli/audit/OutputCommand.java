@@ -78,7 +78,6 @@ public final class OutputCommand implements Callable<Integer> {
     }
   }
 
-  /** A slot such as web.1 is not the start of web.12, but a task's id may be shortened. */
   /** Takes the place of a task as a slot, a hostname or a node's id, and then the task's id. */
   private boolean isNamed(JsonNode task) {
     String[] own = task.path("name").asText().split("\\.", 3);
