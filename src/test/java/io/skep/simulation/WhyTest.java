@@ -204,6 +204,19 @@ final class WhyTest {
   }
 
   @Test
+  void whoeverScalesACrashLoopHasNotCausedIt() {
+    ServiceId id = create(Specs.replicated("web", 1).image("crash:1"));
+    swarm.run(Duration.ofSeconds(30));
+    ServiceSpec scaled = Specs.replicated("web", 2).image("crash:1").build();
+    swarm.log().service(id, new ServiceCommand.UpdateService(scaled, 1), swarm.user());
+    swarm.run(Duration.ofSeconds(30));
+    assertThat(why("task", "web.2"))
+        .endsWith(
+            "root updated web: replicas 1 -> 2 (revision 2)",
+            "root created web: image crash:1 (revision 1)");
+  }
+
+  @Test
   void aTaskThatNoNodeCanTakeIsWhatItsServiceMisses() {
     create(Specs.replicated("web", 1).image("web:1").constraints("node.labels.x==1"));
     swarm.run(Duration.ofSeconds(10));

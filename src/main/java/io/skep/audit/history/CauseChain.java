@@ -10,6 +10,7 @@ import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.DataHomes;
@@ -93,9 +94,19 @@ public final class CauseChain {
         .orElse(List.of());
   }
 
-  /** Continues a chain that ends with an update which changed nothing, up to the last real one. */
+  /**
+   * Continues a chain that ends with an update which changed nothing, up to the last real one. For
+   * a task that fails, that is the one which has changed the tasks.
+   */
   private List<LoggedEvent> withOrigin(CauseOfEvent causes, List<LoggedEvent> chain) {
-    return RepeatedSpecs.origin(eventHistory, chain.getLast())
+    boolean fails =
+        chain.stream()
+            .anyMatch(
+                event ->
+                    event.recorded().event() instanceof TaskEvent.TaskStatusChanged(var status)
+                        && (status.state() == TaskState.FAILED
+                            || status.state() == TaskState.REJECTED));
+    return RepeatedSpecs.origin(eventHistory, chain.getLast(), fails)
         .map(origin -> Stream.concat(chain.stream(), back(causes, origin).stream()).toList())
         .orElse(chain);
   }

@@ -111,14 +111,15 @@ public record CauseReport(
         : before.apply(task.createdIndex());
   }
 
-  /** Returns the revision before the last change in the chain; 0 if there is none. */
+  /** Returns the revision before the last change of the tasks in the chain; 0 if there is none. */
   private static long lastGood(List<LoggedEvent> chain, LongFunction<SwarmView> before) {
     for (LoggedEvent event : chain) {
       ServiceSpec spec = RepeatedSpecs.specOf(event.recorded().event()).orElse(null);
       if (spec != null) {
         Optional<Service> old =
             before.apply(event.index()).service(new ServiceId(event.id())).map(Versioned::value);
-        if (!spec.equals(old.map(Service::spec).orElse(null))) {
+        if (old.filter(it -> Objects.equals(it.spec().taskTemplate(), spec.taskTemplate()))
+            .isEmpty()) {
           return old.map(Service::revision).orElse(0L);
         }
       }

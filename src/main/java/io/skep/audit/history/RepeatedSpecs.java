@@ -5,6 +5,7 @@ import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepeatedSpecs {
   /** How many of a service's latest events are searched. */
-  private static final int READ = 5_000;
+  private static final int READ = 1_000;
 
   private RepeatedSpecs() {}
 
@@ -34,8 +35,12 @@ public final class RepeatedSpecs {
         });
   }
 
-  /** Returns the event that brought the spec which this one repeats; empty if it repeats none. */
-  static Optional<LoggedEvent> origin(EventHistory history, LoggedEvent event) {
+  /**
+   * Returns the event that brought the spec which this one repeats; empty if it repeats none.
+   *
+   * @param ofTasks whether only the spec of the tasks counts, which a scaling repeats too
+   */
+  static Optional<LoggedEvent> origin(EventHistory history, LoggedEvent event, boolean ofTasks) {
     ServiceSpec spec = specOf(event.recorded().event()).orElse(null);
     if (spec == null || spec.runsToCompletion()) {
       return Optional.empty();
@@ -50,7 +55,13 @@ public final class RepeatedSpecs {
                     .filter(each -> each.index() < event.index())
                     .map(LoggedEvents::of)
                     .filter(each -> specOf(each.recorded().event()).isPresent()))
-        .takeWhile(each -> repeats(specOf(each.recorded().event()).orElse(null), spec))
+        .takeWhile(
+            each -> {
+              ServiceSpec earlier = specOf(each.recorded().event()).orElseThrow();
+              return ofTasks
+                  ? Objects.equals(earlier.taskTemplate(), spec.taskTemplate())
+                  : earlier.equals(spec);
+            })
         .reduce((later, earlier) -> earlier);
   }
 }
