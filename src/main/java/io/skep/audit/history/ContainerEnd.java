@@ -9,6 +9,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.Signals;
 import io.skep.model.spec.TaskState;
@@ -40,6 +41,9 @@ public final class ContainerEnd {
   /** How far the leader's clock may be behind that of a node. */
   private static final Duration CLOCKS = Duration.ofSeconds(10);
 
+  /** The exit code after SIGKILL, which no other signal leads to. */
+  private static final long KILLED = 137;
+
   /** How many of the latest records of a task are read, and how many are shown. */
   private static final int READ = 50;
 
@@ -54,8 +58,8 @@ public final class ContainerEnd {
   private record Deed(
       String who, String action, String signal, Instant at, Instant written, boolean certain) {
     /** Whether this may be what the engine has seen. A program survives a reload or a restart. */
-    boolean mayExplain(Ending ending, Instant end) {
-      Integer seen = ending.signal();
+    boolean mayExplain(Ending ending, Instant end, boolean byForce) {
+      Integer seen = byForce ? Integer.valueOf(Signals.KILL) : ending.signal();
       int sent = signal.isEmpty() ? Signals.KILL : Signals.number(signal);
       return at.isBefore(end.plus(SKEW))
           && switch (action) {
@@ -181,7 +185,9 @@ public final class ContainerEnd {
       lines.add(new Line(deed.at(), deed.who() + " " + verb + " " + container));
     }
     if (end != null && ending != null) {
-      boolean named = telling.stream().anyMatch(it -> it.mayExplain(ending, end));
+      ContainerStatus exit = task.status().containerStatus();
+      boolean byForce = exit != null && Objects.equals(exit.exitCode(), KILLED);
+      boolean named = telling.stream().anyMatch(it -> it.mayExplain(ending, end, byForce));
       observed(ending, container, named, end.minus(SIGNAL).isBefore(horizon))
           .ifPresent(text -> lines.add(new Line(end, text)));
     }

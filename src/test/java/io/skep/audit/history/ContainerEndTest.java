@@ -12,6 +12,7 @@ import io.skep.model.Principal;
 import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -28,13 +29,16 @@ final class ContainerEndTest {
   private static final Instant END = Instant.parse("2026-12-01T12:00:00Z");
   private static final Ending KILLED = Ending.of(Ending.Kind.KILLED);
 
+  private static final Ending FORCED = new Ending(Ending.Kind.STOPPED, 15, null, END);
+
   private static List<String> explain(Ending ending, Object... records) {
     return explainAfter(Instant.EPOCH, ending, records);
   }
 
   private static List<String> explainAfter(Instant horizon, Ending ending, Object... records) {
     TaskState state = ending == null ? TaskState.RUNNING : TaskState.FAILED;
-    TaskStatus status = new TaskStatus(END, state, null, null, null, null, ending);
+    ContainerStatus exit = FORCED.equals(ending) ? new ContainerStatus("c", 0L, 137L) : null;
+    TaskStatus status = new TaskStatus(END, state, null, null, exit, null, ending);
     Task task =
         new Task(
             new ServiceId("s"),
@@ -150,6 +154,8 @@ final class ContainerEndTest {
             "alice sent the signal HUP to the container of t on n1");
     assertThat(explain(killed, kill("SIGKILL", -1)))
         .containsExactly("alice killed the container of t on n1");
+
+    assertThat(explain(FORCED, kill("TERM", -15)).getFirst()).contains("stopped at the engine");
 
     // The record of the restart is written an hour after END.
     assertThat(explain(killed.at(END.plusSeconds(3640)), served("restart", "n1", 3599, 204)))
