@@ -77,12 +77,13 @@ public final class Bodies {
         .toList();
   }
 
-  /** Names what a prune has removed. */
-  static List<String> ofPruned(JsonNode answer) {
+  /** Names what a prune has removed, given the names that containers had by their ids. */
+  static List<String> ofPruned(JsonNode answer, Map<String, String> containers) {
     return Stream.of(
             texts(answer.path("VolumesDeleted")).stream(),
             texts(answer.path("NetworksDeleted")).stream(),
-            texts(answer.path("ContainersDeleted")).stream().map(Bodies::brief),
+            texts(answer.path("ContainersDeleted")).stream()
+                .map(id -> containers.getOrDefault(id, brief(id))),
             answer.path("ImagesDeleted").findValuesAsText("Untagged").stream(),
             answer.path("ImagesDeleted").findValuesAsText("Deleted").stream().map(Bodies::brief))
         .flatMap(Function.identity())

@@ -27,6 +27,7 @@ final class Description {
   private final Instant at = Instant.now();
   private final List<String> details = new ArrayList<>();
   private final Map<String, List<String>> parameters = new LinkedHashMap<>();
+  private Map<String, String> containers = Map.of();
   private String action;
   private Subject subject;
   private @Nullable List<String> command;
@@ -80,6 +81,7 @@ final class Description {
         action = from.isEmpty() ? "import" : action;
         name(from.isEmpty() ? take("repo") : from);
       }
+      case "prune containers" -> containers = subjects.containerNames();
       case "build image" -> name(take("t"));
       case "save image" -> name(take("names"));
       case "install plugin", "create plugin" -> name(take("name"));
@@ -133,10 +135,14 @@ final class Description {
               ? subjects.find(operation.kind(), made)
               : Subject.named(subject.name(), made);
     }
+    String said = answer.path("stream").asText("").strip();
+    if (action.equals("load") && said.startsWith("Loaded image")) {
+      details.add("image " + said.substring(said.lastIndexOf(' ') + 1));
+    }
     if (answer.has("errorDetail") || answer.has("error")) {
       details.addFirst(RequestServed.FAILED); // the message may quote a secret
     }
-    details.addAll(Bodies.ofPruned(answer));
+    details.addAll(Bodies.ofPruned(answer, containers));
   }
 
   /** Returns the record; the status is 0 while it is not known. */

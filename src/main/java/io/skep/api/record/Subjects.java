@@ -1,6 +1,7 @@
 package io.skep.api.record;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
@@ -13,6 +14,8 @@ import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -109,19 +112,32 @@ final class Subjects {
     return lifecycle.manager().map(swarm -> swarm.view().current());
   }
 
+  /** Returns the names of all containers of the engine, by their ids. */
+  Map<String, String> containerNames() {
+    Map<String, String> names = new HashMap<>();
+    for (JsonNode each : read("/containers/json?all=1").orElse(MissingNode.getInstance())) {
+      names.put(each.path("Id").asText(), each.at("/Names/0").asText().replaceFirst("^/", ""));
+    }
+    return names;
+  }
+
   private Optional<JsonNode> inspect(String before, String name, String after) {
     String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("%2F", "/");
+    return read(before + encoded + after).filter(shown -> shown.has("Id"));
+  }
+
+  private Optional<JsonNode> read(String path) {
     try {
       EngineClient.Answer answer =
           engine
-              .get(ApiVersion.MAXIMUM, before + encoded + after)
+              .get(ApiVersion.MAXIMUM, path)
               .toCompletableFuture()
               .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       return answer.head().status() == 200
-          ? Optional.of(Json.tree(answer.body())).filter(shown -> shown.has("Id"))
+          ? Optional.of(Json.tree(answer.body()))
           : Optional.empty();
     } catch (ExecutionException | TimeoutException | IOException e) {
-      LOG.debug("{} is recorded as the client names it: {}", name, e.toString());
+      LOG.debug("a record lacks the names from {}: {}", path, e.toString());
       return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

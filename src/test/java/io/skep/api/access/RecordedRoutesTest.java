@@ -90,7 +90,11 @@ final class RecordedRoutesTest {
     if (query.contains("broken")) {
       body = "{'stream':'Step 1/2'}\r\n{'errorDetail':{'message':'" + SECRET + "'}}\r\n";
     } else if (path.endsWith("/containers/prune")) {
-      body = "{'ContainersDeleted':['0123456789abcdef']}\n";
+      body = "{'ContainersDeleted':['0123456789abcdef','c0ffee']}\n";
+    } else if (path.endsWith("/containers/json") && query.equals("all=1")) {
+      body = "[{'Id':'c0ffee','Names':['/junk']}]";
+    } else if (path.endsWith("/images/load")) {
+      body = "{'stream':'Loaded image: good:1\\n'}\r\n";
     } else if (path.endsWith("/images/prune")) {
       body = "{'ImagesDeleted':[{'Untagged':'old:1'},{'Deleted':'sha256:fedcba9876543210'}]}\n";
     }
@@ -210,7 +214,9 @@ final class RecordedRoutesTest {
     worker.post("/images/prune", "{}");
     awaitLog(List.of("tried to build: failed"), "--object", "broken:chunked");
     awaitLog(List.of("tried to pull: failed"), "--object", "broken");
-    awaitLog(List.of("pruned: removed 0123456789ab,"), "--object", "0123456789ab");
+    awaitLog(List.of("pruned: removed 0123456789ab, removed junk,"), "--object", "junk");
+    worker.post("/images/load", "{}");
+    awaitLog(List.of("loaded: image good:1"), "--object", "good:1");
     awaitLog(List.of("pruned: removed old:1, removed fedcba987654,"), "--object", "old:1");
     assertThat(manager.skep("log", "--json").orThrow()).doesNotContain(SECRET);
   }
