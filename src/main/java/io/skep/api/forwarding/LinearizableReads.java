@@ -22,6 +22,9 @@ import java.util.function.Supplier;
 final class LinearizableReads {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
+  /** How long a request that only this manager can answer waits for it, as after an election. */
+  private static final Duration CATCH_UP = Duration.ofSeconds(5);
+
   private final Supplier<CompletionStage<OptionalLong>> lengthIfLeading;
   private final ReadIndexQuery readIndexQuery;
   private final ReadIndexWait readIndexWait;
@@ -108,12 +111,22 @@ final class LinearizableReads {
    * ApiException} if it lags behind or there is no leader.
    */
   CompletionStage<Void> upToDate() {
-    return known(leaderless.deadline())
-        .thenAccept(
+    return upToDate(leaderless.deadline(), CATCH_UP.dividedBy(LOOK_AGAIN));
+  }
+
+  private CompletionStage<Void> upToDate(long deadline, long looks) {
+    return known(deadline)
+        .thenCompose(
             known -> {
-              if (known != Known.ALL) {
-                throw new ApiException(503, "this manager has not caught up with its leader");
+              if (known == Known.ALL) {
+                return CompletableFuture.completedFuture(null);
               }
+              if (looks == 0 || System.nanoTime() - deadline >= 0 || leaderless.isHopeless()) {
+                throw new ApiException(
+                    503,
+                    "this manager has not caught up with its leader; try again, or use another manager");
+              }
+              return later(deadline).thenCompose(again -> upToDate(deadline, looks - 1));
             });
   }
 

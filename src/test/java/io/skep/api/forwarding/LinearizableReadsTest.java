@@ -147,8 +147,21 @@ final class LinearizableReadsTest {
     leaderSays = OptionalLong.of(1);
     var slow = reads(Duration.ofMillis(1));
     assertThat(read(slow).join()).isEqualTo("the leader");
+    hopeless = true;
     assertThatThrownBy(() -> slow.upToDate().toCompletableFuture().join())
         .hasMessageContaining("has not caught up");
+  }
+
+  /** A team's deploy through a follower once failed when the leader changed. */
+  @Test
+  void whatOnlyThisManagerCanAnswerWaitsForItToCatchUp() {
+    leaderSays = OptionalLong.of(1);
+    var slow = reads(Duration.ofMillis(1));
+    assertThat(read(slow).join()).isEqualTo("the leader");
+    var waiting = slow.upToDate().toCompletableFuture();
+    assertThat(waiting).isNotDone();
+    join("n1");
+    waiting.join();
   }
 
   @Test
