@@ -197,6 +197,7 @@ export interface Revision {
   differences: Change[];
   approver?: string;
   superseded?: boolean;
+  sameAs?: number;
   updateStatus?: { State: string };
   folded?: { firstRevision: number; firstTime?: string };
 }

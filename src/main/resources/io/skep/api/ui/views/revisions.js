@@ -72,7 +72,7 @@ const row = (each) =>
     <div class="line">
       <b>${each.folded && `${each.folded.firstRevision}–`}${each.revision}</b>
       <span class="grow">${each.changed}</span>
-      <span class="dim spare">${each.superseded ? "superseded" : each.updateStatus?.State}</span>
+      <span class="dim spare">${rollout(each)}</span>
     </div>
     <div class="dim">${whenAndWho(each)}</div>
   </a>`;
@@ -130,4 +130,14 @@ async function goBack({ id, name }, revision) {
     path: `/skep/v1/services/${id}/rollback?revision=${revision}&version=${Version.Index}`,
     json: {},
   });
+}
+
+/**
+ * A failed revision keeps the state in which its rollback began.
+ * @param {Revision} revision
+ */
+function rollout({ superseded, sameAs, updateStatus }) {
+  if (superseded) return "superseded";
+  const state = updateStatus?.State ?? "";
+  return state === "rollback_started" && !sameAs ? "rolled back" : state.replace("_", " ");
 }
