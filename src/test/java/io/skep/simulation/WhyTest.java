@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -214,6 +215,27 @@ final class WhyTest {
         .endsWith(
             "root updated web: replicas 1 -> 2 (revision 2)",
             "root created web: image crash:1 (revision 1)");
+  }
+
+  @Test
+  void aTaskThatWaitsForASilentNodeSaysSo() {
+    create(Specs.replicated("web", 1).image("web:1"));
+    await(
+        () ->
+            new DisplayNames(swarm.view())
+                .taskIn("web.1")
+                .flatMap(swarm.view()::task)
+                .filter(task -> task.value().nodeId() != null)
+                .isPresent());
+    nodeOfFirstTask().powerOff();
+    await(() -> why("task", "web.1").getFirst().endsWith("its node does not answer"));
+  }
+
+  private void await(BooleanSupplier condition) {
+    for (int step = 0; !condition.getAsBoolean(); step++) {
+      assertThat(step).as("steps of 20 ms").isLessThan(1_000);
+      swarm.run(Duration.ofMillis(20));
+    }
   }
 
   @Test

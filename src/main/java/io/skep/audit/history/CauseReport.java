@@ -153,7 +153,17 @@ public record CauseReport(
   private static String reason(SwarmView view, Task task) {
     return SlotStates.lostNode(view, task)
         .map(node -> "its node is down: " + node.status().message())
+        .or(() -> silence(view, task))
         .orElseGet(() -> EventSummary.reason(task.status()));
+  }
+
+  /** A task cannot start while its node is not connected. */
+  private static Optional<String> silence(SwarmView view, Task task) {
+    return Optional.ofNullable(task.nodeId())
+        .filter(_ -> task.state() != TaskState.RUNNING && !task.state().isTerminal())
+        .flatMap(view::node)
+        .filter(node -> NodeState.UNKNOWN.is(node.value().status().state()))
+        .map(_ -> "its node does not answer");
   }
 
   /**

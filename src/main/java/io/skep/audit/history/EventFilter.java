@@ -128,6 +128,7 @@ public final class EventFilter implements Predicate<LoggedEvent> {
         || whole.startsWith(wanted + "@")
         || name.equals(wanted)
         || anywhere.equals(wanted)
+        || (event.recorded().meta().principal().isTask() && anywhere.startsWith(wanted + "."))
         || anywhere.replaceFirst("\\(\\d+\\)$", "").equals(wanted);
   }
 }
