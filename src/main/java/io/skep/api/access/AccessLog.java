@@ -91,7 +91,7 @@ public final class AccessLog {
     } catch (ApiException noManager) {
       return gate.isWorker()
           ? "this node is a worker, which takes no tokens or certificates"
-          : NEEDED;
+          : NEEDED + ". This node cannot check it now: " + noManager.words();
     }
   }
 

@@ -199,13 +199,6 @@ public final class AuditRoutes {
   }
 
   private Audit swarm() {
-    return audit
-        .get()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    503,
-                    "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm"
-                        + " join\" to connect this node to swarm and try again."));
+    return audit.get().orElseThrow(gate::noManager);
   }
 }

@@ -72,7 +72,7 @@ public final class ProofRoutes {
   }
 
   private EventTree tree() {
-    return tree.get().orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
+    return tree.get().orElseThrow(gate::noManager);
   }
 
   private Handler signed(BiFunction<ApiRequest, SignedTree, ApiResponse> answer) {

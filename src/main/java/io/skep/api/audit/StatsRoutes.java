@@ -79,7 +79,7 @@ public final class StatsRoutes {
   }
 
   private CompletionStage<ApiResponse> stats(ApiRequest request) {
-    Audit source = audit.get().orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
+    Audit source = audit.get().orElseThrow(gate::noManager);
     EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
     EventSight sight = Sights.of(request, gate.manager());
     request.requireClient(); // From here on the connection is watched.

@@ -118,7 +118,7 @@ public final class BackupRoute {
     LiveBackup.Made made =
         backups
             .get()
-            .orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER))
+            .orElseThrow(gate::noManager)
             .write(recipients, request::requireClient);
     return ApiResponse.stream(
             200,

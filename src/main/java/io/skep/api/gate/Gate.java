@@ -59,7 +59,12 @@ public final class Gate {
    * message.
    */
   public ActiveSwarm manager() {
-    return lifecycle.manager().orElseThrow(() -> new ApiException(UNAVAILABLE, whyNot()));
+    return lifecycle.manager().orElseThrow(this::noManager);
+  }
+
+  /** Returns the error of a node that does not manage: it is locked, a worker, or in no swarm. */
+  public ApiException noManager() {
+    return new ApiException(UNAVAILABLE, whyNot());
   }
 
   /**

@@ -85,6 +85,9 @@ final class AnswersTest {
       }
       try (LocalDaemon locked = new LocalDaemon(folder.resolve("manager"), engine.address())) {
         api.at(locked.host()).refused(503, "GET", SKEP + "/health", "");
+        for (String command : List.of("why web", "log", "stats", "export --out " + folder + "/e")) {
+          assertThat(locked.skep(command.split(" ")).err()).as(command).contains("swarm unlock");
+        }
         api.at(locked.host()).post("/swarm/unlock", "{'UnlockKey':'%s'}".formatted(key));
       }
     }
