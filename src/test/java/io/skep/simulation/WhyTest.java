@@ -239,6 +239,22 @@ final class WhyTest {
   }
 
   @Test
+  void whoeverRestartsACrashLoopHasNotCausedIt() {
+    ServiceId id = create(Specs.replicated("web", 1).image("web:1"));
+    swarm.run(Duration.ofSeconds(10));
+    Specs bad = Specs.replicated("web", 1).image("crash:1");
+    swarm.log().service(id, new ServiceCommand.UpdateService(bad.build(), 1), swarm.user());
+    swarm.run(Duration.ofSeconds(40));
+    swarm
+        .log()
+        .service(id, new ServiceCommand.UpdateService(bad.forced().build(), 2), swarm.user());
+    swarm.run(Duration.ofSeconds(40));
+    for (List<String> answer : List.of(why("task", "web.1"), why("service", "web"))) {
+      assertThat(answer).endsWith("root updated web: image web:1 -> crash:1 (revision 2)");
+    }
+  }
+
+  @Test
   void aTaskThatNoNodeCanTakeIsWhatItsServiceMisses() {
     create(Specs.replicated("web", 1).image("web:1").constraints("node.labels.x==1"));
     swarm.run(Duration.ofSeconds(10));

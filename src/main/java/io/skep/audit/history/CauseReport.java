@@ -118,8 +118,7 @@ public record CauseReport(
       if (spec != null) {
         Optional<Service> old =
             before.apply(event.index()).service(new ServiceId(event.id())).map(Versioned::value);
-        if (old.filter(it -> Objects.equals(it.spec().taskTemplate(), spec.taskTemplate()))
-            .isEmpty()) {
+        if (old.filter(it -> RepeatedSpecs.sameTasks(it.spec(), spec)).isEmpty()) {
           return old.map(Service::revision).orElse(0L);
         }
       }

@@ -4,8 +4,8 @@ import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.state.LoggedEvent;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +24,16 @@ public final class RepeatedSpecs {
     return after.equals(before) && !after.runsToCompletion();
   }
 
+  /** Whether both have the same tasks, apart from a restart by {@code --force}. */
+  static boolean sameTasks(ServiceSpec one, ServiceSpec other) {
+    return unforced(one.taskTemplate()).equals(unforced(other.taskTemplate()));
+  }
+
+  /** Returns a task's spec without its count of restarts by {@code --force}. */
+  public static Optional<TaskSpec> unforced(@Nullable TaskSpec spec) {
+    return Optional.ofNullable(spec).map(each -> each.withForceUpdate(0));
+  }
+
   /** Returns the spec that an event gives to its service; empty if it gives none. */
   public static Optional<ServiceSpec> specOf(Object event) {
     return Optional.ofNullable(
@@ -38,7 +48,8 @@ public final class RepeatedSpecs {
   /**
    * Returns the event that brought the spec which this one repeats; empty if it repeats none.
    *
-   * @param ofTasks whether only the spec of the tasks counts, which a scaling repeats too
+   * @param ofTasks whether only the spec of the tasks counts, which a scaling or a restart repeats
+   *     too
    */
   static Optional<LoggedEvent> origin(EventHistory history, LoggedEvent event, boolean ofTasks) {
     ServiceSpec spec = specOf(event.recorded().event()).orElse(null);
@@ -58,9 +69,7 @@ public final class RepeatedSpecs {
         .takeWhile(
             each -> {
               ServiceSpec earlier = specOf(each.recorded().event()).orElseThrow();
-              return ofTasks
-                  ? Objects.equals(earlier.taskTemplate(), spec.taskTemplate())
-                  : earlier.equals(spec);
+              return ofTasks ? sameTasks(earlier, spec) : earlier.equals(spec);
             })
         .reduce((later, earlier) -> earlier);
   }

@@ -2,6 +2,7 @@ package io.skep.audit.output;
 
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventJson;
+import io.skep.audit.history.RepeatedSpecs;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
@@ -53,7 +54,10 @@ public record Failure(
             node,
             new DisplayNames(view).node(node),
             task.revision(),
-            EventJson.tree(Objects.requireNonNullElse(task.spec(), "")).toString().hashCode(),
+            RepeatedSpecs.unforced(task.spec())
+                .map(spec -> EventJson.tree(spec).toString())
+                .orElse("")
+                .hashCode(),
             time,
             error.substring(0, error.offsetByCodePoints(0, length))));
   }
