@@ -176,7 +176,9 @@ public final class ContainerEnd {
     Ending ending = task.status().ending();
     Instant seen = task.state().isTerminal() ? task.status().timestamp() : null;
     Instant end = ending == null || ending.at() == null ? seen : ending.at();
-    List<Deed> telling = telling(deeds, end);
+    // If the agent or the kernel has ended it, no signal has.
+    boolean isExplained = ending != null && !ending.cameFromOutside();
+    List<Deed> telling = telling(deeds, isExplained ? null : end);
     List<Line> lines = new ArrayList<>();
     for (Deed deed : telling.subList(0, Math.min(SHOWN, telling.size()))) {
       boolean isSignal = !deed.signal().isEmpty() && Signals.number(deed.signal()) != Signals.KILL;

@@ -157,6 +157,8 @@ final class ContainerEndTest {
 
     assertThat(explain(FORCED, kill("TERM", -15)).getFirst()).contains("stopped at the engine");
 
+    assertThat(explain(Ending.of(Ending.Kind.UNHEALTHY), kill("USR2", -5))).isEmpty();
+
     // The record of the restart is written an hour after END.
     assertThat(explain(killed.at(END.plusSeconds(3640)), served("restart", "n1", 3599, 204)))
         .anyMatch(line -> line.contains("killed at the engine itself"));
