@@ -156,6 +156,19 @@ final class WhyTest {
   }
 
   @Test
+  void aMovedTaskNamesWhoMadeItsSpecAndNotTheLastUpdate() {
+    ServiceId id = create(Specs.replicated("web", 1).image("web:1"));
+    swarm.run(Duration.ofSeconds(10));
+    ServiceSpec labelled = Specs.replicated("web", 1).image("web:1").build().withLabel("a", "b");
+    swarm.log().service(id, new ServiceCommand.UpdateService(labelled, 1), swarm.user());
+    swarm.run(Duration.ofSeconds(10));
+    SimulatedNode lost = nodeOfFirstTask();
+    lost.powerOff();
+    swarm.run(Duration.ofSeconds(30));
+    assertThat(why("task", "web.1")).hasSize(4).endsWith(down(lost), CREATED);
+  }
+
+  @Test
   void afterARollbackTheTaskNamesItTheFailureAndTheUpdate() {
     Specs web =
         Specs.replicated("web", 2)

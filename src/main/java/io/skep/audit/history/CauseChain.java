@@ -106,8 +106,12 @@ public final class CauseChain {
                     event.recorded().event() instanceof TaskEvent.TaskStatusChanged(var status)
                         && (status.state() == TaskState.FAILED
                             || status.state() == TaskState.REJECTED));
-    return RepeatedSpecs.origin(eventHistory, chain.getLast(), fails)
-        .map(origin -> Stream.concat(chain.stream(), back(causes, origin).stream()).toList())
+    return chain.reversed().stream()
+        .filter(event -> event.kind() == EntityKind.SERVICE)
+        .findFirst()
+        .flatMap(oldest -> RepeatedSpecs.origin(eventHistory, oldest, fails))
+        .map(origin -> merged(Stream.of(chain.subList(1, chain.size()), back(causes, origin))))
+        .map(causing -> Stream.concat(Stream.of(chain.getFirst()), causing.stream()).toList())
         .orElse(chain);
   }
 

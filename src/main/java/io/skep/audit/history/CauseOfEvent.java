@@ -238,8 +238,8 @@ final class CauseOfEvent {
   }
 
   /**
-   * Returns the change of the service for which a task was created; empty for events of other
-   * kinds, and if the retention has removed it.
+   * Returns the change of the service that brought the spec of a new task; empty for events of
+   * other kinds, and if the retention has removed it.
    */
   Optional<LoggedEvent> revisionOf(LoggedEvent event) {
     if (!(event.recorded().event() instanceof TaskCreated task)) {
@@ -248,6 +248,7 @@ final class CauseOfEvent {
     ServiceId id = task.serviceId();
     return ServiceRevisions.of(
             eventHistory.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id)
-        .flatMap(revisions -> revisions.eventOf(task.revision()));
+        .flatMap(revisions -> revisions.eventOf(task.revision()))
+        .map(then -> RepeatedSpecs.origin(eventHistory, then, true).orElse(then));
   }
 }

@@ -88,8 +88,7 @@ public final class ContainerEnd {
       Function<String, EntityEvents> events) {
     List<Line> lines = new ArrayList<>(report.because());
     Stream<TaskId> concerned =
-        Stream.concat(
-            chain.stream().flatMap(ContainerEnd::tasks), lastFailed(now, chain.getFirst()));
+        Stream.concat(chain.stream().flatMap(ContainerEnd::tasks), lastFailed(now, chain));
     for (TaskId id : concerned.distinct().limit(2).toList()) {
       SwarmView view = now.task(id).isPresent() ? now : lastWith(id, before, events).orElse(now);
       for (Line line :
@@ -110,9 +109,10 @@ public final class ContainerEnd {
     return new CauseReport(report.subject(), report.state(), report.reason(), lines, report.next());
   }
 
-  /** Returns the latest failure of a service, if the event is one of its own. */
-  private static Stream<TaskId> lastFailed(SwarmView now, LoggedEvent subject) {
-    return now.tasksOf(new ServiceId(subject.id())).stream()
+  /** Returns the latest failure of a chain's service since the command with which it ends. */
+  private static Stream<TaskId> lastFailed(SwarmView now, List<LoggedEvent> chain) {
+    return now.tasksOf(new ServiceId(chain.getFirst().id())).stream()
+        .filter(id -> now.task(id).orElseThrow().index() > chain.getLast().index())
         .filter(id -> now.task(id).orElseThrow().value().state() == TaskState.FAILED)
         .max(Comparator.comparingLong(id -> now.task(id).orElseThrow().createdIndex()))
         .stream();
