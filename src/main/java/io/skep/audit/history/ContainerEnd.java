@@ -188,7 +188,7 @@ public final class ContainerEnd {
     }
     if (end != null && ending != null) {
       ContainerStatus exit = task.status().containerStatus();
-      boolean byForce = exit != null && Objects.equals(exit.exitCode(), KILLED);
+      boolean byForce = exit != null && exit.exitCode() == KILLED;
       boolean named = telling.stream().anyMatch(it -> it.mayExplain(ending, end, byForce));
       observed(ending, container, named, end.minus(SIGNAL).isBefore(horizon))
           .ifPresent(text -> lines.add(new Line(end, text)));
