@@ -116,10 +116,7 @@ public final class BackupRoute {
     request.requireClient();
     var _ = gate.manager();
     LiveBackup.Made made =
-        backups
-            .get()
-            .orElseThrow(gate::noManager)
-            .write(recipients, request::requireClient);
+        backups.get().orElseThrow(gate::noManager).write(recipients, request::requireClient);
     return ApiResponse.stream(
             200,
             Optional.of("application/octet-stream"),
