@@ -26,7 +26,7 @@ import org.slf4j.event.Level;
  */
 final class JournalServer implements JournalStateMachine.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalServer.class);
-  private static final long WATCH_MILLIS = 250;
+
   private static final int OVERLAP_BYTES = 32 * 1024;
   private static final long HAND_OVER_MILLIS = 1_500;
 
@@ -78,10 +78,8 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     group = startGroup(-1);
     // The member may have been elected before the group was assigned, so check again.
     term.elected();
-    var _ =
-        threads
-            .main()
-            .scheduleWithFixedDelay(this::watch, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+    long pause = managers.lookInterval().toMillis();
+    var _ = threads.main().scheduleWithFixedDelay(this::watch, pause, pause, TimeUnit.MILLISECONDS);
   }
 
   Leadership leadership() {

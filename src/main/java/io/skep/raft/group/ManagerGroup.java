@@ -62,12 +62,13 @@ public final class ManagerGroup implements AutoCloseable {
       RaftGroupId group,
       RemoteChange remote,
       RaftMetadataFiles notes,
+      PeerConnections acquaintance,
       PeerRpc.Senders senders,
       QuorumCheck quorumCheck) {
     this.server = server;
     this.group = group;
     this.remote = remote;
-    this.acquaintance = new PeerConnections(server);
+    this.acquaintance = acquaintance;
     this.addresses = new PeerAddresses(server);
     this.notes = notes;
     this.senders = senders;
@@ -116,7 +117,8 @@ public final class ManagerGroup implements AutoCloseable {
     var quorumCheck = new QuorumCheck(server.getDivision(id), senders.all());
     senders.tell(quorumCheck);
     var remote = new RemoteChange(properties, parameters, id);
-    return new ManagerGroup(server, id, remote, notes, senders, quorumCheck);
+    return new ManagerGroup(
+        server, id, remote, notes, new PeerConnections(server, lines), senders, quorumCheck);
   }
 
   /**
@@ -238,7 +240,7 @@ public final class ManagerGroup implements AutoCloseable {
    */
   public void keepAcquainted() {
     try {
-      acquaintance.greet(peers());
+      acquaintance.keep(peers());
     } catch (IOException notStarted) {
       LOG.trace("no members yet", notStarted);
     }

@@ -21,7 +21,7 @@ public record PeerActivity(String self, long silentMillis) {
    * A member counts as responding now if its last response is more recent than this fraction of
    * {@code silentMillis}.
    */
-  private static final int RECENT = 6;
+  private static final int RECENT = 4;
 
   /** All members, including this one. */
   public List<Manager> members(ManagerGroup group) throws IOException {

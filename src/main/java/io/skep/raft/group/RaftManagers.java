@@ -25,19 +25,18 @@ import org.slf4j.LoggerFactory;
 public final class RaftManagers implements Managers, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftManagers.class);
 
-  /**
-   * A manager counts as unreachable after this many maximum election timeouts without a response.
-   */
-  private static final int SILENT_ELECTIONS = 3;
+  /** A manager counts as unreachable after this many election timeouts without a response. */
+  private static final int SILENT_TIMEOUTS = 3;
+
+  private static final long LEAST_SILENT_MILLIS = 1_800;
 
   /**
-   * If two checks are this far apart, the process was suspended, and a new leader may have been
-   * elected in between.
+   * If a check is this late, the process was suspended, and a new leader may have been elected in
+   * between.
    */
-  private static final long STOOD_STILL = TimeUnit.SECONDS.toNanos(1);
+  private static final long STOOD_STILL = TimeUnit.MILLISECONDS.toNanos(750);
 
   private static final long STEP_DOWN_MILLIS = 1_000;
-  private static final long ACQUAINTED_FOR = TimeUnit.SECONDS.toNanos(5);
 
   private final String self;
   private final Supplier<@Nullable ManagerGroup> running;
@@ -56,7 +55,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
    */
   private volatile long ledAlone;
 
-  private long acquaintedAt = System.nanoTime() - ACQUAINTED_FOR;
+  private final Duration lookInterval;
 
   /**
    * Creates the managers of a group whose member may be restarted.
@@ -67,7 +66,15 @@ public final class RaftManagers implements Managers, AutoCloseable {
       String self, Duration electionTimeout, Supplier<@Nullable ManagerGroup> running) {
     this.self = self;
     this.running = running;
-    this.peerActivity = new PeerActivity(self, electionTimeout.toMillis() * 2 * SILENT_ELECTIONS);
+    long timeout = electionTimeout.toMillis();
+    this.peerActivity =
+        new PeerActivity(self, Math.max(LEAST_SILENT_MILLIS, timeout * SILENT_TIMEOUTS));
+    this.lookInterval = Duration.ofMillis(Math.clamp(timeout / 2, 250, 1_000));
+  }
+
+  /** How often {@link #look} should be called: about as often as the leader sends heartbeats. */
+  public Duration lookInterval() {
+    return lookInterval;
   }
 
   @Override
@@ -206,10 +213,9 @@ public final class RaftManagers implements Managers, AutoCloseable {
   public void look() {
     signal(
         () -> {
-          keepAcquainted();
           followMembers();
           long time = System.nanoTime();
-          boolean stoodStill = time - lookedAt > STOOD_STILL;
+          boolean stoodStill = time - lookedAt > lookInterval.toNanos() + STOOD_STILL;
           lookedAt = time;
           var now = new GroupSnapshot(leader(), members(), hasQuorum());
           peerReachability.note(now.members(), time);
@@ -250,18 +256,9 @@ public final class RaftManagers implements Managers, AutoCloseable {
   private void followMembers() {
     var group = running.get();
     if (group != null) {
+      group.keepAcquainted();
       group.pressNewcomers();
       group.followAddresses();
-    }
-  }
-
-  /** Keeps connections open, so that an election need not wait for them. */
-  private void keepAcquainted() {
-    var group = running.get();
-    long now = System.nanoTime();
-    if (group != null && now - acquaintedAt > ACQUAINTED_FOR) {
-      acquaintedAt = now;
-      group.keepAcquainted();
     }
   }
 

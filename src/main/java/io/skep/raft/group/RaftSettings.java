@@ -33,13 +33,23 @@ final class RaftSettings {
    * entry, and was only slow, there would be no leader for that long. Also the duration of a JVM
    * pause after which a leader steps down.
    */
-  private static final int STEP_DOWN_TIMEOUTS = 3;
+  private static final int STEP_DOWN_TIMEOUTS = 2;
+
+  private static final long STEP_DOWN_MILLIS = 900;
 
   /**
    * Like {@link #STEP_DOWN_TIMEOUTS}, for a group that has a single member when it starts. It can
    * be longer, since no other member could take over.
    */
-  private static final int SOLE_STEP_DOWN_TIMEOUTS = 10;
+  private static final int SOLE_STEP_DOWN_TIMEOUTS = 4;
+
+  private static final long SOLE_STEP_DOWN_MILLIS = 3_000;
+
+  /**
+   * The longest wait for the first election of a member that starts. If there is a leader, the
+   * others refuse its pre-vote.
+   */
+  private static final long FIRST_ELECTION_MILLIS = 300;
 
   /**
    * The intervals at which a leader tries to connect to a member. By default Ratis waits one second
@@ -105,14 +115,21 @@ final class RaftSettings {
         properties, TimeDuration.valueOf(LONGEST_PAUSE_DAYS, TimeUnit.DAYS));
     RaftServerConfigKeys.setStagingTimeout(
         properties, TimeDuration.valueOf(STAGING_SECONDS, TimeUnit.SECONDS));
-    if (sole) {
-      // No other member can be the leader, so the first election need not wait.
-      var now = TimeDuration.valueOf(10, TimeUnit.MILLISECONDS);
-      RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, now);
-      RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, now.multiply(2));
-    }
+    long timeout = config.electionTimeout().toMillis();
+    // No other member of a sole one's group can be the leader, so it need not wait.
+    var first = millis(sole ? 10 : Math.min(timeout, FIRST_ELECTION_MILLIS));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, first);
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, first.multiply(2));
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-        properties, shortest.multiply(sole ? SOLE_STEP_DOWN_TIMEOUTS : STEP_DOWN_TIMEOUTS));
+        properties,
+        millis(
+            sole
+                ? Math.max(SOLE_STEP_DOWN_MILLIS, timeout * SOLE_STEP_DOWN_TIMEOUTS)
+                : Math.max(STEP_DOWN_MILLIS, timeout * STEP_DOWN_TIMEOUTS)));
+  }
+
+  private static TimeDuration millis(long millis) {
+    return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
   }
 
   private static void transport(RaftProperties properties, GroupConfig config) {

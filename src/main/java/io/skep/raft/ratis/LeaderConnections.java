@@ -2,6 +2,7 @@ package io.skep.raft.ratis;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -24,6 +25,7 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
   private static final Attributes.Key<Connection> CONNECTION = Attributes.Key.create("skep-line");
 
   private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+  private final AtomicLong changes = new AtomicLong();
   private volatile @Nullable Follower follower;
 
   /** Handles the events. Both methods are called on gRPC threads and may take some time. */
@@ -48,6 +50,11 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
     follower = whom;
   }
 
+  /** How many connections from other members were opened or closed so far. */
+  long changes() {
+    return changes.get();
+  }
+
   /** Whether a connection from this member as the leader is open. */
   boolean isOpenFrom(RaftPeerId leader) {
     return open.stream().anyMatch(line -> leader.equals(line.leader));
@@ -57,11 +64,13 @@ public final class LeaderConnections extends ServerTransportFilter implements Se
   public Attributes transportReady(Attributes connection) {
     var line = new Connection();
     open.add(line);
+    changes.incrementAndGet();
     return connection.toBuilder().set(CONNECTION, line).build();
   }
 
   @Override
   public void transportTerminated(@Nullable Attributes connection) {
+    changes.incrementAndGet();
     var line = connection == null ? null : connection.get(CONNECTION);
     if (line != null && open.remove(line) && line.leader != null && follower != null) {
       follower.ended();

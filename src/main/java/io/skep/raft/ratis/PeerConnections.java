@@ -1,9 +1,12 @@
 package io.skep.raft.ratis;
 
 import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -19,26 +22,47 @@ import org.slf4j.LoggerFactory;
  *
  * <p>In Raft, only the leader sends messages to the others. When it fails, the remaining members
  * first have to connect to each other to vote. The TLS handshake of a cold JVM takes a third of a
- * second, which is longer than an election timeout. To avoid that, each member regularly sends the
- * others a vote request for a group that does not exist. They reject it without any effect on their
- * state.
+ * second, which is longer than an election timeout. To avoid that, each member sends the others a
+ * vote request for a group that does not exist. They reject it without any effect on their state.
+ * It does so often while members or their connections change, and rarely otherwise.
  */
 public final class PeerConnections {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
   private static final ByteString NO_GROUP = ByteString.copyFrom(new byte[16]);
+  private static final long OFTEN = TimeUnit.SECONDS.toNanos(3);
+  private static final long RARELY = TimeUnit.MINUTES.toNanos(1);
+  private static final long UNSETTLED = TimeUnit.SECONDS.toNanos(15);
   private static final Executor EACH = Thread::startVirtualThread;
 
   private final RaftServer server;
   private final Set<RaftPeerId> asked = ConcurrentHashMap.newKeySet();
 
-  public PeerConnections(RaftServer server) {
+  private final LeaderConnections incoming;
+  private Object seen = "";
+  private long changedAt;
+  private long greetedAt = System.nanoTime() - OFTEN;
+
+  public PeerConnections(RaftServer server, LeaderConnections incoming) {
     this.server = server;
+    this.incoming = incoming;
   }
 
-  /**
-   * Sends a request to each member; returns at once. Members with a pending request are skipped.
-   */
-  public void greet(Iterable<RaftPeer> members) {
+  /** Sends the requests if they are due; returns at once. Can be called often, by one thread. */
+  public void keep(Collection<RaftPeer> members) {
+    long now = System.nanoTime();
+    var state = List.of(Set.copyOf(members), incoming.changes());
+    if (!state.equals(seen)) {
+      seen = state;
+      changedAt = now;
+    }
+    if (now - greetedAt >= (now - changedAt < UNSETTLED ? OFTEN : RARELY)) {
+      greetedAt = now;
+      greet(members);
+    }
+  }
+
+  /** Members with a pending request are skipped. */
+  private void greet(Iterable<RaftPeer> members) {
     for (var peer : members) {
       if (!peer.getId().equals(server.getId()) && asked.add(peer.getId())) {
         EACH.execute(() -> greet(peer.getId()));
