@@ -32,7 +32,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +59,9 @@ import org.jspecify.annotations.Nullable;
 public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration LOOK = Duration.ofMillis(250);
+
+  /** The longest pause between two looks, while all nodes send their heartbeats. */
+  private static final Duration CALM_LOOK = Duration.ofSeconds(1);
 
   /**
    * How often repairs of one node become an event. Another program may change a setting all the
@@ -123,7 +128,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     this.listener = (view, events) -> context.getSelf().tell(new Changed(view, events));
     this.seen = live.listen(listener);
     nodes.takeOver(seen);
-    timers.startTimerWithFixedDelay(Tick.LOOK, LOOK);
+    timers.startSingleTimer(Tick.LOOK, LOOK);
   }
 
   /**
@@ -263,12 +268,17 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> look() {
     agentSessions.releaseDrained(seen, clock.instant());
     hosts.ask(nodes.silent(seen));
+    Set<NodeId> absent = new HashSet<>(unreachable.get());
+    // An open session proves the daemon; its gossip may listen on another port.
+    hosts.absent().stream()
+        .filter(node -> !agentSessions.isOpen(node) || !hosts.answers(node))
+        .forEach(absent::add);
     nodes.look(
         seen,
         new LifeSigns(
-            unreachable.get(),
-            hosts::answers,
-            node -> !agentSessions.isOpen(node) && hosts.answers(node)));
+            absent, hosts::answers, node -> !agentSessions.isOpen(node) && hosts.answers(node)));
+    Duration calm = Collections.min(List.of(nodes.calm(), CALM_LOOK));
+    timers.startSingleTimer(Tick.LOOK, Collections.max(List.of(calm, LOOK)));
     return this;
   }
 

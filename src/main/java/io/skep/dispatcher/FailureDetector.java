@@ -187,6 +187,15 @@ final class FailureDetector {
     return silent;
   }
 
+  /** Returns how long all nodes are sure to need neither a probe nor a step; may be negative. */
+  Duration calm(long now) {
+    long least = Long.MAX_VALUE;
+    for (Watched one : watched.values()) {
+      least = Math.min(least, one.absence != null ? 0 : one.heard + SILENT + added() - now);
+    }
+    return Duration.ofNanos(least);
+  }
+
   /** How much longer than normal the interval between heartbeats is. */
   private long added() {
     return TimeUnit.SECONDS.toNanos(pace.factor() - 1L);
@@ -303,8 +312,8 @@ final class FailureDetector {
   }
 
   /**
-   * Whether a node has missed heartbeats and a second sign agrees. A probe is quicker than gossip,
-   * but not all nodes of a large swarm are probed, and some hosts drop probes.
+   * Whether a node has missed heartbeats and a second sign agrees. Not all nodes of a large swarm
+   * are probed, so the lack of an answer says nothing there.
    */
   private boolean seemsGone(NodeId node, Watched one, LifeSigns signs, long now) {
     if (settings.quiet() != null) {
@@ -328,6 +337,10 @@ final class FailureDetector {
   private long limit(Duration period) {
     return Math.max(
         period.toNanos() * GRACE, Math.max(SILENT + 2 * PROBE, SLOWED * (pace.factor() - 1)));
+  }
+
+  private long limitIfUnreachable(Duration period) {
+    return Math.max(period.toNanos() * GRACE, SILENT + 2 * PROBE) + added();
   }
 
   /**
@@ -386,7 +399,12 @@ final class FailureDetector {
       }
     }
     long counted = one.inherited && !unreachable ? Math.min(silent, now - arrived) : silent;
-    return counted >= Math.max(limit(period), one.isNew ? RECONNECT : 0)
+    // With a second sign, slow heartbeats need to be missed only once.
+    long limit =
+        unreachable && !one.isNew
+            ? Math.min(limit(period), limitIfUnreachable(period))
+            : limit(period);
+    return counted >= Math.max(limit, one.isNew ? RECONNECT : 0)
         ? "heartbeat failure: silent for " + seconds(silent)
         : null;
   }

@@ -2,6 +2,7 @@ package io.skep.dispatcher;
 
 import io.skep.model.NodeId;
 import java.util.Map;
+import java.util.Set;
 
 /** Probes hosts, to distinguish a failed host from one where only the daemon has failed. */
 public interface HostProbe {
@@ -28,4 +29,12 @@ public interface HostProbe {
 
   /** Whether the node's host has answered a recent probe. */
   boolean answers(NodeId node);
+
+  /**
+   * The probed nodes whose daemons are not there: the host has refused the probe, or has let it
+   * wait.
+   */
+  default Set<NodeId> absent() {
+    return Set.of();
+  }
 }

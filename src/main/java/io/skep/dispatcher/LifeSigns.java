@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 /**
  * What the leader knows of nodes besides their heartbeats.
  *
- * @param unreachable the nodes that gossip cannot reach
+ * @param unreachable the nodes whose daemons gossip or a probe cannot reach
  * @param hostAnswers whether the host of a node has answered a recent probe
  * @param onlyDaemonGone whether the host answers and the node has no session
  */

@@ -192,6 +192,11 @@ final class NodeMonitor {
     return silent;
   }
 
+  /** See {@link FailureDetector#calm}. */
+  Duration calm() {
+    return failureDetector.calm(nanos.getAsLong());
+  }
+
   /** Handles a node that has left the swarm and runs no tasks any more. */
   void left(SwarmView view, NodeId node) {
     forget(node);

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Probes a host by a TCP connection to the gossip port. A refused connection counts as well, as the
@@ -26,15 +27,36 @@ final class TcpHostProbe implements HostProbe {
    */
   private static final long FRESH = Duration.ofSeconds(1).toNanos();
 
+  /** How long a probe may wait before its host counts as absent. */
+  private static final long WAITED = Duration.ofMillis(450).toNanos();
+
+  private final int port;
   private final Map<NodeId, Long> answered = new ConcurrentHashMap<>();
-  private final Set<NodeId> asking = ConcurrentHashMap.newKeySet();
+
+  /** When the probes began that are under way. */
+  private final Map<NodeId, Long> asking = new ConcurrentHashMap<>();
+
+  /** The nodes whose last probe did not get a connection. */
+  private final Set<NodeId> failed = ConcurrentHashMap.newKeySet();
+
+  private volatile Set<NodeId> wanted = Set.of();
+
+  TcpHostProbe() {
+    this(GOSSIP_PORT);
+  }
+
+  TcpHostProbe(int port) {
+    this.port = port;
+  }
 
   @Override
   public void ask(Map<NodeId, String> hosts) {
-    answered.keySet().retainAll(hosts.keySet());
+    wanted = hosts.keySet();
+    answered.keySet().retainAll(wanted);
+    failed.retainAll(wanted);
     hosts.forEach(
         (node, address) -> {
-          if (asking.add(node)) {
+          if (asking.putIfAbsent(node, System.nanoTime()) == null) {
             Thread.ofVirtual().name("host-probe").start(() -> ask(node, address));
           }
         });
@@ -42,12 +64,14 @@ final class TcpHostProbe implements HostProbe {
 
   private void ask(NodeId node, String address) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(address, GOSSIP_PORT), PATIENCE_MILLIS);
+      socket.connect(new InetSocketAddress(address, port), PATIENCE_MILLIS);
       answered.put(node, System.nanoTime());
+      failed.remove(node);
     } catch (ConnectException refused) {
       answered.put(node, System.nanoTime());
+      failed.add(node);
     } catch (IOException silent) {
-      // No route, or no answer in time.
+      failed.add(node); // No route, or no answer in time.
     } finally {
       asking.remove(node);
     }
@@ -57,5 +81,13 @@ final class TcpHostProbe implements HostProbe {
   public boolean answers(NodeId node) {
     Long at = answered.get(node);
     return at != null && System.nanoTime() - at < FRESH;
+  }
+
+  @Override
+  public Set<NodeId> absent() {
+    long now = System.nanoTime();
+    return wanted.stream()
+        .filter(node -> failed.contains(node) || now - asking.getOrDefault(node, now) >= WAITED)
+        .collect(Collectors.toSet());
   }
 }
