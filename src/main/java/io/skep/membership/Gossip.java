@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Gossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
-  private static final Duration TICK = Duration.ofMillis(500);
+
   private static final Duration CLOSING = Duration.ofSeconds(7);
 
   private final ScheduledExecutorService thread =
@@ -67,14 +67,14 @@ public final class Gossip implements AutoCloseable {
             listener -> GossipSystem.start(found, reached, self, settings, tls, listener),
             settings);
     gossip.seen(MembershipView.NOTHING);
-    gossip.every();
+    gossip.every(settings.heartbeat());
     return gossip;
   }
 
-  private void every() {
+  private void every(Duration tick) {
     var _ =
         thread.scheduleWithFixedDelay(
-            this::tick, TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
+            this::tick, tick.toMillis(), tick.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**

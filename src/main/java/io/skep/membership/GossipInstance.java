@@ -8,15 +8,16 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.UniqueAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One run of this node's gossip actor system, which may be restarted. */
 final class GossipInstance {
   private static final Logger LOG = LoggerFactory.getLogger(GossipInstance.class);
-  private static final Duration LEAVE = Duration.ofMillis(1_500);
+
+  /** The time for the message that this node leaves, which goes to one member at once. */
+  private static final Duration LEAVE = Duration.ofMillis(200);
+
   private static final Duration END = Duration.ofSeconds(4);
 
   /** Starts a new actor system. */
@@ -77,22 +78,13 @@ final class GossipInstance {
     }
   }
 
-  /** Leaves the cluster, waits briefly until the other nodes know, and stops. */
+  /** Tells another member that this one leaves the cluster, and stops. */
   void leave() {
-    if (hasJoined() && !hasEnded()) {
-      UniqueAddress self = cluster.selfUniqueAddress();
+    if (hasJoined() && !hasEnded() && view.members().size() > 1) {
       cluster.leave(cluster.selfAddress());
-      long end = System.nanoTime() + LEAVE.toNanos();
-      while (isIn(self) && System.nanoTime() < end && !hasEnded()) {
-        await(Duration.ofMillis(50));
-      }
+      await(LEAVE);
     }
     end();
-  }
-
-  private boolean isIn(UniqueAddress self) {
-    Member member = view.members().get(self);
-    return member != null;
   }
 
   /** Stops without notifying the other nodes. */

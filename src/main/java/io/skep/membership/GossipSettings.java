@@ -8,21 +8,15 @@ import java.time.Duration;
  * @param heartbeat interval of heartbeats between nodes
  * @param pause how late a heartbeat may be before a node counts as unreachable, in addition to the
  *     usual variation
- * @param patience how long a node may miss the leader in its gossip before it restarts the gossip
+ * @param patience how long a node may miss the seed in its gossip before it restarts the gossip
  * @param forget how long a node may be unreachable before the others remove it; it joins again when
  *     it is back
  */
 public record GossipSettings(
     Duration heartbeat, Duration pause, Duration patience, Duration forget) {
-  /**
-   * The default settings, which detect a dead host in about three seconds without false alarms on a
-   * busy one.
-   */
+  /** The default settings, which cost an idle node little. */
   public static GossipSettings defaults() {
     return new GossipSettings(
-        Duration.ofSeconds(1),
-        Duration.ofMillis(1_500),
-        Duration.ofSeconds(5),
-        Duration.ofHours(1));
+        Duration.ofSeconds(5), Duration.ofSeconds(3), Duration.ofSeconds(30), Duration.ofHours(1));
   }
 }

@@ -61,11 +61,18 @@ final class GossipSystem {
             "pekko.cluster.roles", List.of(role(self)),
             "pekko.cluster.failure-detector.heartbeat-interval", settings.heartbeat(),
             "pekko.cluster.failure-detector.acceptable-heartbeat-pause", settings.pause());
+    Map<String, Object> pace =
+        Map.of(
+            "pekko.cluster.gossip-interval", settings.heartbeat(),
+            "pekko.cluster.leader-actions-interval", settings.heartbeat(),
+            "pekko.cluster.unreachable-nodes-reaper-interval", settings.heartbeat(),
+            "pekko.cluster.gossip-time-to-live", settings.heartbeat().plusSeconds(2));
     Config pekko =
         ConfigFactory.defaultReference()
             .withoutPath("pekko.actor.serializers")
             .withoutPath("pekko.actor.serialization-bindings");
     return ConfigFactory.parseMap(own)
+        .withFallback(ConfigFactory.parseMap(pace))
         .withFallback(
             ConfigFactory.parseResources(
                 GossipSystem.class.getClassLoader(),

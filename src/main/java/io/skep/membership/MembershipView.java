@@ -80,6 +80,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
   private static boolean isIn(Member member) {
     MemberStatus status = member.status();
     return !status.equals(MemberStatus.down())
+        && !status.equals(MemberStatus.leaving())
         && !status.equals(MemberStatus.exiting())
         && !status.equals(MemberStatus.removed());
   }
