@@ -20,6 +20,7 @@ import io.skep.protocol.FrameStream.Ack;
 import io.skep.protocol.FrameStream.Event.Closed;
 import io.skep.protocol.FrameStream.Event.Opened;
 import io.skep.protocol.FrameStream.Event.Received;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -48,6 +49,11 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private final SessionSettings settings;
   private Frame.@Nullable Register asking;
   private Frame.Pace pace = Frame.Pace.NORMAL;
+
+  /** The time between two heartbeats that the agent expects. */
+  private Duration interval;
+
+  private long spokeAt;
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private final TreeMap<Long, ActorRef<? super DispatcherMessage.Answer>> asked = new TreeMap<>();
 
@@ -64,7 +70,8 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     this.gate = gate;
     this.timers = timers;
     this.settings = settings;
-    timers.startTimerWithFixedDelay(Tick.HEARTBEAT, settings.heartbeat());
+    this.interval = settings.heartbeat();
+    spoke();
     heard();
   }
 
@@ -118,10 +125,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
       case Frame.Register register -> onRegister(register);
       case Frame.Describe describe ->
           pass(new DispatcherMessage.Describe(node, describe.description()));
-      case Frame.Heartbeat heartbeat ->
-          heartbeat.well()
-              ? pass(new DispatcherMessage.Heartbeat(node, getContext().getSelf(), heartbeat.at()))
-              : this;
+      case Frame.Heartbeat heartbeat -> onHeartbeat(heartbeat);
       case Frame.Reports reports ->
           pass(
               new DispatcherMessage.Reports(
@@ -160,9 +164,25 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     return send(frame);
   }
 
+  /** Answers at once, so that both sides wake up once for the two heartbeats. */
+  private Behavior<AgentMessage> onHeartbeat(Frame.Heartbeat heartbeat) {
+    if (heartbeat.well()) {
+      pass(new DispatcherMessage.Heartbeat(node, getContext().getSelf(), heartbeat.at()));
+    }
+    boolean due = System.nanoTime() - spokeAt >= interval.toNanos() / 4;
+    return due ? send(new Frame.Heartbeat(true)) : this;
+  }
+
   private Behavior<AgentMessage> onPace(Frame.Pace confirmed) {
-    confirmed.repeat(timers, Tick.HEARTBEAT, settings.heartbeat());
+    interval = confirmed.times(settings.heartbeat());
+    spoke();
     return this;
+  }
+
+  /** An agent that sends no heartbeats, or sends them late, gets them all the same. */
+  private void spoke() {
+    spokeAt = System.nanoTime();
+    timers.startSingleTimer(Tick.HEARTBEAT, interval.plus(interval.dividedBy(4)));
   }
 
   private Behavior<AgentMessage> onAsk(AgentMessage.Ask ask) {
@@ -248,6 +268,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
    * again when it reconnects.
    */
   private Behavior<AgentMessage> send(Frame frame) {
+    spoke();
     return out.send(frame) ? this : end("the agent does not keep up");
   }
 
