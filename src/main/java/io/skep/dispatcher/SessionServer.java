@@ -6,7 +6,6 @@ import io.skep.dispatcher.SessionEvent.Reregister;
 import io.skep.dispatcher.SessionEvent.Send;
 import io.skep.dispatcher.SessionEvent.Suspend;
 import io.skep.dispatcher.SessionEvent.Wire;
-import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
@@ -89,6 +88,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private Frame.@Nullable Managers where;
   private Frame.Pace pace;
+  private String policy;
   private Frame.Clocks clocks = new Frame.Clocks(List.of());
 
   private SessionServer(
@@ -106,6 +106,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
             EnumSet.of(EntityKind.NODE, EntityKind.SWARM),
             (view, events) -> context.getSelf().tell(new Changed(view, events)));
     this.pace = Frame.Pace.of(live.listen(listener).nodes().size());
+    this.policy = PolicyMark.of(live);
   }
 
   /**
@@ -201,16 +202,8 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     ActorRef<AgentMessage> session = sessions.get(node);
     String role = live.current().node(node).map(entry -> role(entry.value().spec())).orElse("");
     if (session != null && !role.isEmpty()) {
-      session.tell(new Send(new Frame.Role(role)));
+      session.tell(new Send(new Frame.Role(role, policy)));
     }
-  }
-
-  /**
-   * Sends all agents their roles. They check their certificates on this occasion: the root that
-   * signs or is trusted may have changed.
-   */
-  private void tellRoles() {
-    sessions.keySet().forEach(this::tellRole);
   }
 
   private static String role(NodeSpec spec) {
@@ -308,13 +301,15 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
       pace = next;
       sessions.values().forEach(session -> session.tell(new Send(next)));
     }
+    String mark = PolicyMark.of(live);
+    if (!mark.equals(policy)) {
+      policy = mark;
+      sessions.keySet().forEach(this::tellRole);
+    }
     for (LoggedEvent event : changed.events()) {
       switch (event.recorded().event()) {
         case NodeEvent.NodeRemoved removed -> removed(new NodeId(event.id()));
         case NodeEvent.NodeUpdated updated -> tellRole(new NodeId(event.id()));
-        case ClusterEvent.SwarmUpdated updated -> tellRoles();
-        case ClusterEvent.RootRotationStarted started -> tellRoles();
-        case ClusterEvent.RootRotationFinished finished -> tellRoles();
         default -> {
           // Of no interest to sessions.
         }

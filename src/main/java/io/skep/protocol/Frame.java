@@ -198,8 +198,17 @@ public sealed interface Frame {
    * From the manager: the role of this node, {@code worker} or {@code manager}, or {@link
    * #REMOVED}. It is sent again when the swarm's spec or root CA changes, as the node may need a
    * new certificate for the same role.
+   *
+   * @param policy changes whenever the node's certificate policy does, so that the node need not
+   *     ask for that otherwise; null from earlier releases
    */
-  record Role(String role) implements Frame {
+  record Role(String role, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String policy)
+      implements Frame {
+    /** A role without a word on the policy. */
+    public Role(String role) {
+      this(role, null);
+    }
+
     /** The node was removed from the swarm; this is the last frame of the session. */
     public static final String REMOVED = "removed";
   }

@@ -133,7 +133,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(Open.class, this::onOpen)
         .onMessage(Live.class, this::onLive)
         .onMessage(ManagersReceived.class, this::onManagers)
-        .onMessage(RoleReceived.class, it -> did(() -> listener.role(it.role())))
+        .onMessage(RoleReceived.class, it -> onRole(it.role()))
         .onMessage(ClocksReceived.class, this::onClocks)
         .onMessage(AssignmentsReceived.class, it -> did(() -> ordered(it.session())))
         .onMessage(LinkUpdate.PaceReceived.class, it -> did(() -> pace(it.pace())))
@@ -188,6 +188,12 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       timers.startSingleTimer(Timer.DOUBT, DOUBT);
     }
     return learn(said.managers(), known.hear(said.managers()));
+  }
+
+  private Behavior<Message> onRole(Frame.Role said) {
+    listener.role(said.role());
+    listener.policy(said.policy());
+    return this;
   }
 
   private Behavior<Message> onClocks(ClocksReceived said) {

@@ -2,6 +2,7 @@ package io.skep.agent.session;
 
 import io.skep.protocol.Frame;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives what managers send to this node besides assignments. Calls do not overlap; must not
@@ -13,6 +14,9 @@ public interface LinkListener {
 
   /** The role that this node should have, {@code worker} or {@code manager}; may be repeated. */
   void role(String role);
+
+  /** Follows each {@link #role}; see {@link Frame.Role#policy}. */
+  default void policy(@Nullable String mark) {}
 
   /** The nodes whose clocks are wrong, as seen by the leader. Valid until {@link #disconnected}. */
   void clocks(List<Frame.Clock> apart);

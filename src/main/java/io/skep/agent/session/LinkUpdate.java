@@ -19,7 +19,7 @@ sealed interface LinkUpdate extends AgentLink.Message {
       implements LinkUpdate {}
 
   /** The manager has sent the role that this node should have. */
-  record RoleReceived(String role) implements LinkUpdate {}
+  record RoleReceived(Frame.Role role) implements LinkUpdate {}
 
   /** The leader has sent the nodes whose clocks are wrong. */
   record ClocksReceived(ActorRef<DispatcherMessage> session, Frame.Clocks clocks)

@@ -174,7 +174,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.Again again -> agent.tell(new AgentMessage.Again(getContext().getSelf()));
       case Frame.Managers managers ->
           link.tell(new LinkUpdate.ManagersReceived(getContext().getSelf(), managers));
-      case Frame.Role role -> link.tell(new LinkUpdate.RoleReceived(role.role()));
+      case Frame.Role role -> link.tell(new LinkUpdate.RoleReceived(role));
       case Frame.Clocks clocks ->
           link.tell(new LinkUpdate.ClocksReceived(getContext().getSelf(), clocks));
       case Frame.Logs wanted -> logs.open(manager, wanted);

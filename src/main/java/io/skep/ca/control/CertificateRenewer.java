@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renews the node's certificate when 50 to 80 % of its lifetime have passed, and immediately when
@@ -43,6 +44,10 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   private boolean busy;
   private boolean again;
   private int failures;
+  private final PolicyRequests requests = new PolicyRequests();
+
+  /** Whether the swarm is so large that its nodes must not all ask at once. */
+  private boolean spreads;
 
   /** The messages of this actor. */
   public sealed interface Message {}
@@ -53,8 +58,19 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
    */
   public record Wanted(CertificatePolicy policy) implements Message {}
 
-  /** Asks a manager for the policy; sent periodically. */
+  /** Asks a manager for the policy. */
   public record AskPolicy() implements Message {}
+
+  /**
+   * A manager has named the state of the policy.
+   *
+   * @param mark null if there is no manager any more that would name a change
+   */
+  public record Announced(@Nullable String mark) implements Message {}
+
+  private record Round() implements Message {}
+
+  private record Answered(CertificatePolicy policy, @Nullable String mark) implements Message {}
 
   /** Changes how often a manager is asked for the policy. */
   public record AskEvery(Duration interval) implements Message {}
@@ -88,7 +104,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.due = nextDue();
     sleep();
-    timers.startTimerWithFixedDelay(new AskPolicy(), settings.policyInterval());
+    timers.startTimerWithFixedDelay(new Round(), settings.policyInterval());
   }
 
   /**
@@ -116,6 +132,10 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
         .onMessage(Look.class, look -> look())
         .onMessage(RenewNow.class, now -> renew())
         .onMessage(AskPolicy.class, ask -> askPolicy())
+        .onMessage(Round.class, round -> requests.isDue() ? askPolicy() : this)
+        .onMessage(
+            Announced.class, it -> requests.announce(it.mark()) && !spreads ? askPolicy() : this)
+        .onMessage(Answered.class, this::answered)
         .onMessage(AskEvery.class, this::askEvery)
         .onMessage(Wanted.class, this::compare)
         .onMessage(Unanswered.class, this::unanswered)
@@ -221,16 +241,26 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
 
   private Behavior<Message> askEvery(AskEvery every) {
     Duration first = Duration.ofMillis((long) (every.interval().toMillis() * random.getAsDouble()));
-    timers.startTimerWithFixedDelay(new AskPolicy(), new AskPolicy(), first, every.interval());
+    spreads = every.interval().compareTo(settings.policyInterval()) > 0;
+    timers.startTimerWithFixedDelay(new Round(), new Round(), first, every.interval());
     return this;
   }
 
+  private Behavior<Message> answered(Answered answer) {
+    requests.answered(answer.mark());
+    if (busy || answer.policy().asksToRenew(credentials)) {
+      requests.askAgain();
+    }
+    return compare(new Wanted(answer.policy()));
+  }
+
   private Behavior<Message> askPolicy() {
+    String mark = requests.announced();
     getContext()
         .pipeToSelf(
             renewalClient.policy(credentials.roster().index()),
             (policy, failure) ->
-                failure == null ? new Wanted(policy) : new Unanswered(why(failure)));
+                failure == null ? new Answered(policy, mark) : new Unanswered(why(failure)));
     return this;
   }
 

@@ -6,12 +6,16 @@ import io.skep.ca.control.ManagerAddress;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.dispatcher.NodeClocks;
+import io.skep.dispatcher.PolicyMark;
 import io.skep.dispatcher.SessionServer;
 import io.skep.leader.Agents;
+import io.skep.model.EntityKind;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.raft.Leadership;
+import io.skep.state.ViewListener;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -23,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * While this node is the leader, it also informs them about nodes with wrong clocks.
  */
 final class LeaderAnnouncer implements Agents, AutoCloseable {
-  private static final Duration PERIOD = Duration.ofMillis(500);
+  /** Changes are announced as they happen. This only bounds the delay of one that was not told. */
+  private static final Duration PERIOD = Duration.ofSeconds(5);
 
   private final ManagerSystem system;
   private final NodeGossip gossip;
@@ -32,6 +37,9 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
   private final NodeClocks clocks;
   private final Leadership.Subscription subscription;
   private final Cancellable timer;
+  private final ViewListener listener =
+      ViewListener.of(EnumSet.of(EntityKind.NODE, EntityKind.SWARM), (view, events) -> say());
+  private String policy = "";
   private Frame.@Nullable Managers said;
 
   LeaderAnnouncer(
@@ -46,6 +54,8 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
     this.links = links;
     this.gate = gate;
     this.clocks = clocks;
+    system.view().listen(listener);
+    gossip.whenStarted(this::say);
     this.subscription = system.managers().subscribe(this::say);
     this.timer =
         actors
@@ -89,6 +99,11 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
       gate.tell(new SessionServer.Where(now));
       links.see(now);
     }
+    String mark = system.leads() ? PolicyMark.of(system.view()) : "";
+    if (!mark.equals(policy)) {
+      policy = mark;
+      links.policy(mark.isEmpty() ? null : mark);
+    }
   }
 
   private Frame.Managers now() {
@@ -125,6 +140,7 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
   @Override
   public void close() {
     subscription.close();
+    system.view().unlisten(listener);
     timer.cancel();
   }
 }

@@ -169,7 +169,6 @@ public final class SwarmManager implements AutoCloseable {
                     () -> gossip.missing(view.current().nodes().keySet()),
                     outside));
     nodeDisconnector.begin(system.view().current().removedNodes());
-    system.view().listen(links::look);
     this.gate =
         node.actors()
             .systemActorOf(

@@ -6,11 +6,8 @@ import io.skep.ca.control.CertificateRenewer;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.ManagerRenewalClient;
-import io.skep.entity.cluster.ClusterEvent;
 import io.skep.protocol.Frame;
 import io.skep.protocol.TaskLogs;
-import io.skep.state.LoggedEvent;
-import io.skep.state.SwarmView;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
@@ -24,6 +21,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,7 +123,6 @@ public final class ManagerConnections {
 
   /** Connects to the managers that were known when this node stopped. */
   public void begin() {
-    renewal.tell(new CertificateRenewer.AskPolicy());
     link.tell(new AgentLink.Know(new Frame.Managers(0, null, null, managers)));
   }
 
@@ -186,20 +183,13 @@ public final class ManagerConnections {
   }
 
   /**
-   * Checks the certificate when a root rotation starts or finishes. Other nodes are notified
+   * Passes on the mark of the certificate policy from this manager's own view. Other nodes get it
    * through their sessions, but the leader's own agent has no such session.
+   *
+   * @param mark null when this manager leads no longer
    */
-  public void look(SwarmView now, List<LoggedEvent> events) {
-    boolean another =
-        events.stream()
-            .map(each -> each.recorded().event())
-            .anyMatch(
-                event ->
-                    event instanceof ClusterEvent.RootRotationStarted
-                        || event instanceof ClusterEvent.RootRotationFinished);
-    if (another) {
-      renewal.tell(new CertificateRenewer.AskPolicy());
-    }
+  public void policy(@Nullable String mark) {
+    renewal.tell(new CertificateRenewer.Announced(mark));
   }
 
   private final class Listener implements LinkListener {
@@ -229,9 +219,15 @@ public final class ManagerConnections {
         LOG.error("{}", REMOVED_WORDS);
       } else if (!context.credentials().identity().role().is(role)) {
         renew();
-      } else {
-        renewal.tell(new CertificateRenewer.AskPolicy());
       }
+    }
+
+    @Override
+    public void policy(@Nullable String mark) {
+      renewal.tell(
+          mark == null
+              ? new CertificateRenewer.AskPolicy()
+              : new CertificateRenewer.Announced(mark));
     }
 
     @Override
@@ -265,6 +261,7 @@ public final class ManagerConnections {
     @Override
     public void disconnected() {
       gossip.lose();
+      renewal.tell(new CertificateRenewer.Announced(null));
       clocks = List.of();
       if (!greeted) {
         notReached(HUNG_UP);

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -28,6 +29,7 @@ public final class NodeGossip implements AutoCloseable {
   private @Nullable Gossip gossip;
   private @Nullable Consumer<Gossip> request;
   private boolean closed;
+  private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
   /**
    * Starts the gossip on a separate thread.
@@ -57,6 +59,12 @@ public final class NodeGossip implements AutoCloseable {
     if (!take(started)) {
       started.close();
     }
+    listening.complete(null);
+  }
+
+  /** Runs an action once the gossip has its address. */
+  public void whenStarted(Runnable action) {
+    var _ = listening.thenRun(action);
   }
 
   private synchronized boolean take(Gossip started) {

@@ -1,0 +1,28 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.cluster.Cluster;
+import io.skep.model.NodeId;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+
+/** Names the state of all that a node's certificate policy and its roster depend on. */
+public final class PolicyMark {
+  private PolicyMark() {}
+
+  /**
+   * Returns a text that is the same on all managers, and changes with the swarm's spec and roots,
+   * its managers and its removed nodes.
+   */
+  public static String of(LiveView live) {
+    SwarmView view = live.current();
+    Versioned<Cluster> cluster = view.cluster();
+    int managers =
+        live.managers().keySet().stream().map(NodeId::value).sorted().toList().hashCode();
+    return (cluster == null ? 0 : cluster.index())
+        + "."
+        + view.removedNodes().last()
+        + "."
+        + Integer.toHexString(managers);
+  }
+}
