@@ -141,12 +141,14 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
                   node, applied.version(), applied.repairs(), getContext().getSelf()));
       case Frame.Answer answer -> onAnswer(answer);
       case Frame.Pace confirmed -> onPace(confirmed);
+      case Frame.Neighbours neighbours -> onNeighbours(neighbours);
       case Frame.Stop stop -> pass(new DispatcherMessage.Stopping(node));
       case Frame.Assign f -> notTheirs(f);
       case Frame.Networks f -> notTheirs(f);
       case Frame.Stored f -> notTheirs(f);
       case Frame.Again f -> notTheirs(f);
       case Frame.Managers f -> notTheirs(f);
+      case Frame.Cell f -> notTheirs(f);
       case Frame.Role f -> notTheirs(f);
       case Frame.Clocks f -> notTheirs(f);
       case Frame.Logs f -> notTheirs(f);
@@ -183,6 +185,11 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private void spoke() {
     spokeAt = System.nanoTime();
     timers.startSingleTimer(Tick.HEARTBEAT, interval.plus(interval.dividedBy(4)));
+  }
+
+  private Behavior<AgentMessage> onNeighbours(Frame.Neighbours neighbours) {
+    gate.tell(new SessionServer.Seen(node, neighbours));
+    return this;
   }
 
   private Behavior<AgentMessage> onAsk(AgentMessage.Ask ask) {

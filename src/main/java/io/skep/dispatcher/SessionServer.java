@@ -68,6 +68,8 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   record Open(NodeId node, FrameStream.Out out, ActorRef<ActorRef<AgentMessage>> replyTo)
       implements Message {}
 
+  record Seen(NodeId node, Frame.Neighbours neighbours) implements Message {}
+
   record Admit(NodeId node, ActorRef<AgentMessage> session) implements Message {}
 
   record Settled(ActorRef<AgentMessage> session) implements Message {}
@@ -82,9 +84,11 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private final TimerScheduler<Message> timers;
   private final LiveView live;
   private final SessionSettings settings;
+  private final GossipCells cells;
   private final ViewListener listener;
   private final RegistrationLimiter registrationLimiter;
   private final Map<NodeId, ActorRef<AgentMessage>> sessions = new HashMap<>();
+  private boolean hasCells;
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private Frame.@Nullable Managers where;
   private Frame.Pace pace;
@@ -95,8 +99,10 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
       LiveView live,
-      SessionSettings settings) {
+      SessionSettings settings,
+      GossipCells cells) {
     super(context);
+    this.cells = cells;
     this.timers = timers;
     this.live = live;
     this.settings = settings;
@@ -107,15 +113,18 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
             (view, events) -> context.getSelf().tell(new Changed(view, events)));
     this.pace = Frame.Pace.of(live.listen(listener).nodes().size());
     this.policy = PolicyMark.of(live);
+    this.hasCells = live.current().nodes().size() > GossipCells.SIZE;
   }
 
   /**
    * Creates the session server of a manager, which is a follower until it receives {@link Lead}.
    */
-  public static Behavior<Message> create(LiveView live, SessionSettings settings) {
+  public static Behavior<Message> create(
+      LiveView live, SessionSettings settings, GossipCells cells) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new SessionServer(context, timers, live, settings)));
+            Behaviors.withTimers(
+                timers -> new SessionServer(context, timers, live, settings, cells)));
   }
 
   /**
@@ -142,6 +151,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Open.class, this::open)
+        .onMessage(Seen.class, this::seen)
         .onMessage(Ended.class, this::ended)
         .onMessage(Admit.class, this::admit)
         .onMessage(Settled.class, settled -> settled(settled.session()))
@@ -175,9 +185,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     if (!pace.equals(Frame.Pace.NORMAL)) {
       session.tell(new Send(pace));
     }
-    if (where != null) {
-      session.tell(new Send(where));
-    }
+    tellPlace(node);
     if (!clocks.apart().isEmpty()) {
       session.tell(new Send(clocks));
     }
@@ -198,6 +206,28 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return dispatcher != null && live.current().node(node).isEmpty();
   }
 
+  /** Tells a node where the managers are, and with whom it gossips. */
+  private void tellPlace(NodeId node) {
+    ActorRef<AgentMessage> session = sessions.get(node);
+    Frame.Managers all = where;
+    if (session == null || all == null) {
+      return;
+    }
+    int cell = GossipCells.of(live.current(), node);
+    String seed = cell == 0 ? all.gossip() : null;
+    session.tell(new Send(new Frame.Managers(all.term(), all.leader(), seed, all.managers())));
+    if (cell != 0 && dispatcher != null) {
+      session.tell(new Send(cells.told(cell)));
+    }
+  }
+
+  private Behavior<Message> seen(Seen seen) {
+    if (dispatcher != null && GossipCells.fits(live.current(), seen.node(), seen.neighbours())) {
+      cells.heard(seen.node(), seen.neighbours()).forEach(this::tellPlace);
+    }
+    return this;
+  }
+
   private void tellRole(NodeId node) {
     ActorRef<AgentMessage> session = sessions.get(node);
     String role = live.current().node(node).map(entry -> role(entry.value().spec())).orElse("");
@@ -212,7 +242,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   private Behavior<Message> ended(Ended ended) {
-    sessions.remove(ended.node(), ended.session());
+    if (sessions.remove(ended.node(), ended.session())) {
+      cells.forget(ended.node()).forEach(this::tellPlace);
+    }
     return settled(ended.session());
   }
 
@@ -254,6 +286,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
 
   private Behavior<Message> follow() {
     dispatcher = null;
+    cells.clear();
     clocks = new Frame.Clocks(List.of());
     registrationLimiter.clear();
     sessions.values().forEach(session -> session.tell(new Suspend()));
@@ -263,7 +296,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private Behavior<Message> where(Where message) {
     if (!message.managers().equals(where)) {
       where = message.managers();
-      sessions.values().forEach(session -> session.tell(new Send(message.managers())));
+      sessions.keySet().forEach(this::tellPlace);
     }
     return this;
   }
@@ -300,6 +333,11 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     if (!next.equals(pace)) {
       pace = next;
       sessions.values().forEach(session -> session.tell(new Send(next)));
+    }
+    if (hasCells != (changed.view().nodes().size() > GossipCells.SIZE)) {
+      hasCells = !hasCells;
+      cells.clear();
+      sessions.keySet().forEach(this::tellPlace);
     }
     String mark = PolicyMark.of(live);
     if (!mark.equals(policy)) {

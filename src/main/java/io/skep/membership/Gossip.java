@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects which nodes are alive, with Pekko Cluster. All nodes run a separate actor system for
- * this; the leader's node is the seed that the others join. If this node was removed by the others,
- * or has lost the leader, it restarts its actor system and joins again.
+ * Detects which nodes are alive, with Pekko Cluster. Each node runs a separate actor system for
+ * this, and joins the seed of its cell, which the leader names. If this node was removed by the
+ * others, or has lost the seed, it restarts its actor system and joins again.
  *
  * <p>Methods return at once; their work is done on a separate thread.
  */
@@ -132,9 +132,19 @@ public final class Gossip implements AutoCloseable {
     submit(() -> seedNode.beSelf(run));
   }
 
-  /** Joins the leader's gossip at this address, unless already done. */
+  /** Joins the seed at this address, unless already done. */
   public void joinSeed(GossipAddress leader) {
     submit(() -> seedNode.follow(leader, run));
+  }
+
+  /** Leaves the present cluster, and is alone until a seed is named. */
+  public void startOver() {
+    submit(
+        () -> {
+          seedNode.lose();
+          run.leave();
+          restart();
+        });
   }
 
   /** There is no known leader, so the address of the seed may be outdated. */
@@ -211,7 +221,7 @@ public final class Gossip implements AutoCloseable {
         LOG.warn("gossip: this node was removed by the others; restarting");
         restart();
       } else if (seedNode.isAstray(run)) {
-        LOG.warn("gossip: lost the leader; restarting");
+        LOG.warn("gossip: lost the seed; restarting");
         restart();
       } else {
         seedNode.tidy(run);

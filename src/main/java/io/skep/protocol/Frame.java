@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Frame.Again.class, name = "again"),
   @JsonSubTypes.Type(value = Frame.Managers.class, name = "managers"),
   @JsonSubTypes.Type(value = Frame.Role.class, name = "role"),
+  @JsonSubTypes.Type(value = Frame.Cell.class, name = "cell"),
+  @JsonSubTypes.Type(value = Frame.Neighbours.class, name = "neighbours"),
   @JsonSubTypes.Type(value = Frame.Clocks.class, name = "clocks"),
   @JsonSubTypes.Type(value = Frame.Networks.class, name = "networks"),
   @JsonSubTypes.Type(value = Frame.NetworksApplied.class, name = "networks-applied"),
@@ -182,7 +184,8 @@ public sealed interface Frame {
    *
    * @param term the term of the leader; ignored if a later one is known
    * @param leader the leader's control address, host:port; null while there is none
-   * @param gossip the leader's gossip address, host:port; null if it is not known
+   * @param gossip the leader's gossip address, host:port, if the leader itself sends this to a node
+   *     of its own cell; else null
    * @param managers the control addresses of all managers, host:port
    */
   record Managers(
@@ -211,6 +214,31 @@ public sealed interface Frame {
 
     /** The node was removed from the swarm; this is the last frame of the session. */
     public static final String REMOVED = "removed";
+  }
+
+  /**
+   * From the leader: this node gossips in another cell than the managers, and should answer with
+   * {@link Neighbours} from now on.
+   *
+   * @param number of the cell, from 1
+   * @param seed the gossip address to join, host:port; null until a node has named its own
+   */
+  record Cell(int number, @Nullable String seed) implements Frame {}
+
+  /**
+   * From the agent: what its gossip sees, sent after {@link Cell} and whenever it changes.
+   *
+   * @param cell the number of the cell
+   * @param address of this node's gossip, host:port
+   * @param alone whether it reaches no other node
+   * @param missing the nodes that it has seen and does not reach any more
+   */
+  record Neighbours(int cell, String address, boolean alone, List<NodeId> missing)
+      implements Frame {
+    /** Copies the list. */
+    public Neighbours {
+      missing = List.copyOf(missing);
+    }
   }
 
   /**

@@ -98,6 +98,7 @@ public final class FrameCodec {
       case Frame.Reports each ->
           each.reports().stream().flatMap(report -> Stream.of(report.id(), report.status()));
       case Frame.Networks each -> Stream.of(each.update());
+      case Frame.Neighbours each -> Stream.of(each.address());
       case Frame.Role each -> Stream.of(each.role());
       case Frame.Logs each -> Stream.of(each.id(), each.task(), each.options());
       case Frame.LogsEnd each -> Stream.of(each.id());
@@ -113,6 +114,7 @@ public final class FrameCodec {
           Frame.Stored _,
           Frame.Again _,
           Frame.Managers _,
+          Frame.Cell _,
           Frame.Clocks _ ->
           Stream.empty();
     };

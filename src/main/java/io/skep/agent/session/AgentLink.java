@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** Messages to the link. */
-  public sealed interface Message permits Lead, Follow, Know, Discovered, LinkUpdate {}
+  public sealed interface Message permits Lead, Follow, Know, Discovered, Report, LinkUpdate {}
 
   /** This node leads, and this is its dispatcher. */
   public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
@@ -50,6 +50,9 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   /** Further addresses to try, as the known ones do not answer. */
   public record Discovered(List<String> addresses) implements Message {}
+
+  /** Tells the leader what this node's gossip sees; dropped if there is no session. */
+  public record Report(Frame.Neighbours neighbours) implements Message {}
 
   /** How long to look for another leader if a manager names one that did not answer. */
   private static final Duration DOUBT = Duration.ofSeconds(1);
@@ -139,6 +142,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(LinkUpdate.PaceReceived.class, it -> did(() -> pace(it.pace())))
         .onMessage(LinkUpdate.TunnelWanted.class, it -> did(() -> listener.tunnel(it.tunnel())))
         .onMessage(Discovered.class, it -> did(() -> known.discover(it.addresses())))
+        .onMessage(LinkUpdate.CellReceived.class, it -> did(() -> listener.cell(it.cell())))
+        .onMessage(Report.class, this::onReport)
         .onMessage(Failed.class, this::onFailed)
         .onMessage(Ended.class, this::onEnded)
         .onMessage(Timer.class, this::onTimer)
@@ -193,6 +198,13 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private Behavior<Message> onRole(Frame.Role said) {
     listener.role(said.role());
     listener.policy(said.policy());
+    return this;
+  }
+
+  private Behavior<Message> onReport(Report report) {
+    if (session != null) {
+      session.tell(new LinkEvent.Send(report.neighbours()));
+    }
     return this;
   }
 

@@ -32,4 +32,7 @@ public interface LinkListener {
 
   /** A manager wants to reach this node's engine. */
   default void tunnel(Frame.Tunnel wanted) {}
+
+  /** This node gossips in another cell than the managers; see {@link AgentLink.Report}. */
+  default void cell(Frame.Cell cell) {}
 }

@@ -46,4 +46,7 @@ sealed interface LinkUpdate extends AgentLink.Message {
 
   /** A manager wants to reach the engine. */
   record TunnelWanted(Frame.Tunnel tunnel) implements LinkUpdate {}
+
+  /** The leader has named the cell of this node's gossip. */
+  record CellReceived(Frame.Cell cell) implements LinkUpdate {}
 }

@@ -134,6 +134,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(Leaving.class, it -> send(new Frame.Leave(true)))
         .onMessage(Leave.class, it -> send(new Frame.Leave(false)))
         .onMessage(Stopping.class, it -> send(new Frame.Stop()))
+        .onMessage(LinkEvent.Send.class, it -> send(it.frame()))
         .onMessage(Tick.class, this::onTick)
         .onMessage(End.class, end -> end(end.why()))
         .onSignal(PostStop.class, signal -> closed())
@@ -177,6 +178,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.Role role -> link.tell(new LinkUpdate.RoleReceived(role));
       case Frame.Clocks clocks ->
           link.tell(new LinkUpdate.ClocksReceived(getContext().getSelf(), clocks));
+      case Frame.Cell cell -> link.tell(new LinkUpdate.CellReceived(cell));
       case Frame.Logs wanted -> logs.open(manager, wanted);
       case Frame.Tunnel wanted -> link.tell(new LinkUpdate.TunnelWanted(wanted));
       case Frame.LogsEnd ended -> logs.close(ended.id());
@@ -191,6 +193,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.NetworksApplied f -> notTheirs(f);
       case Frame.Answer f -> notTheirs(f);
       case Frame.Leave f -> notTheirs(f);
+      case Frame.Neighbours f -> notTheirs(f);
       case Frame.Stop f -> notTheirs(f);
     }
     return this;

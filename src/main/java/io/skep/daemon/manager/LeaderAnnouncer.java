@@ -124,17 +124,8 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
     return new Frame.Managers(
         system.journal().leadership().term(),
         leader,
-        system.leads() ? gossip.address().orElse(null) : heardOf(leader),
+        system.leads() ? gossip.address().orElse(null) : null,
         managers.stream().map(ManagerAddress::address).toList());
-  }
-
-  /**
-   * The gossip address of another leader. Only the leader knows it, so it comes from the leader's
-   * last message to this node's agent.
-   */
-  private @Nullable String heardOf(@Nullable String leader) {
-    Frame.Managers heard = links.heard();
-    return leader != null && leader.equals(heard.leader()) ? heard.gossip() : null;
   }
 
   @Override

@@ -162,17 +162,13 @@ public final class SwarmManager implements AutoCloseable {
             journal,
             checkpoints,
             this::follow,
-            view ->
-                leading(
-                    context,
-                    journal,
-                    () -> gossip.missing(view.current().nodes().keySet()),
-                    outside));
+            view -> leading(context, journal, () -> gossip.missing(view.current()), outside));
     nodeDisconnector.begin(system.view().current().removedNodes());
     this.gate =
         node.actors()
             .systemActorOf(
-                SessionServer.create(system.view(), context.settings().membership().session()),
+                SessionServer.create(
+                    system.view(), context.settings().membership().session(), gossip.cells()),
                 "gate",
                 Props.empty());
     this.leaderAnnouncer = new LeaderAnnouncer(node.actors(), system, gossip, links, gate, clocks);

@@ -223,6 +223,11 @@ public final class ManagerConnections {
     }
 
     @Override
+    public void cell(Frame.Cell cell) {
+      gossip.join(cell, seen -> link.tell(new AgentLink.Report(seen)));
+    }
+
+    @Override
     public void policy(@Nullable String mark) {
       renewal.tell(
           mark == null

@@ -1,12 +1,15 @@
 package io.skep.daemon.peers;
 
 import io.skep.ca.Identity;
+import io.skep.dispatcher.GossipCells;
 import io.skep.membership.Gossip;
 import io.skep.membership.GossipAddress;
 import io.skep.membership.Liveness;
 import io.skep.model.NodeId;
 import io.skep.node.SwarmState;
-import java.util.HashSet;
+import io.skep.protocol.Frame;
+import io.skep.state.SwarmView;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,8 +29,17 @@ import org.slf4j.LoggerFactory;
 public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
 
+  private static final int MOST_MISSING = 4 * GossipCells.SIZE;
+
   private @Nullable Gossip gossip;
   private @Nullable Consumer<Gossip> request;
+  private final GossipCells cells = new GossipCells();
+
+  /** The cell that the leader has named last; negative before the first. */
+  private int cell = -1;
+
+  private @Nullable Consumer<Frame.Neighbours> reports;
+  private Frame.@Nullable Neighbours reported;
   private boolean closed;
   private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
@@ -72,6 +84,7 @@ public final class NodeGossip implements AutoCloseable {
       return false;
     }
     gossip = started;
+    started.listen(nodes -> report());
     if (request != null) {
       request.accept(started);
     }
@@ -80,13 +93,51 @@ public final class NodeGossip implements AutoCloseable {
 
   /** This node is the leader, so the other nodes join its gossip cluster. */
   public void lead() {
-    request(Gossip::becomeSeed);
+    request(0, Gossip::becomeSeed);
   }
 
   /** Joins the gossip of the leader at this address. */
   void follow(String leader) {
     GossipAddress address = GossipAddress.parse(leader);
-    request(running -> running.joinSeed(address));
+    request(0, running -> running.joinSeed(address));
+  }
+
+  /** Joins the gossip of another cell than the leader's, and reports what it sees there. */
+  synchronized void join(Frame.Cell told, Consumer<Frame.Neighbours> to) {
+    String seed = told.seed();
+    request(
+        told.number(),
+        seed == null ? Gossip::seedLost : running -> running.joinSeed(GossipAddress.parse(seed)));
+    reports = to;
+    reported = null; // The leader may be new.
+    report();
+  }
+
+  private synchronized void report() {
+    Gossip running = gossip;
+    if (running == null || reports == null || cell <= 0) {
+      return;
+    }
+    List<NodeId> missing = running.missing().stream().sorted().limit(MOST_MISSING).toList();
+    Frame.Neighbours now =
+        new Frame.Neighbours(cell, running.address().toString(), reachable().size() <= 1, missing);
+    if (!now.equals(reported)) {
+      reported = now;
+      reports.accept(now);
+    }
+  }
+
+  private synchronized void request(int in, Consumer<Gossip> next) {
+    if (cell >= 0 && cell != in && gossip != null && !closed) {
+      gossip.startOver();
+    }
+    cell = in;
+    request(next);
+  }
+
+  /** What the nodes of other cells have reported, while this node leads. */
+  public GossipCells cells() {
+    return cells;
   }
 
   /** The leader's gossip address is unknown. */
@@ -107,21 +158,17 @@ public final class NodeGossip implements AutoCloseable {
   }
 
   /**
-   * Those of the given nodes that the gossip reports as unreachable or as having left. Nodes that
+   * The nodes that the gossip of their cell reports as unreachable or as having left. Nodes that
    * have not joined the gossip yet are not included: after a restart of this manager, agents may
    * take longer to reconnect than the gossip takes to detect a failure.
    */
-  public Set<NodeId> missing(Set<NodeId> nodes) {
-    Gossip running;
-    synchronized (this) {
-      running = gossip;
-    }
-    if (running == null) {
-      return Set.of();
-    }
-    Set<NodeId> missing = new HashSet<>(running.missing());
-    missing.retainAll(nodes);
-    return missing;
+  public synchronized Set<NodeId> missing(SwarmView view) {
+    return cells.missing(view, gossip == null ? Set.of() : gossip.missing());
+  }
+
+  /** The nodes that have no gossip with their cell, as far as this node knows. */
+  public Set<NodeId> apart(SwarmView view) {
+    return cells.apart(view, reachable());
   }
 
   /** Removes a node from the gossip that has left the swarm for good. */
@@ -156,7 +203,7 @@ public final class NodeGossip implements AutoCloseable {
   }
 
   /** The nodes that answer the gossip. */
-  public synchronized Set<NodeId> reachable() {
+  private synchronized Set<NodeId> reachable() {
     return gossip == null
         ? Set.of()
         : gossip.nodes().entrySet().stream()

@@ -48,6 +48,7 @@ import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.Frame;
 import io.skep.raft.GroupConfig;
+import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -376,8 +377,8 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
   }
 
   @Override
-  public Set<NodeId> gossipPeers() {
-    return gossip.reachable();
+  public Set<NodeId> withoutGossip(SwarmView view) {
+    return gossip.apart(view);
   }
 
   NodeSystem node() {

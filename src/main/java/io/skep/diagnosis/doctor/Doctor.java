@@ -6,6 +6,7 @@ import io.skep.leader.DutyStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,9 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
         .ifPresent(
             manager -> {
               if (manager.view().cluster() != null) {
-                checks.addAll(SwarmChecks.of(manager.view(), node.gossipPeers()));
+                checks.addAll(
+                    SwarmChecks.of(
+                        manager.view(), node.withoutGossip(manager.view()), Instant.now()));
                 checks.addAll(NetworkChecks.ofSubnets(manager.view()));
               }
               checks.addAll(CassandraChecks.of(manager.journal()));
@@ -79,7 +82,8 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
                 checks.add(
                     Check.ok(
                         "duties",
-                        "The leader runs them: run \"skep doctor\" on the one in \"docker node ls\"."));
+                        "The leader runs them: run \"skep doctor\" on the one in \"docker node"
+                            + " ls\"."));
               }
               manager.duties().stream()
                   .filter(DutyStatus::isWaiting)
@@ -107,8 +111,8 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
       if (engine.inSwarm()) {
         return Check.warning(
             "engine",
-            "The engine is itself in a Docker swarm, which uses the same ports. See \"skep import-swarm\","
-                + " then run \"docker -H "
+            "The engine is itself in a Docker swarm, which uses the same ports. See \"skep"
+                + " import-swarm\", then run \"docker -H "
                 + engineAddress
                 + " swarm leave\".");
       }

@@ -7,6 +7,8 @@ import io.skep.model.NodeId;
 import io.skep.model.spec.node.Reachability;
 import io.skep.state.SwarmView;
 import io.skep.state.UpgradeStatus;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,11 +17,15 @@ import java.util.stream.Collectors;
 
 /** The checks of the whole swarm, from a manager's view. */
 final class SwarmChecks {
+  /** How long a node that has joined or returned may take to appear in the gossip. */
+  private static final Duration GOSSIP_FORMS = Duration.ofMinutes(1);
+
   private SwarmChecks() {}
 
-  /** Checks the managers, the versions, and the gossip with the nodes that this one reaches. */
-  static List<Check> of(SwarmView view, Set<NodeId> reached) {
-    return List.of(quorum(view), gossip(view, reached), versions(UpgradeStatus.of(view)));
+  /** Checks the managers, the versions, and the gossip, which the given nodes lack. */
+  static List<Check> of(SwarmView view, Set<NodeId> withoutGossip, Instant now) {
+    return List.of(
+        quorum(view), gossip(view, withoutGossip, now), versions(UpgradeStatus.of(view)));
   }
 
   private static Check quorum(SwarmView view) {
@@ -41,20 +47,22 @@ final class SwarmChecks {
       return Check.error(
           "quorum",
           words
-              + ": see \"docker node ls\", then start the others or run \"docker node demote NODE\".");
+              + ": see \"docker node ls\", then start the others or run \"docker node demote"
+              + " NODE\".");
     }
     return all % 2 == 1
         ? Check.ok("quorum", words)
         : Check.warning("quorum", words + ", as with one fewer: run \"docker node promote NODE\".");
   }
 
-  private static Check gossip(SwarmView view, Set<NodeId> reached) {
+  static Check gossip(SwarmView view, Set<NodeId> withoutGossip, Instant now) {
     DisplayNames names = new DisplayNames(view);
     List<String> apart =
         view.nodes().entrySet().stream()
             .filter(each -> NodeState.READY.is(each.getValue().value().status().state()))
+            .filter(each -> each.getValue().value().updatedAt().plus(GOSSIP_FORMS).isBefore(now))
             .map(Map.Entry::getKey)
-            .filter(id -> !reached.contains(id))
+            .filter(withoutGossip::contains)
             .map(names::node)
             .toList();
     return apart.isEmpty() || view.nodes().size() == 1

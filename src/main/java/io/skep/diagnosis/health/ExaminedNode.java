@@ -5,6 +5,7 @@ import io.skep.model.NodeId;
 import io.skep.node.SwarmState;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.Frame;
+import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,8 +19,8 @@ public interface ExaminedNode {
   /** The nodes with wrong clocks, as reported by the leader. */
   List<Frame.Clock> clocks();
 
-  /** The nodes that the gossip of this one reaches. */
-  Set<NodeId> gossipPeers();
+  /** The nodes that have no gossip with the others of their cell, as far as this one knows. */
+  Set<NodeId> withoutGossip(SwarmView view);
 
   /** What this host lacks to connect its containers to others; empty if nothing. */
   Optional<String> networkTrouble();

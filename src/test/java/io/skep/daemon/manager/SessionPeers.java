@@ -17,6 +17,7 @@ import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.ControlServer;
 import io.skep.ca.control.ControlSettings;
+import io.skep.dispatcher.GossipCells;
 import io.skep.dispatcher.LogBroker;
 import io.skep.dispatcher.SessionServer;
 import io.skep.dispatcher.SessionSettings;
@@ -76,7 +77,9 @@ public final class SessionPeers {
       this.commands = commands;
       this.gate =
           system.systemActorOf(
-              SessionServer.create(live, SessionSettings.defaults()), "gate", Props.empty());
+              SessionServer.create(live, SessionSettings.defaults(), new GossipCells()),
+              "gate",
+              Props.empty());
       this.logs =
           new LogBroker(
               credentials.identity().node(),
