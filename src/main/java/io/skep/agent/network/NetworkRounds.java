@@ -27,6 +27,9 @@ final class NetworkRounds {
   /** The same if changes are told, as a few settings have no messages. */
   private static final Duration RARE_CHECK = Duration.ofSeconds(15);
 
+  /** What that grows to while nothing happens. A check starts some twenty programs. */
+  private static final Duration RAREST_CHECK = Duration.ofMinutes(1);
+
   /**
    * The least pause between rounds if only services change, as during the deployment of a stack.
    */
@@ -80,6 +83,9 @@ final class NetworkRounds {
 
   /** When they were last read. */
   private long looked;
+
+  /** When a round last had a cause other than the time, or repaired something. */
+  private long stirred = System.nanoTime();
 
   NetworkRounds(Work work) {
     this.work = work;
@@ -216,6 +222,9 @@ final class NetworkRounds {
         // News are passed on at once. What others have changed is looked for afterwards.
         Duration due = touched || !work.isTold() ? CHECK : RARE_CHECK;
         look = number == done || System.nanoTime() - looked > due.toNanos();
+        if (touched || number != done) {
+          stirred = System.nanoTime();
+        }
         if (look) {
           touched = false;
           looked = System.nanoTime();
@@ -246,18 +255,27 @@ final class NetworkRounds {
   private void finished(long number, NetworkState now, List<String> repairs) {
     Consumer<InLine> to;
     boolean fresh;
+    Duration calm;
     synchronized (this) {
       problem = "";
       done = number;
       to = listener;
       fresh = now.version() != told;
       told = now.version();
+      stirred = repairs.isEmpty() ? stirred : System.nanoTime();
+      calm = Duration.ofNanos(System.nanoTime() - stirred);
       notifyAll();
     }
     if (fresh || !repairs.isEmpty()) {
       to.accept(new InLine(now.version(), repairs));
     }
-    Duration quiet = work.isTold() ? RARE_CHECK : CHECK;
+    Duration quiet = work.isTold() ? rareCheck(calm) : CHECK;
     pause(work.isUnfinished() ? RETRY : quiet, number);
+  }
+
+  /** The time until the next check, after nothing has happened for so long. */
+  static Duration rareCheck(Duration calm) {
+    return Duration.ofNanos(
+        Math.clamp(calm.toNanos(), RARE_CHECK.toNanos(), RAREST_CHECK.toNanos()));
   }
 }
