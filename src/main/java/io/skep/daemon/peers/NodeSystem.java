@@ -1,8 +1,10 @@
 package io.skep.daemon.peers;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.skep.protocol.AgentMessage;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,6 +29,19 @@ public final class NodeSystem implements AutoCloseable {
   public NodeSystem(Config config, Duration stopTimeout) {
     this.actors = ActorSystem.create(Behaviors.empty(), "skep-swarm", config);
     this.stopTimeout = stopTimeout;
+  }
+
+  /**
+   * Returns the settings for a worker. Its actors have little to do, and a heartbeat passes several
+   * of them: with more threads than one, each would wake another.
+   */
+  public static Config ofWorker(Config all) {
+    return ConfigFactory.parseMap(
+            Map.of(
+                "pekko.actor.default-dispatcher.fork-join-executor.parallelism-min", 1,
+                "pekko.actor.default-dispatcher.fork-join-executor.parallelism-max", 1,
+                "pekko.actor.internal-dispatcher", "pekko.actor.default-dispatcher"))
+        .withFallback(all);
   }
 
   /** Starts an agent, which is restarted if it fails. */

@@ -119,7 +119,10 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     this.calls = new EngineCalls(settings.agent().calls(), settings.agent().longCalls());
     this.node =
         new NodeSystem(
-            JournalPlace.config(state, around.folder(), settings.all()), settings.stopTimeout());
+            state.isManager()
+                ? JournalPlace.config(state, around.folder(), settings.all())
+                : NodeSystem.ofWorker(settings.all()),
+            settings.stopTimeout());
     this.founded = new CompletableFuture<>();
     this.networks = NodeNetworks.start(state.nodeId(), engine);
     try {
