@@ -269,10 +269,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     agentSessions.releaseDrained(seen, clock.instant());
     hosts.ask(nodes.silent(seen));
     Set<NodeId> absent = new HashSet<>(unreachable.get());
-    // An open session proves the daemon; its gossip may listen on another port.
-    hosts.absent().stream()
-        .filter(node -> !agentSessions.isOpen(node) || !hosts.answers(node))
-        .forEach(absent::add);
+    absent.addAll(hosts.absent(agentSessions::isOpen));
     nodes.look(
         seen,
         new LifeSigns(

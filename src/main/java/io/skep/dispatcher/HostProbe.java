@@ -3,6 +3,7 @@ package io.skep.dispatcher;
 import io.skep.model.NodeId;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Probes hosts, to distinguish a failed host from one where only the daemon has failed. */
 public interface HostProbe {
@@ -31,10 +32,11 @@ public interface HostProbe {
   boolean answers(NodeId node);
 
   /**
-   * The probed nodes whose daemons are not there: the host has refused the probe, or has let it
-   * wait.
+   * The probed nodes whose daemons are not there: the probe was left waiting, or refused.
+   *
+   * @param hasSession a refusal does not count for such a node, whose gossip may have another port
    */
-  default Set<NodeId> absent() {
+  default Set<NodeId> absent(Predicate<NodeId> hasSession) {
     return Set.of();
   }
 }

@@ -5,16 +5,19 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Probes a host by a TCP connection to the gossip port. A refused connection counts as well, as the
  * kernel of the host has answered. There is no answer from a dead host, or if a firewall drops the
- * packets.
+ * packets. A daemon that runs closes the connection; that of a frozen one stays open.
  */
 final class TcpHostProbe implements HostProbe {
   private static final int GOSSIP_PORT = 7946;
@@ -36,8 +39,14 @@ final class TcpHostProbe implements HostProbe {
   /** When the probes began that are under way. */
   private final Map<NodeId, Long> asking = new ConcurrentHashMap<>();
 
-  /** The nodes whose last probe did not get a connection. */
-  private final Set<NodeId> failed = ConcurrentHashMap.newKeySet();
+  private enum Outcome {
+    CLOSED,
+    REFUSED,
+    /** No answer from the host, or none from its daemon. */
+    SILENT
+  }
+
+  private final Map<NodeId, Outcome> last = new ConcurrentHashMap<>();
 
   private volatile Set<NodeId> wanted = Set.of();
 
@@ -53,7 +62,7 @@ final class TcpHostProbe implements HostProbe {
   public void ask(Map<NodeId, String> hosts) {
     wanted = hosts.keySet();
     answered.keySet().retainAll(wanted);
-    failed.retainAll(wanted);
+    last.keySet().retainAll(wanted);
     hosts.forEach(
         (node, address) -> {
           if (asking.putIfAbsent(node, System.nanoTime()) == null) {
@@ -66,14 +75,25 @@ final class TcpHostProbe implements HostProbe {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(address, port), PATIENCE_MILLIS);
       answered.put(node, System.nanoTime());
-      failed.remove(node);
+      socket.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(WAITED));
+      last.put(node, isClosed(socket) ? Outcome.CLOSED : Outcome.SILENT);
     } catch (ConnectException refused) {
       answered.put(node, System.nanoTime());
-      failed.add(node);
+      last.put(node, Outcome.REFUSED);
     } catch (IOException silent) {
-      failed.add(node); // No route, or no answer in time.
+      last.put(node, Outcome.SILENT); // No route, or no answer in time.
     } finally {
       asking.remove(node);
+    }
+  }
+
+  private static boolean isClosed(Socket socket) {
+    try {
+      socket.shutdownOutput();
+      var _ = socket.getInputStream().read();
+      return true;
+    } catch (IOException e) {
+      return !(e instanceof SocketTimeoutException);
     }
   }
 
@@ -84,10 +104,14 @@ final class TcpHostProbe implements HostProbe {
   }
 
   @Override
-  public Set<NodeId> absent() {
+  public Set<NodeId> absent(Predicate<NodeId> hasSession) {
     long now = System.nanoTime();
     return wanted.stream()
-        .filter(node -> failed.contains(node) || now - asking.getOrDefault(node, now) >= WAITED)
+        .filter(
+            node ->
+                now - asking.getOrDefault(node, now) >= WAITED
+                    || last.get(node) == Outcome.SILENT
+                    || (last.get(node) == Outcome.REFUSED && !hasSession.test(node)))
         .collect(Collectors.toSet());
   }
 }
