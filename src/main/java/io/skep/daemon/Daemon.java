@@ -32,6 +32,7 @@ import io.skep.audit.tracing.Tracing;
 import io.skep.automation.load.LoadMeter;
 import io.skep.automation.registry.Registries;
 import io.skep.daemon.manager.SwarmManager;
+import io.skep.daemon.memory.MemoryRelease;
 import io.skep.daemon.rehearsal.WarmupRunner;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.socket.MountedSockets;
@@ -56,6 +57,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -77,11 +79,9 @@ import org.slf4j.LoggerFactory;
 public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-  /** The time after which memory that was only needed for the start can be freed. */
-  private static final Duration STARTED = Duration.ofMinutes(1);
-
   private final DaemonOptions options;
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
+  private volatile Runnable entered = () -> {};
   private Router routes = Router.builder().build();
 
   private Daemon(DaemonOptions options) {
@@ -107,7 +107,10 @@ public final class Daemon implements AutoCloseable {
     }
     announce();
     ServiceManager.ready();
-    new CountDownLatch(1).await();
+    try (MemoryRelease memory = MemoryRelease.begin()) {
+      Objects.requireNonNull(running.get()).entered = memory::soon;
+      new CountDownLatch(1).await();
+    }
   }
 
   /**
@@ -182,6 +185,7 @@ public final class Daemon implements AutoCloseable {
     EngineProxy engineProxy = EngineProxy.at(options.engine());
     Metrics metrics = new Metrics(new DaemonMetrics(host::membership, options.settings()));
     ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
+    host.onEntering(() -> entered.run());
     host.leadWith(outside(metrics, engineProxy, clients.engines()));
     host.onManaging(
         manager -> {
@@ -211,18 +215,6 @@ public final class Daemon implements AutoCloseable {
     started.push(() -> manager(host).ifPresent(SwarmManager::handOver));
     StartupCaches.missing().ifPresent(started::push);
     LOG.info("listening on {}", options.hosts());
-    system.scheduler().scheduleOnce(STARTED, () -> tidyUp(host), system.executionContext());
-  }
-
-  /**
-   * Runs a garbage collection on workers. They allocate so little that the JVM would not collect,
-   * and so not shrink the heap, for hours, while containers need the memory. Managers allocate
-   * enough to trigger collections.
-   */
-  private static void tidyUp(SwarmHost host) {
-    if (manager(host).isEmpty()) {
-      System.gc();
-    }
   }
 
   private Duties.Outside outside(Metrics metrics, EngineProxy engineProxy, NodeEngines engines) {

@@ -60,6 +60,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private volatile @Nullable ForwardedApi api;
   private volatile @Nullable ApiSockets sockets;
   private volatile Duties.Outside outside = Duties.Outside.NOTHING;
+  private volatile Runnable entering = () -> {};
   private volatile Consumer<SwarmManager> managing = manager -> {};
 
   /** Creates the host without starting anything. Join requests use the given actor system. */
@@ -99,6 +100,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   /** Sets what is done each time that this node starts as a manager. */
   public void onManaging(Consumer<SwarmManager> started) {
     managing = started;
+  }
+
+  /** Sets what runs each time that the node starts in a swarm, in any role. */
+  public void onEntering(Runnable started) {
+    entering = started;
   }
 
   private SwarmNode.Surroundings around() {
@@ -150,6 +156,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private void enter(SwarmNode next) {
     swarmNode = next;
     next.manager().ifPresent(managing);
+    entering.run();
     if (next.isElsewhere()) {
       LOG.error("{}", next.localStatus().error());
       soon(() -> awaitAddress(next));

@@ -1,0 +1,100 @@
+package io.skep.daemon.memory;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Releases memory outside of the heap. Needs Linux and glibc, and does nothing elsewhere. */
+final class NativeMemory {
+  private static final Logger LOG = LoggerFactory.getLogger(NativeMemory.class);
+  private static final int MADV_DONTNEED = 4;
+  private static final int MADV_NOHUGEPAGE = 15;
+
+  /**
+   * A read-only mapping of a file that stays mapped as long as the JVM runs. Any other could be
+   * replaced by live data between reading the list and using it.
+   */
+  private static final Pattern LASTING =
+      Pattern.compile(
+          "(\\p{XDigit}+)-(\\p{XDigit}+) r-[-x][ps]"
+              + " .*(\\.aot|/libjvm\\.so|/librocksdbjni[^/]*\\.so|/lib/modules)( \\(deleted\\))?");
+
+  /** A range of addresses. */
+  record Range(long start, long bytes) {}
+
+  private NativeMemory() {}
+
+  /**
+   * Returns the C library's free memory to the kernel, and unmaps the pages of the JVM and its
+   * start-up cache. Most of them were read once, at the start. The kernel keeps them as file cache
+   * that it can drop, and maps those again that are used.
+   */
+  static void release() {
+    try (Stream<String> lines =
+        Files.lines(Path.of("/proc/self/smaps"), StandardCharsets.ISO_8859_1)) {
+      MethodHandle advise =
+          function("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
+      for (Range range : unchanged(lines.iterator())) {
+        // Else the next use of any byte would map two megabytes again.
+        var _ = (int) advise.invokeExact(range.start(), range.bytes(), MADV_NOHUGEPAGE);
+        var _ = (int) advise.invokeExact(range.start(), range.bytes(), MADV_DONTNEED);
+      }
+      var _ =
+          (int) function("malloc_trim", FunctionDescriptor.of(JAVA_INT, JAVA_LONG)).invokeExact(0L);
+    } catch (Throwable e) {
+      LOG.debug("cannot release memory outside of the heap", e);
+    }
+  }
+
+  /** Returns the lasting mappings in {@code smaps} of which no page differs from its file. */
+  static List<Range> unchanged(Iterator<String> smaps) {
+    List<Range> ranges = new ArrayList<>();
+    Range range = null;
+    boolean anonymous = false;
+    while (smaps.hasNext()) {
+      String line = smaps.next();
+      if (line.startsWith("Anonymous:") || line.startsWith("Swap:")) {
+        anonymous |= !line.endsWith(" 0 kB");
+      } else if (line.startsWith("VmFlags:")) { // The last line of a mapping.
+        if (range != null && !anonymous) {
+          ranges.add(range);
+        }
+        range = null;
+        anonymous = false;
+      } else if (!line.isEmpty() && !Character.isUpperCase(line.charAt(0))) {
+        range = lasting(line);
+      }
+    }
+    return ranges;
+  }
+
+  private static @Nullable Range lasting(String header) {
+    Matcher mapping = LASTING.matcher(header);
+    if (!mapping.matches()) {
+      return null;
+    }
+    long start = Long.parseUnsignedLong(mapping.group(1), 16);
+    return new Range(start, Long.parseUnsignedLong(mapping.group(2), 16) - start);
+  }
+
+  @SuppressWarnings("restricted") // the launcher enables native access
+  private static MethodHandle function(String name, FunctionDescriptor signature) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
+  }
+}

@@ -1,0 +1,37 @@
+package io.skep.daemon.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+final class QuietMomentsTest {
+  private final QuietMoments moments = new QuietMoments();
+  private Duration now = Duration.ZERO;
+  private Duration cpu = Duration.ZERO;
+
+  private boolean after(int seconds, int percent) {
+    now = now.plusSeconds(seconds);
+    cpu = cpu.plusMillis(10L * seconds * percent);
+    return moments.look(now, cpu);
+  }
+
+  @Test
+  void comesOnceAfterWork() {
+    assertThat(after(4, 1)).isFalse();
+    assertThat(after(4, 90)).isFalse();
+    assertThat(after(4, 1)).isTrue();
+    assertThat(after(60, 1)).isFalse();
+  }
+
+  @Test
+  void waitsHalfAMinuteForTheNextUnlessTheRoleHasChanged() {
+    after(4, 90);
+    assertThat(after(4, 1)).isTrue();
+    after(4, 90);
+    assertThat(after(4, 1)).isFalse();
+    assertThat(after(22, 1)).isTrue();
+    moments.expect();
+    assertThat(after(4, 1)).isTrue();
+  }
+}
