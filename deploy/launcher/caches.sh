@@ -1,16 +1,28 @@
-# The JVM's start-up caches, daemon.aot and cli.aot in the folder $caches. Without them, Skep starts
-# slower. A daemon without a cache has it created in the background, after it is ready.
+# The JVM's start-up caches in the folder $caches: daemon.aot for managers, worker.aot for other
+# daemons, and cli.aot. Without them, Skep starts slower. A daemon without a cache has it created in
+# the background, after it is ready.
 
-# Prints the JVM option that uses the cache $1 (daemon or cli), if the cache exists.
+# Prints the JVM option that uses the cache $1 (daemon, worker or cli), if the cache exists.
 cache_flag() {
   if [ "${SKEP_NO_AOT:-}" != 1 ] && [ -s "$caches/$1.aot" ]; then
     echo "-XX:AOTCache=$caches/$1.aot"
   fi
 }
 
+# The same for a daemon in the role $1. The JVM loads all classes of a cache, so a manager's would
+# make a worker half as large again.
+role_cache_flag() {
+  if [ "$1" != manager ] && [ -s "$caches/worker.aot" ]; then
+    cache_flag worker
+  else
+    cache_flag daemon
+  fi
+}
+
 # If a cache is missing, prints the JVM option that tells the daemon how to call this launcher.
 maker_flag() {
-  if [ "${SKEP_NO_AOT:-}" != 1 ] && ! { [ -s "$caches/daemon.aot" ] && [ -s "$caches/cli.aot" ]; }; then
+  if [ "${SKEP_NO_AOT:-}" != 1 ] &&
+    ! { [ -s "$caches/daemon.aot" ] && [ -s "$caches/worker.aot" ] && [ -s "$caches/cli.aot" ]; }; then
     echo "-Dskep.launcher=$home/skep"
   fi
 }
@@ -45,8 +57,9 @@ train() {
 # Whether the JVM accepts the file $2 as the cache $1. Without this check, an incomplete cache would
 # be silently ignored at each start.
 is_whole() {
-  # shellcheck disable=SC2046
-  "$java" $("$1_flags" --data-dir "$caches") -XX:AOTMode=on "-XX:AOTCache=$2" -cp "$run/skep.jar" -version \
+  if [ "$1" = cli ]; then flags=$(cli_flags); else flags=$(daemon_flags none); fi
+  # shellcheck disable=SC2086
+  "$java" $flags -XX:AOTMode=on "-XX:AOTCache=$2" -cp "$run/skep.jar" -version \
     >>"$caches/$1.train.log" 2>&1
 }
 
@@ -56,12 +69,16 @@ train_cli() {
     io.skep.cli.Main health --host "unix://$caches/nobody-here.sock" || true
 }
 
-# Creates the daemon's cache with linked classes (the JVM's default), which make a failover faster.
-train_daemon() {
+# The caches of daemons have linked classes (the JVM's default), which make a failover faster.
+train_daemon() { train_with "$1" StartupCacheTraining; }
+
+train_worker() { train_with "$1" WorkerTraining "$(cache_flag daemon)"; }
+
+train_with() {
   folder=$(mktemp -d "${TMPDIR:-/tmp}/skep-train.XXXXXX")
   # shellcheck disable=SC2046
-  "$java" $(daemon_flags --data-dir "$folder") "-XX:AOTCacheOutput=$1" -cp "$run/skep.jar" \
-    io.skep.daemon.warmup.StartupCacheTraining "$folder" "${patience:-60}" || true
+  "$java" $(daemon_flags none) "-XX:AOTCacheOutput=$1" -cp "$run/skep.jar" \
+    "io.skep.daemon.warmup.$2" "$folder" "${patience:-60}" "${3:-}" || true
   rm -rf "$folder"
 }
 

@@ -12,6 +12,9 @@ import java.util.function.Function;
 /** An engine and Skep's daemon beside it, each of which may die alone. */
 final class SkepMember implements Member {
 
+  /** The system property with which managers too start as an installed daemon does. */
+  static final String AS_INSTALLED = "skep.as-installed";
+
   private static final String STATE = "state";
 
   private final EngineHost host;
@@ -28,6 +31,9 @@ final class SkepMember implements Member {
     EngineHost host = EngineHost.start(name, lan, stateMegabytes == 0 ? "" : STATE, stateMegabytes);
     SkepDaemon daemon =
         SkepDaemon.prepared(host, host.folder().resolve(STATE), options.apply(host));
+    if (!name.startsWith("m") || Boolean.getBoolean(AS_INSTALLED)) {
+      daemon.asInstalled();
+    }
     SkepMember member = new SkepMember(host, daemon);
     member.start();
     return member;

@@ -7,9 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The command line for the daemon: that of the launcher, with its start-up cache, if the jar is up
@@ -21,46 +22,24 @@ final class DaemonCommand {
   private static final Path JAR = Path.of("target/skep.jar");
   private static final Path CLASSES = Path.of("target/classes");
 
-  private static final List<String> COMMAND = isJarNewest() ? ofLauncher() : ofClasses();
-  private static @Nullable List<String> ofWorker;
+  private static final Map<String, List<String>> BY_ROLE = new HashMap<>();
 
   private DaemonCommand() {}
 
+  /** Returns the command line for a daemon that is prepared to be a manager. */
   static List<String> get() {
-    return COMMAND;
+    return of("manager");
   }
 
-  /**
-   * Returns the launcher's command line for a node whose data directory shows that it is a worker.
-   */
-  static synchronized List<String> ofWorker() {
-    List<String> known = ofWorker;
-    if (known == null) {
-      known = isJarNewest() ? ofWorkersLauncher() : COMMAND;
-      ofWorker = known;
-    }
-    return known;
+  /** Returns the command line for a value of {@code SKEP_ROLE}. */
+  static synchronized List<String> of(String role) {
+    return BY_ROLE.computeIfAbsent(role, key -> isJarNewest() ? ofLauncher(key) : ofClasses());
   }
 
-  private static List<String> ofWorkersLauncher() {
-    try {
-      Path folder = Files.createTempDirectory("skep-worker-");
-      Path state = Files.createDirectory(folder.resolve("swarm")).resolve("state.json");
-      Files.writeString(state, "{\"role\":\"WORKER\"}");
-      List<String> command = ofLauncher("--data-dir", folder.toString());
-      Files.delete(state);
-      Files.delete(state.getParent());
-      Files.delete(folder);
-      return command;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static List<String> ofLauncher(String... options) {
-    List<String> command = new ArrayList<>(List.of("./skep", "command-line"));
-    command.addAll(List.of(options));
-    ProcessBuilder launcher = new ProcessBuilder(command);
+  private static List<String> ofLauncher(String role) {
+    ProcessBuilder launcher =
+        new ProcessBuilder("./skep", "command-line", "--data-dir", "target/no-data");
+    launcher.environment().put("SKEP_ROLE", role);
     launcher.environment().put("SKEP_NO_BUILD", "1");
     launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
     return Ran.of(LIMIT, launcher).orThrow().lines().toList();

@@ -36,7 +36,7 @@ public final class SkepDaemon implements AutoCloseable {
   private final Path data;
   private final List<String> options;
   private final Map<String, String> environment = new TreeMap<>();
-  private volatile boolean worker;
+  private volatile boolean asInstalled;
   private volatile @Nullable Path launcher;
   private volatile @Nullable Process process;
 
@@ -61,9 +61,24 @@ public final class SkepDaemon implements AutoCloseable {
     }
   }
 
-  /** Uses the launcher's JVM options for a worker from the next start on. */
-  public void fitForWorker() {
-    worker = true;
+  /**
+   * Starts with the JVM options that the launcher chooses by the data directory. Otherwise they are
+   * a manager's, with which a swarm forms sooner.
+   */
+  public void asInstalled() {
+    asInstalled = true;
+  }
+
+  private String role() {
+    Path state = data.resolve("swarm/state.json");
+    try {
+      if (!asInstalled || !Files.exists(state)) {
+        return asInstalled ? "none" : "manager";
+      }
+      return Files.readString(state).contains("\"role\":\"WORKER\"") ? "worker" : "manager";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Uses the launcher of another version from the next start on; null for this version. */
@@ -244,9 +259,7 @@ public final class SkepDaemon implements AutoCloseable {
   private ProcessBuilder prepare(URI api) {
     List<String> command =
         new ArrayList<>(
-            launcher != null
-                ? List.of(launcher.toString(), "daemon")
-                : worker ? DaemonCommand.ofWorker() : DaemonCommand.get());
+            launcher != null ? List.of(launcher.toString(), "daemon") : DaemonCommand.of(role()));
     command.addAll(List.of("--data-dir", dataFolder().toString(), "--host", api.toString()));
     command.addAll(List.of("--engine", host.engineUri().toString()));
     command.addAll(options);

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The training run for the JVM's start-up cache (AOT cache). It runs a swarm for a short time, so
+ * The training run for a manager's start-up cache (AOT cache). It runs a swarm for a short time, so
  * that the classes needed to start, join and take over leadership are in the cache.
  *
  * <p>Three managers run in one JVM, on loopback, with simulated containers. The host's containers
@@ -21,11 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartupCacheTraining {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCacheTraining.class);
-
-  private static final String SERVICE =
-      """
-      {"Name":"%s","TaskTemplate":{"ContainerSpec":{"Image":"training"}},\
-      "Mode":{"Replicated":{"Replicas":%d}}}""";
 
   private final Path folder;
 
@@ -38,13 +33,18 @@ public final class StartupCacheTraining {
    * after which the run is ended and the cache is made with what was loaded so far.
    */
   public static void main(String[] arguments) throws IOException {
+    new StartupCacheTraining(begin(arguments)).play();
+    System.exit(0);
+  }
+
+  /** Starts the timeout of a training run, and returns its directory. */
+  static Path begin(String[] arguments) throws IOException {
     Duration limit = Duration.ofSeconds(Long.parseLong(arguments[1]));
     CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
         .execute(() -> give(limit));
     Path folder = Path.of(arguments[0]);
     knock(URI.create("unix://" + folder.resolve("no-engine.sock")));
-    new StartupCacheTraining(folder).play();
-    System.exit(0);
+    return folder;
   }
 
   private static void give(Duration limit) {
@@ -69,7 +69,7 @@ public final class StartupCacheTraining {
     TrainingNode first = TrainingNode.start(folder, "first");
     TrainingNode second = TrainingNode.start(folder, "second");
     TrainingNode third = TrainingNode.start(folder, "third");
-    found(first);
+    first.found();
     second.join(first, "Worker");
     third.join(first, "Manager");
     first.promoteWorker();
@@ -83,20 +83,14 @@ public final class StartupCacheTraining {
     }
   }
 
-  private static void found(TrainingNode first) {
-    first.post(
-        "/swarm/init",
-        "{\"ListenAddr\":\"%s\",\"AdvertiseAddr\":\"127.0.0.1\"}".formatted(first.address()));
-    first.post("/services/create", SERVICE.formatted("training", 6));
-  }
-
   /** The most common requests of clients. */
   private static void use(TrainingNode node) {
     String name = "by-" + node.name() + "-" + System.nanoTime();
-    String service = node.post("/services/create", SERVICE.formatted(name, 2)).path("ID").asText();
+    String service =
+        node.post("/services/create", TrainingNode.service(name, 2)).path("ID").asText();
     node.post(
         "/services/" + service + "/update?version=" + node.version(service),
-        SERVICE.formatted(name, 3));
+        TrainingNode.service(name, 3));
     node.post("/secrets/create", "{\"Name\":\"%s\",\"Data\":\"c2VjcmV0\"}".formatted(name));
     for (String path :
         List.of(

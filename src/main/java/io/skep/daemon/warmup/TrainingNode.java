@@ -34,14 +34,14 @@ final class TrainingNode implements AutoCloseable {
 
   private final String name;
   private final String address;
-  private final Daemon daemon;
+  private final Runnable stop;
   private final DockerHttpClient client;
   private boolean closed;
 
-  private TrainingNode(String name, String address, Daemon daemon, URI socket) {
+  private TrainingNode(String name, String address, Runnable stop, URI socket) {
     this.name = name;
     this.address = address;
-    this.daemon = daemon;
+    this.stop = stop;
     this.client = new ApacheDockerHttpClient.Builder().dockerHost(socket).build();
   }
 
@@ -58,7 +58,30 @@ final class TrainingNode implements AutoCloseable {
                 Settings.load(null),
                 null,
                 Optional.empty()));
-    return new TrainingNode(name, "127.0.0.1:" + freePort(), daemon, URI.create(socket));
+    return new TrainingNode(name, "127.0.0.1:" + freePort(), daemon::close, URI.create(socket));
+  }
+
+  /** Returns the client of a node that another process has started in the directory. */
+  static TrainingNode of(Process process, Path folder, String name) throws IOException {
+    URI socket = URI.create("unix://" + folder.resolve(name + ".sock"));
+    return new TrainingNode(name, "127.0.0.1:" + freePort(), process::destroyForcibly, socket);
+  }
+
+  /** Makes this node the first of a swarm, with a service. */
+  void found() {
+    post(
+        "/swarm/init",
+        "{\"ListenAddr\":\"%s\",\"AdvertiseAddr\":\"127.0.0.1\"}".formatted(address));
+    post("/services/create", service("training", 6));
+  }
+
+  /** Returns the spec of a service whose containers these nodes simulate. */
+  static String service(String name, int replicas) {
+    return """
+    {"Name":"%s","TaskTemplate":{"ContainerSpec":{"Image":"training"}},\
+    "Mode":{"Replicated":{"Replicas":%d}}}\
+    """
+        .formatted(name, replicas);
   }
 
   private static int freePort() throws IOException {
@@ -71,19 +94,15 @@ final class TrainingNode implements AutoCloseable {
     return name;
   }
 
-  /** The address of its control port. */
-  String address() {
-    return address;
-  }
-
   /** Joins the swarm of another node in this role. */
   void join(TrainingNode other, String role) {
     String token = other.get("/swarm").path("JoinTokens").path(role).asText();
     post(
         "/swarm/join",
         """
-        {"ListenAddr":"%s","AdvertiseAddr":"127.0.0.1","RemoteAddrs":["%s"],"JoinToken":"%s"}"""
-            .formatted(address, other.address(), token));
+        {"ListenAddr":"%s","AdvertiseAddr":"127.0.0.1","RemoteAddrs":["%s"],"JoinToken":"%s"}\
+        """
+            .formatted(address, other.address, token));
   }
 
   /** Promotes the swarm's only worker. */
@@ -149,7 +168,7 @@ final class TrainingNode implements AutoCloseable {
     if (!closed) {
       closed = true;
       client.close();
-      daemon.close();
+      stop.run();
     }
   }
 }
