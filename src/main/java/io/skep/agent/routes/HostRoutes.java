@@ -28,7 +28,7 @@ public final class HostRoutes {
   private static final Path MAIN_TABLE = Path.of("/proc/net/route");
 
   private static final int MOST_BYTES = 1 << 16;
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration LOOK = Duration.ofSeconds(3);
 
   private final SteadyRoutes steady = new SteadyRoutes();
   private final long began = System.nanoTime();
