@@ -17,6 +17,6 @@ public record GossipSettings(
   /** The default settings, which cost an idle node little. */
   public static GossipSettings defaults() {
     return new GossipSettings(
-        Duration.ofSeconds(5), Duration.ofSeconds(3), Duration.ofSeconds(30), Duration.ofHours(1));
+        Duration.ofSeconds(10), Duration.ofSeconds(3), Duration.ofMinutes(1), Duration.ofHours(1));
   }
 }

@@ -9,11 +9,13 @@ import io.skep.model.NodeId;
 import io.skep.node.SwarmState;
 import io.skep.protocol.Frame;
 import io.skep.state.SwarmView;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
 
+  private static final Duration WORKERS_WAIT = Duration.ofSeconds(2);
   private static final int MOST_MISSING = 4 * GossipCells.SIZE;
 
   private @Nullable Gossip gossip;
@@ -44,15 +47,26 @@ public final class NodeGossip implements AutoCloseable {
   private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
   /**
-   * Starts the gossip on a separate thread.
+   * Starts the gossip on a separate thread. A worker's waits, so that it does not compete for the
+   * CPU with the node's registration and its first tasks.
    *
    * @param allowed which nodes may take part
    */
   public void start(NodeContext context, Predicate<Identity> allowed) {
-    Thread.ofVirtual().name("gossip-start").start(() -> open(context, allowed));
+    Duration delay = context.state().isManager() ? Duration.ZERO : WORKERS_WAIT;
+    CompletableFuture.delayedExecutor(
+            delay.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+        .execute(() -> open(context, allowed));
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
   }
 
   private void open(NodeContext context, Predicate<Identity> allowed) {
+    if (isClosed()) {
+      return;
+    }
     SwarmState state = context.state();
     SSLContext tls = context.credentials().guardedContext(peer -> allowed.test(peer.asWorker()));
     Gossip started;

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /** The checks of the whole swarm, from a manager's view. */
 final class SwarmChecks {
   /** How long a node that has joined or returned may take to appear in the gossip. */
-  private static final Duration GOSSIP_FORMS = Duration.ofMinutes(1);
+  private static final Duration GOSSIP_FORMS = Duration.ofMinutes(2);
 
   private SwarmChecks() {}
 
