@@ -215,7 +215,7 @@ start_daemon() {
   [ "$journal" != cassandra ] || set -- --config "$cassandra_settings"
   [ ! -f "$log_file" ] || mv "$log_file" "$log_file.1"
   : >"$log_file"
-  setsid "$home/skep" daemon --data-dir "$data_dir" --host "$host" --engine "$engine" "$@" \
+  SKEP_ROLE=manager setsid "$home/skep" daemon --data-dir "$data_dir" --host "$host" --engine "$engine" "$@" \
     >>"$log_file" 2>&1 </dev/null &
   started=$! # the launcher is replaced by the JVM, which keeps its pid
   echo "$started" >"$pid_file"
