@@ -226,12 +226,13 @@ final class RoomsTest {
     assertThat(using(WAITING, in("daemon.*")))
         .as("this node's start, its own membership and its own connections")
         .containsOnly(
-            "daemon.Daemon",
             "daemon.manager.LeaderAnnouncer",
             "daemon.manager.ManagerSystem",
             "daemon.manager.NodeDisconnector",
             "daemon.manager.SwarmManager",
+            "daemon.memory.MemoryRelease",
             "daemon.peers.ManagerDiscovery",
+            "daemon.peers.NodeGossip",
             "daemon.peers.WebSocketDuplex",
             "daemon.rehearsal.LeaderWarmup",
             "daemon.rehearsal.WarmupRunner",
@@ -241,7 +242,8 @@ final class RoomsTest {
             "daemon.swarm.PendingJoin",
             "daemon.swarm.RaftGroupJoin",
             "daemon.swarm.SwarmHost",
-            "daemon.warmup.StartupCacheTraining");
+            "daemon.warmup.StartupCacheTraining",
+            "daemon.warmup.WorkerTraining");
   }
 
   @Test
