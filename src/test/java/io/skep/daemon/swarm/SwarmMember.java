@@ -178,7 +178,9 @@ public final class SwarmMember implements AutoCloseable {
   void restart() {
     host.close();
     begin();
-    manager().system().awaitLed(SessionPeers.PATIENCE);
+    Awaitility.await("to lead or to follow")
+        .atMost(SessionPeers.PATIENCE)
+        .until(() -> manager().system().isSettled());
   }
 
   SwarmNode membership() {
