@@ -44,6 +44,22 @@ public final class NodeSystem implements AutoCloseable {
         .withFallback(all);
   }
 
+  /**
+   * Returns the settings for a manager, whose actors run in the order in which they got work. A
+   * fork-join pool prefers what its own threads have started, so under load a heartbeat from the
+   * network would wait for seconds.
+   */
+  public static Config ofManager(Config all) {
+    return ConfigFactory.parseString(
+            """
+            pekko.actor.default-dispatcher {
+              executor = thread-pool-executor
+              thread-pool-executor { core-pool-size-min = 3, core-pool-size-factor = 1.0 }
+            }
+            """)
+        .withFallback(all);
+  }
+
   /** Starts an agent, which is restarted if it fails. */
   public ActorRef<AgentMessage> agent(Behavior<AgentMessage> agent) {
     return actors.systemActorOf(

@@ -120,7 +120,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     this.node =
         new NodeSystem(
             state.isManager()
-                ? JournalPlace.config(state, around.folder(), settings.all())
+                ? NodeSystem.ofManager(JournalPlace.config(state, around.folder(), settings.all()))
                 : NodeSystem.ofWorker(settings.all()),
             settings.stopTimeout());
     this.founded = new CompletableFuture<>();
