@@ -57,6 +57,7 @@ final class AgentSessions {
   }
 
   private final long term;
+  private final int small;
   private final Assignment assignment;
   private final Map<NodeId, Session> sessions = new HashMap<>();
   private final Map<NodeId, Long> generations = new HashMap<>();
@@ -66,6 +67,12 @@ final class AgentSessions {
   private @Nullable NetworkScopes scopes;
 
   AgentSessions(long term, Assignment assignment) {
+    this(term, assignment, NetworkScopes.SMALL);
+  }
+
+  /** The same with another size up to which each node gets all others. */
+  AgentSessions(long term, Assignment assignment, int small) {
+    this.small = small;
     this.term = term;
     this.assignment = assignment;
   }
@@ -143,7 +150,7 @@ final class AgentSessions {
   /** Returns the scopes for the view that was followed last; null if nodes need none. */
   private @Nullable NetworkScopes scopes(SwarmView view) {
     if (scopes == null && NetworkFeed.isNeeded(view)) {
-      scopes = NetworkScopes.of(NetworkFeed.all(view));
+      scopes = NetworkScopes.of(NetworkFeed.all(view), small);
     }
     return scopes;
   }

@@ -5,26 +5,39 @@ import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
 import io.skep.protocol.OverlayNetwork;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
+import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
+import org.pcollections.PSet;
 
 /**
  * Decides which part of the {@link NetworkFeed} each node needs. Immutable; all maps are by id.
  *
  * <p>A node is in a network while a task or plain container on it holds an address there. It needs
- * all nodes and networks, its own tasks, and the services and tasks of the networks that it is in.
- * For the routing mesh it also needs each service with ports there, and the nodes of its ready
- * tasks. Addresses in the ingress network carry no traffic, so no node gets them.
+ * all networks, its own tasks, and the services and tasks of the networks that it is in. For the
+ * routing mesh it also needs each service with ports there, and the nodes of its ready tasks.
+ * Addresses in the ingress network carry no traffic, so no node gets them.
+ *
+ * <p>In a small swarm a node gets all other nodes. In a large one it gets those with which it can
+ * exchange traffic: the nodes in its networks, and those with tasks behind the routing mesh. The
+ * latter get all nodes, as each may send them connections. It also learns of a network only when it
+ * enters it, and keeps that until the network is removed.
  */
 final class NetworkScopes {
+  /** The most nodes of a swarm in which each gets all others. */
+  static final int SMALL = 256;
+
+  private final int small;
   private long version;
   private int port;
   private PMap<String, Peer> nodes = HashTreePMap.empty();
@@ -41,16 +54,37 @@ final class NetworkScopes {
   private Groups nodesByNetwork = Groups.NONE;
   private Groups tasksByService = Groups.NONE;
 
-  private NetworkScopes() {}
+  private Groups networksByNode = Groups.NONE;
+  private Groups tasksByNode = Groups.NONE;
+  private PSet<String> published = HashTreePSet.empty();
 
-  /** Returns the scopes for everything that {@link NetworkFeed#all} has. */
-  static NetworkScopes of(NetworkUpdate all) {
-    return new NetworkScopes().with(all);
+  /** The tasks with an address in the ingress network, which they keep until they have stopped. */
+  private PSet<String> inIngress = HashTreePSet.empty();
+
+  /** The tasks behind the routing mesh, by node. */
+  private Groups behindMesh = Groups.NONE;
+
+  private NetworkScopes(int small) {
+    this.small = small;
+  }
+
+  /**
+   * Returns the scopes for everything that {@link NetworkFeed#all} has.
+   *
+   * @param small see {@link #SMALL}
+   */
+  static NetworkScopes of(NetworkUpdate all, int small) {
+    return new NetworkScopes(small).with(all);
   }
 
   /** Returns the scopes after these changes. */
   NetworkScopes with(NetworkUpdate changes) {
-    NetworkScopes next = new NetworkScopes();
+    NetworkScopes next = new NetworkScopes(small);
+    next.networksByNode = networksByNode;
+    next.tasksByNode = tasksByNode;
+    next.published = published;
+    next.inIngress = inIngress;
+    next.behindMesh = behindMesh;
     next.version = changes.version();
     next.port = changes.port();
     next.nodes = nodes;
@@ -75,18 +109,29 @@ final class NetworkScopes {
     networks = networks.minus(id);
     services = services.minus(id);
     tasks = tasks.minus(id);
+    inIngress = inIngress.minus(id);
+    publish(id, false);
   }
 
   private void put(ServiceEndpoint service) {
     index(service.id(), false);
     services = services.plus(service.id(), service);
     index(service.id(), true);
+    publish(service.id(), !service.ports().isEmpty());
+  }
+
+  private void publish(String service, boolean hasPorts) {
+    if (hasPorts != isPublished(service)) {
+      published = hasPorts ? published.plus(service) : published.minus(service);
+      tasksOf(service).forEach(task -> index(task, true));
+    }
   }
 
   private void put(TaskEndpoint task) {
     Map<String, String> addresses = new TreeMap<>(task.addresses());
-    addresses.keySet().removeIf(this::isIngress);
+    boolean isInIngress = addresses.keySet().removeIf(this::isIngress);
     index(task.id(), false);
+    inIngress = isInIngress ? inIngress.plus(task.id()) : inIngress.minus(task.id());
     tasks = tasks.plus(task.id(), at(task, addresses));
     index(task.id(), true);
   }
@@ -101,9 +146,14 @@ final class NetworkScopes {
     TaskEndpoint task = tasks.get(id);
     if (task != null) {
       tasksByService = tasksByService.with(task.service(), id, present);
+      tasksByNode = tasksByNode.with(task.node(), id, present);
+      boolean isBehindMesh = inIngress.contains(id) || isPublished(task.service());
+      behindMesh = behindMesh.with(task.node(), id, present && isBehindMesh);
       for (String network : task.addresses().keySet()) {
         holders = holders.with(place(task.node(), network), id, present);
-        nodesByNetwork = nodesByNetwork.with(network, task.node(), isIn(task.node(), network));
+        boolean isIn = isIn(task.node(), network);
+        nodesByNetwork = nodesByNetwork.with(network, task.node(), isIn);
+        networksByNode = networksByNode.with(task.node(), network, isIn);
       }
     }
   }
@@ -132,8 +182,54 @@ final class NetworkScopes {
     return endpoints.of(network);
   }
 
-  boolean isNodeOrNetwork(String id) {
-    return nodes.containsKey(id) || networks.containsKey(id);
+  Set<String> nodes() {
+    return nodes.keySet();
+  }
+
+  Set<String> nodesIn(String network) {
+    return nodesByNetwork.of(network);
+  }
+
+  /** Whether nodes get only some of the others. */
+  boolean isLarge() {
+    return nodes.size() > small;
+  }
+
+  /** Whether a node needs all others, and all need it. */
+  boolean isKnownToAll(String node) {
+    return !isLarge() || !behindMesh.of(node).isEmpty();
+  }
+
+  /** The nodes that this one needs, which are also those that need it. */
+  Set<String> peersOf(String node) {
+    if (isKnownToAll(node)) {
+      return nodes();
+    }
+    Set<String> peers = new HashSet<>(behindMesh.members().keySet());
+    networksByNode.of(node).forEach(network -> peers.addAll(nodesIn(network)));
+    peers.add(node);
+    return peers;
+  }
+
+  Set<String> networks() {
+    return networks.keySet();
+  }
+
+  /** Returns a network if this node needs it. */
+  Optional<OverlayNetwork> networkFor(String node, String id) {
+    return Optional.ofNullable(networks.get(id))
+        .filter(network -> !isLarge() || network.ingress() || networksByNode.of(node).contains(id));
+  }
+
+  /** Returns another node if this one needs it; empty also if the id is of another kind. */
+  Optional<Peer> peerFor(String node, String id) {
+    return Optional.ofNullable(nodes.get(id))
+        .filter(
+            peer ->
+                node.equals(id)
+                    || isKnownToAll(node)
+                    || isKnownToAll(id)
+                    || !Collections.disjoint(networksByNode.of(node), networksByNode.of(id)));
   }
 
   Set<String> tasksOf(String service) {
@@ -146,8 +242,7 @@ final class NetworkScopes {
 
   /** Whether a service has ports in the routing mesh. */
   boolean isPublished(String id) {
-    ServiceEndpoint service = services.get(id);
-    return service != null && !service.ports().isEmpty();
+    return published.contains(id);
   }
 
   private boolean servesMesh(TaskEndpoint task) {
@@ -174,15 +269,19 @@ final class NetworkScopes {
 
   /** Returns all that a node needs. */
   NetworkUpdate all(String node) {
+    Set<String> ids = new HashSet<>(tasksByNode.of(node));
+    networksByNode.of(node).forEach(network -> ids.addAll(endpointsIn(network)));
+    ids.addAll(published);
+    published.forEach(service -> ids.addAll(tasksOf(service)));
     return new NetworkUpdate(
         version,
         true,
         false,
         port,
-        List.copyOf(nodes.values()),
-        List.copyOf(networks.values()),
-        services.keySet().stream().flatMap(id -> serviceFor(node, id).stream()).toList(),
-        tasks.keySet().stream().flatMap(id -> taskFor(node, id).stream()).toList(),
+        peersOf(node).stream().map(nodes::get).filter(Objects::nonNull).toList(),
+        networks.keySet().stream().flatMap(id -> networkFor(node, id).stream()).toList(),
+        ids.stream().flatMap(id -> serviceFor(node, id).stream()).toList(),
+        ids.stream().flatMap(id -> taskFor(node, id).stream()).toList(),
         List.of());
   }
 

@@ -1,11 +1,14 @@
 package io.skep.dispatcher;
 
 import io.skep.protocol.NetworkUpdate;
+import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import io.skep.protocol.OverlayNetwork;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +30,22 @@ final class ScopedChanges {
   /** The objects that may look different to each node. */
   private final Map<String, Set<String>> touched = new HashMap<>();
 
+  /** The same for the other nodes. */
+  private final Map<String, Set<String>> peers = new HashMap<>();
+
+  /** The nodes that all others have begun or ceased to need. */
+  private final Set<String> turned = new HashSet<>();
+
   /** Each node with a network that it has entered or left. */
   private final Set<List<String>> crossings = new HashSet<>();
 
-  /** The nodes and networks that are gone. */
+  /** The changed networks that any node may know or need. */
+  private final Map<String, OverlayNetwork> networksForAll = new LinkedHashMap<>();
+
+  /** The networks that each node may have begun to need. */
+  private final Map<String, Set<String>> entered = new HashMap<>();
+
+  /** The networks that are gone. */
   private final List<String> goneForAll = new ArrayList<>();
 
   private ScopedChanges(
@@ -59,9 +74,18 @@ final class ScopedChanges {
   }
 
   private Map<String, NetworkUpdate> updates() {
-    changes.removed().stream().filter(before::isNodeOrNetwork).forEach(goneForAll::add);
-    if (!changes.nodes().isEmpty() || !changes.networks().isEmpty() || !goneForAll.isEmpty()) {
+    changes.removed().stream().filter(before.networks()::contains).forEach(goneForAll::add);
+    changes.networks().stream()
+        .filter(each -> !after.isLarge() || each.ingress() || before.networks().contains(each.id()))
+        .forEach(each -> networksForAll.put(each.id(), each));
+    if (!networksForAll.isEmpty() || !goneForAll.isEmpty()) {
       everyNode.get().forEach(this::touchedFor);
+    }
+    changes.nodes().forEach(node -> changedNode(node.id()));
+    changes.removed().stream().filter(before.nodes()::contains).forEach(this::changedNode);
+    if (before.isLarge() != after.isLarge()) {
+      everyNode.get().forEach(node -> peersFor(node).addAll(after.nodes()));
+      everyNode.get().forEach(node -> entered.put(node, new HashSet<>(after.networks())));
     }
     changes.services().forEach(service -> changed(service.id()));
     changes.tasks().forEach(task -> changed(task.id()));
@@ -70,6 +94,17 @@ final class ScopedChanges {
     touched.forEach((node, ids) -> updates.put(node, update(node, ids)));
     updates.values().removeIf(NetworkUpdate::isEmpty);
     return updates;
+  }
+
+  private void changedNode(String id) {
+    boolean forAll = before.isKnownToAll(id) || after.isKnownToAll(id);
+    (forAll
+            ? everyNode.get()
+            : Stream.concat(before.peersOf(id).stream(), after.peersOf(id).stream()))
+        .forEach(node -> peersFor(node).add(id));
+    if (after.isLarge() && !before.nodes().contains(id)) {
+      peersFor(id).addAll(after.peersOf(id));
+    }
   }
 
   private void changed(String id) {
@@ -84,6 +119,21 @@ final class ScopedChanges {
   private void touch(String id) {
     before.audience(id, everyNode).forEach(node -> touchedFor(node).add(id));
     after.audience(id, everyNode).forEach(node -> touchedFor(node).add(id));
+    Stream.concat(before.task(id).stream(), after.task(id).stream())
+        .map(TaskEndpoint::node)
+        .filter(node -> before.isKnownToAll(node) != after.isKnownToAll(node) && turned.add(node))
+        .forEach(node -> meet(node, after.nodes()));
+  }
+
+  /** Touches a node for these others, and them for it. */
+  private void meet(String node, Set<String> others) {
+    peersFor(node).addAll(others);
+    others.forEach(other -> peersFor(other).add(node));
+  }
+
+  private Set<String> peersFor(String node) {
+    touchedFor(node);
+    return peers.computeIfAbsent(node, key -> new HashSet<>());
   }
 
   /** Touches the networks that the task's node is in according to only one of the two scopes. */
@@ -91,6 +141,10 @@ final class ScopedChanges {
     for (String network : task.addresses().keySet()) {
       if (!other.isIn(task.node(), network) && crossings.add(List.of(task.node(), network))) {
         touchedFor(task.node()).addAll(inside.endpointsIn(network));
+        if (after.isLarge()) {
+          meet(task.node(), inside.nodesIn(network));
+          entered.computeIfAbsent(task.node(), key -> new HashSet<>()).add(network);
+        }
       }
     }
   }
@@ -103,6 +157,14 @@ final class ScopedChanges {
     List<ServiceEndpoint> services = new ArrayList<>();
     List<TaskEndpoint> tasks = new ArrayList<>();
     List<String> removed = new ArrayList<>(goneForAll);
+    Map<String, OverlayNetwork> networks = new LinkedHashMap<>(networksForAll);
+    for (String id : entered.getOrDefault(node, Set.of())) {
+      after.networkFor(node, id).ifPresent(network -> networks.put(id, network));
+    }
+    List<Peer> nodes = new ArrayList<>();
+    for (String id : peers.getOrDefault(node, Set.of())) {
+      compare(id, before.peerFor(node, id), after.peerFor(node, id), nodes, removed);
+    }
     for (String id : ids) {
       compare(id, before.serviceFor(node, id), after.serviceFor(node, id), services, removed);
       compare(id, before.taskFor(node, id), after.taskFor(node, id), tasks, removed);
@@ -112,8 +174,8 @@ final class ScopedChanges {
         false,
         false,
         changes.port(),
-        changes.nodes(),
-        changes.networks(),
+        nodes,
+        List.copyOf(networks.values()),
         services,
         tasks,
         removed);

@@ -48,13 +48,21 @@ final class FedSwarm {
   private final List<LoggedEvent> unsent = new ArrayList<>();
   private final Map<String, TestInbox<AgentMessage>> agents = new TreeMap<>();
   private final Map<String, Map<String, Object>> known = new HashMap<>();
-  private AgentSessions sessions = new AgentSessions(1, new Assignment(Sealed::base64));
+  private final int small;
+  private AgentSessions sessions;
   private SwarmView view = SwarmView.empty();
   private SwarmView followed = view;
   private int copied;
 
   /** Starts with the ingress network and these nodes, which are connected. */
   FedSwarm(String... nodes) {
+    this(NetworkScopes.SMALL, nodes);
+  }
+
+  /** The same with another size up to which each node gets all others. */
+  FedSwarm(int small, String... nodes) {
+    this.small = small;
+    this.sessions = new AgentSessions(1, new Assignment(Sealed::base64), small);
     network("ingress", new NetworkEvent.NetworkCreated(NetworkSpec.initial().getFirst()));
     for (String node : nodes) {
       NodeDescription host = new NodeDescription("host-" + node, null, null, null, null);
@@ -174,7 +182,7 @@ final class FedSwarm {
   /** Ends all sessions. */
   void newLeader() {
     agents.clear();
-    sessions = new AgentSessions(1, new Assignment(Sealed::base64));
+    sessions = new AgentSessions(1, new Assignment(Sealed::base64), small);
   }
 
   void applied(String node) {

@@ -120,6 +120,22 @@ final class NetworkScopesTest {
   }
 
   @Test
+  void aLargeSwarmTellsANewNetworkAndItsNodesOnlyToThoseInIt() {
+    FedSwarm large = new FedSwarm(2, "n1", "n2", "n3");
+    large.overlay("front");
+    large.send();
+    large.overlay("back");
+    large.service("web", 0, List.of("back"));
+    large.task("t1", "web", "n1");
+    large.task("t2", "web", "n2");
+
+    assertThat(large.send()).containsOnlyKeys("n1", "n2");
+    assertThat(large.knownTo("n1"))
+        .containsOnlyKeys("n1", "n2", "ingress", "back", "web", "t1", "t2");
+    assertThat(large.knownTo("n3")).containsOnlyKeys("n3", "ingress");
+  }
+
+  @Test
   void aSwarmThatNeverHadAddressesTellsNothing() {
     assertThat(swarm.send().values().stream().flatMap(List::stream))
         .hasOnlyElementsOfType(AgentMessage.Assignments.class);
@@ -127,18 +143,21 @@ final class NetworkScopesTest {
 
   @Test
   void afterAnyEventsAndReconnectsANodeHasWhatItNeeds() {
-    for (int seed = 0; seed < 40; seed++) {
+    for (int seed = 0; seed < 60; seed++) {
       Random random = new Random(seed);
-      FedSwarm played = new FedSwarm("n1", "n2", "n3", "n4", "n5");
+      int small = List.of(NetworkScopes.SMALL, 0, 4).get(seed % 3);
+      FedSwarm played = new FedSwarm(small, "n1", "n2", "n3", "n4", "n5");
       OVERLAYS.forEach(played::overlay);
       for (int step = 0; step < 150; step++) {
         change(played, random, step);
         if (random.nextBoolean()) {
           played.send();
           for (String node : nodes(played).filter(played::isConnected).toList()) {
-            assertThat(played.knownTo(node))
-                .as("seed %d, step %d, node %s", seed, step, node)
-                .isEqualTo(needs(played.view(), node));
+            Map<String, Object> needs = needs(played.view(), node, small);
+            Map<String, Object> known = new TreeMap<>(played.knownTo(node));
+            // A node keeps a network that it has left.
+            known.keySet().removeIf(id -> OVERLAYS.contains(id) && !needs.containsKey(id));
+            assertThat(known).as("seed %d, step %d, node %s", seed, step, node).isEqualTo(needs);
           }
         }
       }
@@ -203,11 +222,19 @@ final class NetworkScopesTest {
   }
 
   /** The rule once more, by filtering everything. */
-  private static Map<String, Object> needs(SwarmView view, String node) {
+  private static Map<String, Object> needs(SwarmView view, String node, int small) {
     NetworkUpdate all = NetworkFeed.all(view);
     Map<String, Object> needs = new TreeMap<>();
-    all.nodes().forEach(each -> needs.put(each.id(), each));
-    all.networks().forEach(each -> needs.put(each.id(), each));
+    all.nodes().stream()
+        .filter(each -> all.nodes().size() <= small || exchangeTraffic(all, node, each.id()))
+        .forEach(each -> needs.put(each.id(), each));
+    all.networks().stream()
+        .filter(
+            each ->
+                all.nodes().size() <= small
+                    || each.ingress()
+                    || networksOf(all, node).contains(each.id()))
+        .forEach(each -> needs.put(each.id(), each));
     Set<String> in = new HashSet<>();
     all.tasks().stream()
         .filter(task -> task.node().equals(node))
@@ -249,5 +276,28 @@ final class NetworkScopesTest {
     Map<String, T> kept = new TreeMap<>(all);
     kept.keySet().retainAll(networks);
     return kept;
+  }
+
+  private static boolean exchangeTraffic(NetworkUpdate all, String one, String other) {
+    Set<String> ones = networksOf(all, one);
+    Set<String> others = networksOf(all, other);
+    return one.equals(other)
+        || ones.contains("ingress")
+        || others.contains("ingress")
+        || ones.stream().anyMatch(others::contains);
+  }
+
+  private static Set<String> networksOf(NetworkUpdate all, String node) {
+    Set<String> networks = new HashSet<>();
+    for (TaskEndpoint task : all.tasks()) {
+      if (task.node().equals(node)) {
+        networks.addAll(task.addresses().keySet());
+        if (all.services().stream()
+            .anyMatch(each -> each.id().equals(task.service()) && !each.ports().isEmpty())) {
+          networks.add("ingress");
+        }
+      }
+    }
+    return networks;
   }
 }
