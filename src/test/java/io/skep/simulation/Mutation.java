@@ -112,8 +112,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a task's state goes back",
             "entity/task/TaskDecider",
-            "return state.state().isAfter(seen) || sameButForTime",
-            "return sameButForTime"),
+            "if (!state.state().isAfter(seen) && !sameButForTime",
+            "if (!sameButForTime"),
         of(
             "a first task goes to a slot that has one",
             "orchestrator/SlotChoice",

@@ -44,6 +44,9 @@ public sealed interface TaskCommand {
   /** Sets the status that the task's node reports; an older state is ignored. */
   record ReportTaskStatus(NodeId from, TaskStatus status) implements TaskCommand {}
 
+  /** Has the effect of a {@link ReportTaskStatus} for each of these in turn. */
+  record ReportTaskStatuses(NodeId from, List<TaskStatus> statuses) implements TaskCommand {}
+
   /**
    * Sets a status that a manager has decided on, such as pending with a reason, rejected or
    * orphaned.

@@ -6,6 +6,7 @@ import io.skep.entity.task.TaskCommand.CreateTask;
 import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.entity.task.TaskCommand.RemoveTask;
 import io.skep.entity.task.TaskCommand.ReportTaskStatus;
+import io.skep.entity.task.TaskCommand.ReportTaskStatuses;
 import io.skep.entity.task.TaskCommand.SettleTaskStatus;
 import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.entity.task.TaskEvent.TaskCreated;
@@ -22,6 +23,8 @@ import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +45,9 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
     return switch (command) {
       case CreateTask create -> Decision.nothing();
       case AssignTask assign -> assign(state, assign);
-      case ReportTaskStatus report -> report(state, report);
-      case SettleTaskStatus settle -> changeStatus(state, settle.status());
+      case ReportTaskStatus report -> report(state, report.from(), List.of(report.status()));
+      case ReportTaskStatuses reports -> report(state, reports.from(), reports.statuses());
+      case SettleTaskStatus settle -> changeStatus(state, List.of(settle.status()));
       case DesireTaskState desire ->
           desire.desired().isAfter(state.desired())
               ? Decision.accept(new TaskDesired(desire.desired()))
@@ -77,19 +81,25 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
             command.leftBehind().isEmpty() ? null : command.leftBehind()));
   }
 
-  private Decision<TaskEvent> report(Task state, ReportTaskStatus command) {
+  private Decision<TaskEvent> report(Task state, NodeId from, List<TaskStatus> statuses) {
     NodeId node = state.nodeId();
-    if (!command.from().equals(node)) {
-      return Decision.refuse(new OnAnotherNode(id, node, command.from()));
+    if (!from.equals(node)) {
+      return Decision.refuse(new OnAnotherNode(id, node, from));
     }
-    return changeStatus(state, command.status());
+    return changeStatus(state, statuses);
   }
 
-  private static Decision<TaskEvent> changeStatus(Task state, TaskStatus status) {
-    TaskState seen = Objects.requireNonNullElse(status.state(), TaskState.NEW);
-    return state.state().isAfter(seen) || sameButForTime(state.status(), status)
-        ? Decision.nothing()
-        : Decision.accept(new TaskStatusChanged(status));
+  private static Decision<TaskEvent> changeStatus(Task first, List<TaskStatus> statuses) {
+    List<TaskEvent> events = new ArrayList<>();
+    Task state = first;
+    for (TaskStatus status : statuses) {
+      TaskState seen = Objects.requireNonNullElse(status.state(), TaskState.NEW);
+      if (!state.state().isAfter(seen) && !sameButForTime(state.status(), status)) {
+        events.add(new TaskStatusChanged(status));
+        state = state.with(status, state.updatedAt());
+      }
+    }
+    return new Decision.Accepted<>(events);
   }
 
   private static boolean sameButForTime(TaskStatus a, TaskStatus b) {
