@@ -3,7 +3,6 @@ package io.skep.dispatcher;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.node.NodeCommand.ReportRepairs;
-import io.skep.entity.task.TaskCommand.ReportTaskStatus;
 import io.skep.model.Cause;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
@@ -23,11 +22,10 @@ import io.skep.protocol.DispatcherMessage.NetworksApplied;
 import io.skep.protocol.DispatcherMessage.Register;
 import io.skep.protocol.DispatcherMessage.Reports;
 import io.skep.protocol.DispatcherMessage.Stopping;
+import io.skep.protocol.Frame;
 import io.skep.protocol.TaskReport;
 import io.skep.state.LiveView;
-import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
-import io.skep.state.ViewListener;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -69,10 +67,14 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    */
   private static final Duration REPAIRS = Duration.ofMinutes(5);
 
-  private record Changed(SwarmView view, List<LoggedEvent> events) implements DispatcherMessage {}
+  /** How long events add up, for each step by which a large swarm slows the heartbeats down. */
+  private static final Duration REST = Duration.ofMillis(30);
 
   enum Tick implements DispatcherMessage {
-    LOOK
+    LOOK,
+    /** There are events in the backlog. */
+    CHANGED,
+    RESTED
   }
 
   private record Gone(NodeId node, ActorRef<AgentMessage> agent) implements DispatcherMessage {}
@@ -88,7 +90,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private final IdSource ids;
   private final Map<NodeId, Instant> repaired = new HashMap<>();
   private final TimerScheduler<DispatcherMessage> timers;
-  private final ViewListener listener;
+  private final Backlog backlog;
   private final AgentSessions agentSessions;
   private final NodeMonitor nodes;
   private final Supplier<Set<NodeId>> unreachable;
@@ -125,8 +127,9 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
             nodeMonitoring.settings(),
             (asked, outcome) ->
                 context.pipeToSelf(outcome, (result, failure) -> new Noted(asked, result)));
-    this.listener = (view, events) -> context.getSelf().tell(new Changed(view, events));
-    this.seen = live.listen(listener);
+    ActorRef<DispatcherMessage> self = context.getSelf();
+    this.backlog = new Backlog(() -> self.tell(Tick.CHANGED));
+    this.seen = live.listen(backlog);
     nodes.takeOver(seen);
     timers.startSingleTimer(Tick.LOOK, LOOK);
   }
@@ -171,13 +174,14 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(Heartbeat.class, this::heartbeat)
         .onMessage(Reports.class, this::reports)
         .onMessage(NetworksApplied.class, this::applied)
-        .onMessage(Changed.class, this::follow)
+        .onMessageEquals(Tick.CHANGED, this::changed)
+        .onMessageEquals(Tick.RESTED, this::follow)
         .onMessage(Stored.class, this::stored)
         .onMessage(Noted.class, this::noted)
         .onMessage(Leaving.class, this::leaving)
         .onMessage(Leave.class, this::leave)
         .onMessage(Stopping.class, this::stopping)
-        .onMessage(Tick.class, tick -> look())
+        .onMessageEquals(Tick.LOOK, this::look)
         .onMessage(Gone.class, this::gone)
         .onSignal(PostStop.class, signal -> stopListening())
         .onSignal(PreRestart.class, signal -> stopListening())
@@ -185,12 +189,15 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Behavior<DispatcherMessage> stopListening() {
-    live.unlisten(listener);
+    live.unlisten(backlog);
     return this;
   }
 
   private Behavior<DispatcherMessage> register(Register register) {
     NodeId node = register.node();
+    if (!timers.isTimerActive(Tick.RESTED) || seen.node(node).isEmpty()) {
+      follow();
+    }
     getContext().watchWith(register.agent(), new Gone(node, register.agent()));
     agentSessions.open(node, register.agent(), seen, register.lacking());
     nodes.registered(seen, node, register.description());
@@ -287,14 +294,27 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  private Behavior<DispatcherMessage> follow(Changed changed) {
-    SwarmView before = seen;
-    seen = changed.view();
-    agentSessions.follow(before, seen, changed.events(), clock.instant());
-    agentSessions.releaseDrained(seen, clock.instant());
-    changed.events().forEach(nodes::follow);
-    OverlapWarnings.log(before, seen, changed.events());
+  private Behavior<DispatcherMessage> changed() {
+    Duration rest = REST.multipliedBy(Frame.Pace.of(seen.nodes().size()).factor() - 1L);
+    if (rest.isZero()) {
+      return follow();
+    }
+    timers.startSingleTimer(Tick.RESTED, rest);
     return this;
+  }
+
+  private Behavior<DispatcherMessage> follow() {
+    backlog.take().ifPresent(this::follow);
+    return this;
+  }
+
+  private void follow(Backlog.Part part) {
+    SwarmView before = seen;
+    seen = part.view();
+    agentSessions.follow(before, seen, part.events(), clock.instant());
+    agentSessions.releaseDrained(seen, clock.instant());
+    part.events().forEach(nodes::follow);
+    OverlapWarnings.log(before, seen, part.events());
   }
 
   private Behavior<DispatcherMessage> reports(Reports reports) {
@@ -305,15 +325,15 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private void store(Reports reports, List<TaskReport> some) {
     Principal principal = Principal.node(reports.node());
     CompletionStage<List<TaskReport>> left = CompletableFuture.completedFuture(new ArrayList<>());
-    for (TaskReport report : some) {
-      Meta meta = new Meta(clock.instant(), principal, Cause.event(report.causeIndex()));
+    for (List<TaskReport> run : ReportRuns.of(some)) {
+      TaskReport first = run.getFirst();
+      Meta meta = new Meta(clock.instant(), principal, Cause.event(first.causeIndex()));
       left =
           left.thenCombine(
-              commands.task(
-                  report.id(), new ReportTaskStatus(reports.node(), report.status()), meta),
+              commands.task(first.id(), ReportRuns.command(reports.node(), run), meta),
               (list, commandResult) -> {
                 if (commandResult instanceof CommandResult.Unavailable) {
-                  list.add(report);
+                  list.addAll(run);
                 }
                 return list;
               });

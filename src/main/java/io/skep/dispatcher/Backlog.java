@@ -1,0 +1,63 @@
+package io.skep.dispatcher;
+
+import io.skep.model.EntityKind;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.ViewListener;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the events that the dispatcher has not followed yet. While it is busy or rests they add
+ * up, so that a node gets one message for all of them. Thread-safe.
+ */
+final class Backlog implements ViewListener {
+  /** The most events that wait without a call, if no node needs to know of them. */
+  private static final int MOST_QUIET = 512;
+
+  private final Runnable call;
+  private List<LoggedEvent> events = new ArrayList<>();
+  private @Nullable SwarmView view;
+  private boolean hadNetworks = true;
+  private boolean called;
+
+  /** Events, and the view after the last of them. */
+  record Part(SwarmView view, List<LoggedEvent> events) {}
+
+  /**
+   * Creates an empty backlog.
+   *
+   * @param call is run when there is something to take, and then not again until {@link #take}
+   */
+  Backlog(Runnable call) {
+    this.call = call;
+  }
+
+  @Override
+  public synchronized void changed(SwarmView next, List<LoggedEvent> more) {
+    view = next;
+    events.addAll(more);
+    boolean hasNetworks = NetworkFeed.isNeeded(next);
+    boolean isQuiet =
+        !hasNetworks
+            && !hadNetworks
+            && events.size() < MOST_QUIET
+            && more.stream().allMatch(event -> event.kind() == EntityKind.SERVICE);
+    hadNetworks = hasNetworks;
+    if (!called && !isQuiet) {
+      called = true;
+      call.run();
+    }
+  }
+
+  /** Returns all that has been collected, if anything. */
+  synchronized Optional<Part> take() {
+    Optional<Part> all = Optional.ofNullable(view).map(last -> new Part(last, events));
+    events = new ArrayList<>();
+    view = null;
+    called = false;
+    return all;
+  }
+}
