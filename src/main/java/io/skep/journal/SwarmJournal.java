@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -110,5 +111,17 @@ public interface SwarmJournal extends AutoCloseable {
         .filter(
             why -> why.isForGood() || why.reason() == JournalUnavailableException.Reason.DATABASE)
         .map(Throwable::getMessage);
+  }
+
+  /**
+   * Writes the first events of an entity without an actor, if this journal can. An actor that
+   * starts later recovers only when the write has ended.
+   *
+   * @param hasNoActor is asked once later actors would wait
+   * @return empty if nothing was written, such as when the entity has events
+   */
+  default Optional<CompletionStage<?>> begin(
+      String persistenceId, List<?> events, BooleanSupplier hasNoActor) {
+    return Optional.empty();
   }
 }

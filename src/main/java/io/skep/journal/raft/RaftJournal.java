@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -40,6 +41,8 @@ public final class RaftJournal implements SwarmJournal {
   private final PayloadCipher cipher;
   private final PayloadCodec codec;
   private final JournalServer server;
+  private final OwnEvents own = new OwnEvents();
+  private final EntityWrites entities = new EntityWrites(this, own);
   private volatile LongConsumer taken = nanos -> {};
 
   private RaftJournal(
@@ -53,7 +56,7 @@ public final class RaftJournal implements SwarmJournal {
     this.cipher = cipher;
     this.codec = codec;
     this.reader = new EventReader(cipher, codec);
-    this.log = new StoreEventLog(store, applier, reader);
+    this.log = new StoreEventLog(store, applier, reader, own);
     this.server = new JournalServer(config, store, applier, log);
   }
 
@@ -198,6 +201,16 @@ public final class RaftJournal implements SwarmJournal {
               }
             });
     return done;
+  }
+
+  @Override
+  public Optional<CompletionStage<?>> begin(
+      String persistenceId, List<?> events, BooleanSupplier hasNoActor) {
+    return entities.begin(persistenceId, events, hasNoActor);
+  }
+
+  EntityWrites entities() {
+    return entities;
   }
 
   EntityHead head(String persistenceId) {

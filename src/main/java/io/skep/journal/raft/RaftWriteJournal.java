@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.JournalProtocol.RecoverySuccess;
@@ -30,8 +29,7 @@ import scala.runtime.BoxedUnit;
  */
 public final class RaftWriteJournal extends AsyncWriteJournal {
   private final RaftJournal journal = RaftJournalExtension.get(context().system()).journal();
-  private final ConcurrentHashMap<String, CompletableFuture<?>> underWay =
-      new ConcurrentHashMap<>();
+  private final EntityWrites entities = journal.entities();
 
   /** Called by Pekko for each configured journal. */
   public RaftWriteJournal() {}
@@ -58,7 +56,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
 
   private boolean hasNothingToReplay(ReplayMessages replay) {
     return journal.caughtUp().isDone()
-        && !underWay.containsKey(replay.persistenceId())
+        && entities.underWay(replay.persistenceId()) == null
         && journal.head(replay.persistenceId()).highest() < Math.max(1, replay.fromSequenceNr());
   }
 
@@ -98,16 +96,19 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
   }
 
   private CompletableFuture<Optional<Exception>> write(AtomicWrite write) {
+    List<PersistentRepr> events = CollectionConverters.asJava(write.payload());
     Operation.WriteEvents operation;
     try {
-      operation = operation(CollectionConverters.asJava(write.payload()));
+      operation = operation(events);
     } catch (RuntimeException e) {
       // The event itself is invalid, so Pekko expects a rejection and not a failure.
       return journal.write(numbersOf(write)).thenApply(skipped -> Optional.of(e));
     }
-    var done = journal.write(operation).<Optional<Exception>>thenApply(RaftWriteJournal::accepted);
-    underWay.put(write.persistenceId(), done);
-    return done.whenComplete((result, error) -> underWay.remove(write.persistenceId(), done));
+    return entities.write(operation, events.stream().map(RaftWriteJournal::payload).toList());
+  }
+
+  private static Object payload(PersistentRepr event) {
+    return event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
   }
 
   private static Operation numbersOf(AtomicWrite rejected) {
@@ -123,12 +124,11 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
         throw new IllegalArgumentException(
             event.persistenceId() + ": metadata (expected: none, the Raft journal keeps none)");
       }
-      var payload = event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
       bodies.add(
           new EventBody(
               event.timestamp() == 0 ? System.currentTimeMillis() : event.timestamp(),
               event.manifest(),
-              journal.sealEvent(payload, event.persistenceId(), event.sequenceNr())));
+              journal.sealEvent(payload(event), event.persistenceId(), event.sequenceNr())));
     }
     return new Operation.WriteEvents(
         first.persistenceId(), first.sequenceNr(), first.writerUuid(), bodies);
@@ -191,7 +191,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    CompletionStage<?> pending = underWay.get(persistenceId);
+    CompletionStage<?> pending = entities.underWay(persistenceId);
     if (pending == null && journal.caughtUp().isDone()) {
       return Future.successful(journal.head(persistenceId).highest());
     }
