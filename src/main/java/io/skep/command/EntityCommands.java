@@ -38,6 +38,7 @@ import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
 import io.skep.model.TaskId;
+import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.util.Optional;
@@ -60,6 +61,7 @@ public final class EntityCommands implements Commands {
   private static final String SWARM = "swarm";
 
   private final ActorRef<EntityRouter.Message> router;
+  private final FirstWrites first;
   private final PendingAnswers open;
   private final CommandContext commandContext;
   private final Quorum quorum;
@@ -71,6 +73,7 @@ public final class EntityCommands implements Commands {
 
   private EntityCommands(
       ActorRef<EntityRouter.Message> router,
+      FirstWrites first,
       PendingAnswers open,
       CommandContext commandContext,
       Quorum quorum,
@@ -80,6 +83,7 @@ public final class EntityCommands implements Commands {
       Acknowledgements acknowledgements,
       UnaryOperator<CompletableFuture<CommandResult>> inTime) {
     this.router = router;
+    this.first = first;
     this.open = open;
     this.commandContext = commandContext;
     this.quorum = quorum;
@@ -102,6 +106,7 @@ public final class EntityCommands implements Commands {
    */
   public static EntityCommands patient(
       ActorRef<EntityRouter.Message> router,
+      FirstWrites first,
       PendingAnswers open,
       CommandContext commandContext,
       Quorum quorum,
@@ -110,6 +115,7 @@ public final class EntityCommands implements Commands {
         new AdmissionControl(commandContext, maximumWaiting, ForkJoinPool.commonPool());
     return new EntityCommands(
         router,
+        first,
         open,
         commandContext,
         quorum,
@@ -135,6 +141,7 @@ public final class EntityCommands implements Commands {
                     "no answer within " + timeout.toMillis() + " ms; it may still be carried out"));
     return new EntityCommands(
         router,
+        first,
         open,
         commandContext,
         quorum,
@@ -313,14 +320,20 @@ public final class EntityCommands implements Commands {
       return CompletableFuture.completedFuture(new CommandResult.Refused(tooNew.get()));
     }
     CompletableFuture<CommandResult> answer = open.open();
-    router.tell(new EntityRouter.Route(kind, id, command, meta, answer));
+    EntityRouter.Route route = new EntityRouter.Route(kind, id, command, meta, answer);
+    if (!first.took(view(), route)) {
+      router.tell(route);
+    }
+    // What follows the command of a service only hands the outcome on.
+    LiveView.Waking waking =
+        kind == EntityKind.SERVICE ? LiveView.Waking.AT_ONCE : LiveView.Waking.IN_A_POOL;
     return answer
         .thenCompose(
             commandResult ->
                 isEffective(commandResult)
                     ? commandContext
                         .view()
-                        .reached(commandContext.committed().getAsLong())
+                        .reached(commandContext.committed().getAsLong(), waking)
                         .thenApply(now -> commandResult)
                     : CompletableFuture.completedFuture(commandResult))
         .exceptionally(ended -> new CommandResult.Unavailable(String.valueOf(ended.getMessage())));

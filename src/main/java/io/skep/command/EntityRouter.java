@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -77,6 +78,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private final SequencedSet<Resident> idle = new LinkedHashSet<>();
   private final PendingAnswers open;
   private final ViewStates states;
+  private final FirstWrites first;
   private final ActorRef<Decided> answers;
   private final Map<String, Resident> residents = new HashMap<>();
   private final Map<Long, Resident> byOrder = new HashMap<>();
@@ -84,8 +86,13 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private long lastNumber;
 
   private EntityRouter(
-      ActorContext<Message> context, int maximumWaiting, PendingAnswers open, ViewStates states) {
+      ActorContext<Message> context,
+      int maximumWaiting,
+      PendingAnswers open,
+      ViewStates states,
+      FirstWrites first) {
     super(context);
+    this.first = first;
     this.states = states;
     this.maximumWaiting = maximumWaiting;
     this.open = open;
@@ -101,15 +108,20 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
    *     unavailable
    * @param open the pending answers, which end with this router
    * @param states what entities start from
+   * @param first is told which entities have an actor
    */
   public static Behavior<Message> create(
-      Duration idle, int maximumWaiting, PendingAnswers open, ViewStates states) {
+      Duration idle,
+      int maximumWaiting,
+      PendingAnswers open,
+      ViewStates states,
+      FirstWrites first) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   timers.startTimerWithFixedDelay(new Sweep(), idle);
-                  return new EntityRouter(context, maximumWaiting, open, states);
+                  return new EntityRouter(context, maximumWaiting, open, states, first);
                 }));
   }
 
@@ -147,7 +159,9 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private Resident start(String key, Route route) {
     Behavior<EntityMessage<Object>> behavior =
         (Behavior<EntityMessage<Object>>) EntityActors.behavior(route.kind(), route.id(), states);
-    ActorRef<EntityMessage<Object>> actor = getContext().spawnAnonymous(behavior);
+    first.starting(key);
+    ActorRef<EntityMessage<Object>> actor =
+        getContext().spawnAnonymous(behavior, DispatcherSelector.sameAsParent());
     getContext().watch(actor);
     Resident resident = new Resident(key, actor);
     byActor.put(actor, resident);
@@ -198,17 +212,17 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
       return this;
     }
     residents.remove(gone.key);
+    first.stopped(gone.key);
     idle.remove(gone);
     gone.open.keySet().forEach(byOrder::remove);
     List<Route> waiting = new ArrayList<>();
-    Throwable root = root(why);
-    if (root instanceof Rejection refusal && !gone.open.isEmpty()) {
+    CommandResult outcome = failed(why);
+    if (outcome instanceof CommandResult.Refused && !gone.open.isEmpty()) {
       // The journal has refused this one write. The entity has not begun with the later commands.
       waiting.addAll(gone.open.values());
-      waiting.removeFirst().answer().complete(new CommandResult.Refused(refusal));
+      waiting.removeFirst().answer().complete(outcome);
     } else {
-      CommandResult lost = new CommandResult.Unavailable(reason(root));
-      gone.open.values().forEach(route -> route.answer().complete(lost));
+      gone.open.values().forEach(route -> route.answer().complete(outcome));
     }
     waiting.addAll(gone.waiting);
     waiting.forEach(this::route);
@@ -218,6 +232,14 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private Behavior<Message> stopped() {
     open.close();
     return this;
+  }
+
+  /** The outcome of a command whose write has failed. */
+  static CommandResult failed(@Nullable Throwable why) {
+    Throwable root = root(why);
+    return root instanceof Rejection refusal
+        ? new CommandResult.Refused(refusal)
+        : new CommandResult.Unavailable(reason(root));
   }
 
   private static @Nullable Throwable root(@Nullable Throwable why) {

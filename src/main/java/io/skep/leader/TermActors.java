@@ -3,6 +3,7 @@ package io.skep.leader;
 import io.skep.command.CommandContext;
 import io.skep.command.EntityCommands;
 import io.skep.command.EntityRouter;
+import io.skep.command.FirstWrites;
 import io.skep.command.PendingAnswers;
 import io.skep.command.ViewStates;
 import io.skep.journal.SwarmJournal;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -98,17 +100,21 @@ public final class TermActors {
     Settings settings = dependencies.settings();
     SwarmJournal journal = dependencies.journal();
     PendingAnswers open = new PendingAnswers();
+    FirstWrites first = new FirstWrites(journal::begin);
     ActorRef<EntityRouter.Message> router =
         context.spawn(
             EntityRouter.create(
                 settings.entityIdle(),
                 settings.maximumWaiting(),
                 open,
-                new ViewStates(view, journal.log()::lastIndex)),
-            "entities");
+                new ViewStates(view, journal.log()::lastIndex),
+                first),
+            "entities",
+            DispatcherSelector.fromConfig("skep-entities-dispatcher"));
     context.watch(router);
     return EntityCommands.patient(
         router,
+        first,
         open,
         new CommandContext(
             view,

@@ -29,7 +29,14 @@ public final class LiveView {
   /** The maximum number of tasks in all snapshots: some 100 MB if they have nothing in common. */
   private static final long TASKS = 100_000;
 
-  private record Waiter(long index, CompletableFuture<SwarmView> promise) {}
+  /** On which thread a future of {@link #reached} completes. */
+  public enum Waking {
+    IN_A_POOL,
+    /** On the feeding thread, which saves a hand-over. What depends on it must not block. */
+    AT_ONCE
+  }
+
+  private record Waiter(long index, Waking waking, CompletableFuture<SwarmView> promise) {}
 
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
@@ -117,7 +124,13 @@ public final class LiveView {
       told = List.copyOf(listeners);
       due = due(next.index());
     }
-    due.forEach(waiter -> waiter.promise().completeAsync(() -> next));
+    for (Waiter waiter : due) {
+      if (waiter.waking() == Waking.AT_ONCE) {
+        waiter.promise().complete(next);
+      } else {
+        var _ = waiter.promise().completeAsync(() -> next);
+      }
+    }
     told.forEach(listener -> listener.changed(next, events));
   }
 
@@ -137,6 +150,11 @@ public final class LiveView {
    * CancellationException} if {@link #end} is called before.
    */
   public CompletionStage<SwarmView> reached(long index) {
+    return reached(index, Waking.IN_A_POOL);
+  }
+
+  /** The same with a choice of the thread. */
+  public CompletionStage<SwarmView> reached(long index, Waking waking) {
     SwarmView seen = current;
     if (seen.index() >= index) {
       return CompletableFuture.completedFuture(seen);
@@ -148,7 +166,7 @@ public final class LiveView {
       if (ended) {
         return CompletableFuture.failedFuture(noMore());
       }
-      Waiter waiter = new Waiter(index, new CompletableFuture<>());
+      Waiter waiter = new Waiter(index, waking, new CompletableFuture<>());
       waiters.add(waiter);
       return waiter.promise();
     }

@@ -48,6 +48,7 @@ final class Stage implements AutoCloseable {
   private final Duration idle;
   private ActorRef<EntityRouter.Message> router;
   private final int maximumWaiting;
+  private final FirstWrites first = new FirstWrites((id, events, hasNoActor) -> Optional.empty());
   private final AtomicReference<@Nullable Exception> nextFailure = new AtomicReference<>();
   private final AtomicLong replayed = new AtomicLong();
   private int fed;
@@ -70,7 +71,8 @@ final class Stage implements AutoCloseable {
           startsFromView.release();
           return committed;
         };
-    return kit.spawn(EntityRouter.create(idle, maximumWaiting, open, new ViewStates(view, asked)));
+    return kit.spawn(
+        EntityRouter.create(idle, maximumWaiting, open, new ViewStates(view, asked), first));
   }
 
   /** Gives commands that are created from now on a router without entities, as of a new leader. */
@@ -134,6 +136,7 @@ final class Stage implements AutoCloseable {
   EntityCommands commands(Duration timeout) {
     return EntityCommands.patient(
             router,
+            first,
             open,
             new CommandContext(view, () -> committed, () -> Optional.ofNullable(trouble)),
             managers -> true,

@@ -1,0 +1,73 @@
+package io.skep.command;
+
+import io.skep.entity.CommandResult;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.service.ServiceDecider;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.model.Decision;
+import io.skep.model.Recorded;
+import io.skep.model.ServiceId;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates services on the caller's thread. Starting an actor and recovering it from no events costs
+ * more than the write itself; the actor starts with the next command. Thread-safe.
+ */
+public final class FirstWrites {
+  /** The part of the journal that is needed. */
+  @FunctionalInterface
+  public interface Journal {
+    /** Writes the first events of an entity; empty if it cannot, so that an actor has to. */
+    Optional<CompletionStage<?>> begin(
+        String persistenceId, List<?> events, BooleanSupplier hasNoActor);
+  }
+
+  private final Journal journal;
+
+  /** The entities with an actor, which must remain their only writer. */
+  private final Set<String> running = ConcurrentHashMap.newKeySet();
+
+  /** Creates it for one router. */
+  public FirstWrites(Journal journal) {
+    this.journal = journal;
+  }
+
+  /** Must be called before the actor of an entity starts. */
+  void starting(String persistenceId) {
+    running.add(persistenceId);
+  }
+
+  void stopped(String persistenceId) {
+    running.remove(persistenceId);
+  }
+
+  /** Carries out the command if it creates a service, and returns whether it does. */
+  boolean took(SwarmView view, EntityRouter.Route route) {
+    if (!(route.command() instanceof ServiceCommand command)
+        || route.answer().isDone()
+        || view.service(new ServiceId(route.id())).isPresent()
+        || !(new ServiceDecider(route.id()).decide(null, command)
+            instanceof Decision.Accepted<ServiceEvent> accepted)
+        || accepted.events().isEmpty()) {
+      return false;
+    }
+    String key = route.kind().persistenceId(route.id());
+    List<?> events =
+        accepted.events().stream().map(event -> new Recorded<>(route.meta(), event)).toList();
+    Optional<CompletionStage<?>> write = journal.begin(key, events, () -> !running.contains(key));
+    write.ifPresent(
+        stage -> stage.whenComplete((done, failure) -> route.answer().complete(outcome(failure))));
+    return write.isPresent();
+  }
+
+  private static CommandResult outcome(@Nullable Throwable failure) {
+    return failure == null ? new CommandResult.Done(true) : EntityRouter.failed(failure);
+  }
+}
