@@ -16,6 +16,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -23,55 +24,100 @@ import java.util.stream.Stream;
 
 /**
  * Three real managers with thousands of simulated workers: {@code skep bench-scale DIRECTORY
- * NODES:TASKS...}. The swarm grows to each of the sizes in turn. At the last one a service is
- * updated, a tenth of the nodes dies, and the leader is killed. Prints a row for each step.
+ * NODES:TASKS... [--beside CHECKOUT]}. The swarm grows to each of the sizes in turn. At the last
+ * one the leader is killed, a service is updated, and a tenth of the nodes dies. Prints a row for
+ * each step.
+ *
+ * <p>With {@code --beside}, the same workers then serve managers of another checkout, which {@code
+ * mvn package} has built, up to the failover.
  */
 public final class ScaleBench {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-
-  /** The replicas of the first service, which is updated, and of all others. */
-  private static final int LARGE = 10_000;
-
-  private static final int USUAL = 1_000;
-  private static final Duration IDLE = Duration.ofSeconds(10);
+  private static final Duration IDLE = Duration.ofSeconds(20);
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private final List<ScaleManager> managers = new ArrayList<>();
   private final SimulatedNodes nodes;
-  private int tasks;
+  private final ScaleLoad load = new ScaleLoad();
+  private double leaderMillisPerTask;
+  private double secondsUntilBack;
 
   private ScaleBench(SimulatedNodes nodes) {
     this.nodes = nodes;
   }
 
-  /** Runs it. The directory must be new, and keeps the data and the logs of the managers. */
+  /** Runs the benchmark in a directory that does not exist yet. */
   public static void main(String[] args) throws Exception {
-    List<String> sizes = Stream.of(args).skip(1).toList();
+    List<String> words = new ArrayList<>(List.of(args));
+    Optional<String> other = Optional.empty();
+    if (words.size() > 2 && words.get(words.size() - 2).equals("--beside")) {
+      other = Optional.of(classPathOf(Path.of(words.removeLast())));
+      words.removeLast();
+    }
+    List<String> sizes = words.stream().skip(1).toList();
     if (sizes.isEmpty() || !sizes.stream().allMatch(size -> size.matches("[1-9]\\d*:[1-9]\\d*"))) {
       throw new IllegalArgumentException(
-          "arguments: " + List.of(args) + " (expected: DIRECTORY NODES:TASKS...)");
+          "arguments: "
+              + List.of(args)
+              + " (expected: DIRECTORY NODES:TASKS... [--beside CHECKOUT])");
     }
     Path dir = Files.createDirectory(Path.of(args[0]).toAbsolutePath());
-    try (SimulatedNodes nodes = new SimulatedNodes(dir)) {
-      ScaleBench bench = new ScaleBench(nodes);
-      bench.found(dir);
-      for (String size : sizes) {
-        String[] both = size.split(":", 2);
-        bench.grow(Integer.parseInt(both[0]), Integer.parseInt(both[1]));
-      }
-      bench.disturb();
+    ScaleBench own = run(dir.resolve("own"), CLASS_PATH, sizes, true);
+    if (other.isPresent()) {
+      ScaleBench theirs = run(dir.resolve("other"), other.get(), sizes, false);
+      OUT.printf(
+          "beside the other: %.2f of the leader's processor time a task, %.2f of the failover%n",
+          own.leaderMillisPerTask / theirs.leaderMillisPerTask,
+          own.secondsUntilBack / theirs.secondsUntilBack);
     }
     System.exit(0);
   }
 
-  private void found(Path dir) throws IOException {
+  /** The classes of a checkout, and then the libraries of the tests. */
+  private static String classPathOf(Path checkout) {
+    List<Path> built =
+        List.of(checkout.resolve("target/skep.jar"), checkout.resolve("target/test-classes"));
+    if (!built.stream().allMatch(Files::exists)) {
+      throw new IllegalArgumentException(
+          "--beside: " + checkout + " (expected: a checkout after mvn package -DskipTests)");
+    }
+    return Stream.concat(
+            built.stream().map(Path::toString),
+            Stream.of(CLASS_PATH.split(":")).filter(entry -> entry.endsWith(".jar")))
+        .collect(Collectors.joining(":"));
+  }
+
+  private static ScaleBench run(Path dir, String classPath, List<String> sizes, boolean whole)
+      throws Exception {
+    try (SimulatedNodes nodes = new SimulatedNodes(Files.createDirectory(dir))) {
+      ScaleBench bench = new ScaleBench(nodes);
+      try {
+        bench.found(dir, classPath);
+        for (String size : sizes) {
+          String[] both = size.split(":", 2);
+          bench.grow(Integer.parseInt(both[0]), Integer.parseInt(both[1]));
+        }
+        bench.step("the leader is killed, to all workers back", bench::failOver);
+        if (whole) {
+          bench.disturb();
+        }
+      } finally {
+        bench.managers.forEach(ScaleManager::close);
+      }
+      return bench;
+    }
+  }
+
+  private void found(Path dir, String classPath) throws IOException {
     for (int number = 1; number <= 3; number++) {
-      managers.add(new ScaleManager(dir, number));
+      managers.add(new ScaleManager(dir, number, classPath));
     }
     managers.get(0).init();
     managers.get(1).join(managers.get(0));
     managers.get(2).join(managers.get(0));
     OUT.println(
-        "| step | seconds | result | processor seconds: each manager, workers | sessions lost | term |");
+        "| step | seconds | result | processor seconds: each manager, workers | sessions lost |"
+            + " term |");
     OUT.println("|---|---|---|---|---|---|");
   }
 
@@ -82,13 +128,16 @@ public final class ScaleBench {
           nodes.growTo(nodeCount, leader());
           return "";
         });
+    step("to %,d tasks".formatted(taskCount), () -> deploy(taskCount));
+    OUT.printf(
+        "| live heap of each manager, MB | | %s | | | |%n",
+        managers.stream().map(ScaleManager::heapMegabytes).toList());
     step(
         "idle",
         () -> {
           await().pollDelay(IDLE).forever().until(() -> true);
           return "";
         });
-    step("to %,d tasks".formatted(taskCount), () -> deploy(taskCount));
     for (String path :
         List.of(
             "/nodes",
@@ -103,22 +152,15 @@ public final class ScaleBench {
 
   private String deploy(int count) throws IOException {
     long begun = System.nanoTime();
-    int added = count - tasks;
-    while (tasks < count) {
-      int replicas = Math.min(count - tasks, tasks == 0 ? LARGE : USUAL);
-      api()
-          .send(
-              "POST",
-              "/services/create",
-              """
-       {"Name":"s%d","TaskTemplate":{"ContainerSpec":{"Image":"app:1"}},
-        "Mode":{"Replicated":{"Replicas":%d}},"UpdateConfig":{"Parallelism":1000}}
-       """
-                  .formatted(tasks, replicas));
-      tasks += replicas;
-    }
-    until(() -> nodes.running() >= tasks);
-    return "%,.0f tasks/s".formatted(added / seconds(begun));
+    int added = count - load.tasks();
+    ProcessHandle leader = leader().process();
+    Duration before = cpu(leader);
+    long entries = nodes.entries();
+    load.growTo(count, api());
+    until(() -> nodes.running() >= load.tasks());
+    leaderMillisPerTask = cpu(leader).minus(before).toMillis() / (double) added;
+    return "%,.0f tasks/s, %.2f ms of the leader each; %,d network entries"
+        .formatted(added / seconds(begun), leaderMillisPerTask, nodes.entries() - entries);
   }
 
   private void disturb() throws Exception {
@@ -127,15 +169,9 @@ public final class ScaleBench {
         "a tenth of the nodes dies, to all tasks replaced",
         () -> {
           nodes.lose(nodes.size() / 10);
-          until(() -> nodes.running() >= tasks);
+          until(() -> nodes.running() >= load.tasks());
           return down() + " nodes down";
         });
-    step("the leader is killed, to all workers back", this::failOver);
-    ScaleManager leader = leader();
-    managers.remove(leader);
-    OUT.printf(
-        "heap of the leader: %,d MB, of the follower: %,d MB%n",
-        leader.heapMegabytes(), managers.getFirst().heapMegabytes());
   }
 
   private String update() throws IOException {
@@ -147,7 +183,7 @@ public final class ScaleBench {
             "POST",
             "/services/s0/update?version=" + service.at("/Version/Index"),
             service.path("Spec").toString().replace("app:1", "app:2"));
-    until(() -> nodes.stopped() >= stopped + replicas && nodes.running() >= tasks);
+    until(() -> nodes.stopped() >= stopped + replicas && nodes.running() >= load.tasks());
     return "%,d replicas".formatted(replicas);
   }
 
@@ -156,6 +192,7 @@ public final class ScaleBench {
     long stopped = nodes.stopped();
     ScaleManager leader = leader();
     leader.close();
+    long killed = System.nanoTime();
     managers.remove(leader);
     DoubleSummaryStatistics reads = new DoubleSummaryStatistics();
     AtomicInteger refused = new AtomicInteger();
@@ -170,6 +207,7 @@ public final class ScaleBench {
           }
           return nodes.term() > term;
         });
+    secondsUntilBack = seconds(killed);
     return "%d reads in %.2f s on average, at most %.1f s, %d refused; %d tasks stopped"
         .formatted(
             reads.getCount(),

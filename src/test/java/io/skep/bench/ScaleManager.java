@@ -5,12 +5,14 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.api.http.FakeEngine;
 import io.skep.daemon.Daemon;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,19 +43,30 @@ final class ScaleManager implements AutoCloseable {
 
   private final Process process;
   private final UnixHttp api;
+  private final FakeEngine engine;
   private final String host;
 
   /** Starts a manager that is in no swarm yet, at a loopback address of its own. */
   ScaleManager(Path dir, int number) throws IOException {
+    this(dir, number, System.getProperty("java.class.path"));
+  }
+
+  /** Starts the manager of the build on this class path. */
+  ScaleManager(Path dir, int number, String classPath) throws IOException {
     Path folder = dir.resolve("m" + number);
     Path socket = Path.of(folder + ".sock");
+    // The API asks the engine for its own networks before it creates one.
+    this.engine = FakeEngine.start(Files.createDirectory(Path.of(folder + ".engine")));
+    Files.createSymbolicLink(Path.of(folder + ".none"), Path.of(folder + ".engine/engine.sock"));
+    engine.does(
+        it -> it.answer(it.request().target().matches(".*/networks(\\?.*)?") ? 200 : 404, "[]"));
     List<String> command = new ArrayList<>(List.of(tool("java")));
     command.addAll(OPTIONS);
     command.addAll(
         List.of(
             "-Dlogback.configurationFile=logback.xml",
             "-cp",
-            System.getProperty("java.class.path"),
+            classPath,
             ScaleManager.class.getName(),
             folder.toString()));
     this.process =
@@ -133,5 +146,10 @@ final class ScaleManager implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();
+    try {
+      engine.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -10,11 +10,14 @@ import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.TaskReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,8 +29,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * An agent without containers: it reports at once that each task is in its desired state. A real
- * one also reports the states on the way there.
+ * An agent without containers. It reports each state that a real one does, with pauses for the
+ * engine, and confirms what it is told of the networks.
  */
 final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
   /** What one agent has reached; other threads may read it. */
@@ -40,12 +43,36 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
 
     /** How many tasks the agent was told to stop. */
     final AtomicLong stopped = new AtomicLong();
+
+    /** How many nodes, networks, services and tasks the updates of the networks have named. */
+    final AtomicLong entries = new AtomicLong();
   }
 
   private enum Tick implements AgentMessage {
     HEARTBEAT
   }
 
+  /** The engine has done a step for a task, which may go on to this state. */
+  private record Stepped(TaskId task, TaskState reached) implements AgentMessage {}
+
+  /** What a task has reported last, and what is wanted of it. */
+  private static final class Course {
+    TaskState state = TaskState.ASSIGNED;
+    TaskState desired = TaskState.ASSIGNED;
+    long cause;
+    boolean busy;
+  }
+
+  private static final Duration ENGINE = Duration.ofMillis(250);
+  private static final List<TaskState> STATES =
+      List.of(
+          TaskState.ACCEPTED,
+          TaskState.PREPARING,
+          TaskState.READY,
+          TaskState.STARTING,
+          TaskState.RUNNING);
+
+  private final Map<TaskId, Course> courses = new HashMap<>();
   private final NodeId node;
   private final NodeDescription description;
   private final Progress progress;
@@ -92,6 +119,8 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
                       return beat();
                     }))
         .onMessage(AgentMessage.Assignments.class, this::assigned)
+        .onMessage(Stepped.class, this::stepped)
+        .onMessage(AgentMessage.Networks.class, it -> applied(it.update()))
         .onMessage(AgentMessage.ReportsStored.class, this::stored)
         .onMessage(AgentMessage.Dispatched.class, it -> register(it.dispatcher()))
         .onMessage(AgentMessage.Again.class, it -> register(dispatcher))
@@ -107,28 +136,74 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
     return send(new DispatcherMessage.Register(node, description, getContext().getSelf()));
   }
 
+  private Behavior<AgentMessage> applied(NetworkUpdate update) {
+    progress.entries.addAndGet(
+        update.nodes().size()
+            + update.networks().size()
+            + update.services().size()
+            + update.tasks().size());
+    return send(
+        new DispatcherMessage.NetworksApplied(
+            node, update.version(), List.of(), getContext().getSelf()));
+  }
+
   private Behavior<AgentMessage> assigned(AgentMessage.Assignments assignments) {
     if (assignments.complete()) {
-      waiting.clear();
+      waiting.addAll(0, sent);
       sent = List.of();
       progress.term = assignments.term();
     }
     for (AssignedTask task : assignments.tasks()) {
-      TaskState state =
-          task.desired().isAfter(TaskState.RUNNING) ? TaskState.SHUTDOWN : task.desired();
-      if (state.isAfter(task.status().state())) {
-        ContainerStatus container =
-            new ContainerStatus(task.id().value().repeat(3).substring(0, 64), 1, 0);
-        TaskStatus status =
-            new TaskStatus(
-                Instant.now(), state, state.toString(), null, container, new PortStatus(null));
-        waiting.add(new TaskReport(task.id(), status, task.causeIndex()));
-      } else {
-        note(task.id(), task.status());
-      }
+      Course course = courses.computeIfAbsent(task.id(), id -> new Course());
+      course.desired = task.desired();
+      course.cause = task.causeIndex();
+      goOn(task.id(), course);
     }
     assignments.dropped().forEach(progress.running::remove);
+    assignments.dropped().forEach(courses::remove);
     return report();
+  }
+
+  /** Reports the states that need no work, up to the next that needs the engine. */
+  private void goOn(TaskId id, Course course) {
+    while (!course.busy
+        && course.desired.isAfter(course.state)
+        && course.state != TaskState.SHUTDOWN) {
+      TaskState next =
+          course.desired.isAfter(TaskState.RUNNING)
+              ? TaskState.SHUTDOWN
+              : STATES.get(STATES.indexOf(course.state) + 1);
+      course.busy = next == TaskState.READY || next.isAfter(TaskState.STARTING);
+      if (course.busy) {
+        getContext().scheduleOnce(ENGINE, getContext().getSelf(), new Stepped(id, next));
+      } else {
+        enter(id, course, next);
+      }
+    }
+  }
+
+  private Behavior<AgentMessage> stepped(Stepped step) {
+    Course course = courses.get(step.task());
+    if (course != null) {
+      course.busy = false;
+      enter(step.task(), course, step.reached());
+      goOn(step.task(), course);
+    }
+    return report();
+  }
+
+  /** As in a real agent, a report goes at once unless a batch is under way. */
+  private void enter(TaskId id, Course course, TaskState state) {
+    course.state = state;
+    ContainerStatus container =
+        state.isAfter(TaskState.PREPARING)
+            ? new ContainerStatus(id.value().repeat(3).substring(0, 64), 1, 0)
+            : null;
+    TaskStatus status =
+        new TaskStatus(
+            Instant.now(), state, state.toString(), null, container, new PortStatus(null));
+    waiting.add(new TaskReport(id, status, course.cause));
+    report();
   }
 
   private Behavior<AgentMessage> stored(AgentMessage.ReportsStored stored) {

@@ -14,6 +14,7 @@ import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.JoinRoutes;
 import io.skep.ca.control.NodeJoinRequest;
 import io.skep.ca.control.NodeJoinResponse;
+import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.Settings;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.EngineDescription;
@@ -57,7 +58,7 @@ final class SimulatedNodes implements AutoCloseable {
 
   private final Settings settings = Settings.load(null);
   private final ActorSystem<Void> system =
-      ActorSystem.create(Behaviors.empty(), "workers", settings.all());
+      ActorSystem.create(Behaviors.empty(), "workers", NodeSystem.ofManager(settings.all()));
   private final SecureRandom random = new SecureRandom();
   private final Queue<Worker> workers = new ConcurrentLinkedQueue<>();
   private final AtomicInteger numbers = new AtomicInteger();
@@ -96,8 +97,8 @@ final class SimulatedNodes implements AutoCloseable {
   private boolean join(String token, String manager) {
     int number = numbers.incrementAndGet();
     CertificateRequest key = CertificateRequest.create(random);
-    // Nothing answers at this address, as on a host that has died.
-    String address = "10.1." + (number >> 8) + "." + (number & 255);
+    // Nothing listens at this address.
+    String address = "127.1." + (number >> 8) + "." + (number & 255);
     NodeJoinResponse grant =
         Objects.requireNonNullElseGet(
                 joins,
@@ -131,7 +132,8 @@ final class SimulatedNodes implements AutoCloseable {
     Frame.Managers known = new Frame.Managers(0, manager, null, grant.managers());
     workers.add(
         new Worker(
-            system.systemActorOf(worker(agent, client, known), "w" + number, Props.empty()),
+            system.systemActorOf(
+                worker(agent, client, known, address), "w" + number, Props.empty()),
             progress));
     await()
         .forever()
@@ -142,24 +144,25 @@ final class SimulatedNodes implements AutoCloseable {
   }
 
   private Behavior<String> worker(
-      Behavior<AgentMessage> agent, ControlClient client, Frame.Managers known) {
+      Behavior<AgentMessage> agent, ControlClient client, Frame.Managers known, String address) {
     return Behaviors.setup(
         context -> {
           ManagerCalls calls =
               new ControlManagerCalls(client, SystemMaterializer.get(system).materializer());
           TaskLogs none = (task, options, sink) -> () -> sink.end(null);
-          context
-              .spawn(
+          Listener listener = new Listener(address + ":2378");
+          listener.link =
+              context.spawn(
                   AgentLink.create(
                       context.spawn(agent, "agent"),
                       "",
                       calls,
                       none,
-                      new Counting(),
+                      listener,
                       settings.membership().link(),
                       random),
-                  "link")
-              .tell(new AgentLink.Know(known));
+                  "link");
+          listener.link.tell(new AgentLink.Know(known));
           return Behaviors.receiveMessage(stop -> Behaviors.stopped());
         });
   }
@@ -197,7 +200,21 @@ final class SimulatedNodes implements AutoCloseable {
     system.terminate();
   }
 
-  private final class Counting implements LinkListener {
+  private final class Listener implements LinkListener {
+    private final String gossip;
+    private volatile ActorRef<AgentLink.Message> link = system.ignoreRef();
+
+    Listener(String gossip) {
+      this.gossip = gossip;
+    }
+
+    /** Reports as a node does that reaches all others of its cell. */
+    @Override
+    public void cell(Frame.Cell cell) {
+      link.tell(
+          new AgentLink.Report(new Frame.Neighbours(cell.number(), gossip, false, List.of())));
+    }
+
     @Override
     public void disconnected() {
       lostSessions.incrementAndGet();
@@ -214,5 +231,10 @@ final class SimulatedNodes implements AutoCloseable {
 
     @Override
     public void notReached(String why) {}
+  }
+
+  /** How many entries of network updates the living workers have got. */
+  long entries() {
+    return workers.stream().mapToLong(worker -> worker.progress().entries.get()).sum();
   }
 }
