@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Skep and Docker Swarm in one run on the same kind of hosts: {@code skep bench-failover [skep]
- * [docker] [--times N] [--parts writes,idle,joins,stack,worker,leader]}. Needs root; prints lines
- * as it goes and a table in the end.
+ * [docker] [--times N] [--parts writes,rows,idle,joins,stack,worker,leader]}. Needs root; prints
+ * lines as it goes and a table in the end.
  */
 public final class FailoverBench {
 
@@ -42,7 +42,7 @@ public final class FailoverBench {
     int at = words.indexOf("--times");
     int times = at < 0 ? 5 : Integer.parseInt(words.get(at + 1));
     int only = words.indexOf("--parts");
-    String parts = only < 0 ? "writes,idle,joins,stack,worker,leader" : words.get(only + 1);
+    String parts = only < 0 ? "writes,rows,idle,joins,stack,worker,leader" : words.get(only + 1);
     List<Member.Kind> kinds =
         Stream.of(Member.Kind.values())
             .filter(kind -> words.contains(kind.name().toLowerCase(Locale.ROOT)))
@@ -65,7 +65,14 @@ public final class FailoverBench {
         }
       }
     }
-    if (parts.equals("writes")) {
+    if (parts.contains("rows")) {
+      for (int managers : new int[] {1, 3, 5}) {
+        try (Swarm swarm = Swarm.start(kind, managers, 0)) {
+          inARow(swarm, managers);
+        }
+      }
+    }
+    if (parts.matches("(writes|rows|,)*")) {
       return;
     }
     try (Swarm swarm = Swarm.start(kind, 3, 2)) {
@@ -120,6 +127,17 @@ public final class FailoverBench {
           "writes with a port, a network, a secret and a config, 32 writers, " + of,
           Writes.median(() -> Writes.measure(swarm, leader, 32, WRITE_SECONDS, used::addTo)));
     }
+  }
+
+  private void inARow(Swarm swarm, int managers) throws IOException {
+    String what = "500 creations, updates, removals in a row, per second, ";
+    Api api = swarm.api(managers == 3 ? swarm.followers().getFirst() : swarm.leader());
+    if (managers == 1) {
+      row(what + "the first of a new swarm", WritesInARow.measure(api));
+    }
+    row(
+        what + (managers == 3 ? "through a follower, " : "") + "managers: " + managers,
+        WritesInARow.median(api));
   }
 
   private void stacks(Swarm swarm) throws IOException {
