@@ -205,14 +205,4 @@ public final class StoredEvent {
   public String toString() {
     return "StoredEvent[" + index + " " + persistenceId + "#" + sequenceNr + " " + manifest + "]";
   }
-
-  /**
-   * Takes the object from which the bytes were encoded as the payload. The leader's view is built
-   * from it and the others' from the bytes, so with assertions enabled the two are compared.
-   */
-  public StoredEvent decodedAs(Object written) {
-    assert written.equals(payload()) : written + " is read back as " + payload();
-    payload = written;
-    return this;
-  }
 }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** Writes the events of entities, and knows for which a write is under way. Thread-safe. */
 final class EntityWrites {
   private final RaftJournal journal;
-  private final OwnEvents own;
   private final Map<String, CompletableFuture<?>> underWay = new ConcurrentHashMap<>();
 
   /** Tells a repeated write from that of another writer; see {@link Applier#settled}. */
@@ -23,9 +22,8 @@ final class EntityWrites {
 
   private final AtomicLong begun = new AtomicLong();
 
-  EntityWrites(RaftJournal journal, OwnEvents own) {
+  EntityWrites(RaftJournal journal) {
     this.journal = journal;
-    this.own = own;
   }
 
   /** The last write of an entity, unless it has ended. */
@@ -33,19 +31,11 @@ final class EntityWrites {
     return underWay.get(persistenceId);
   }
 
-  /** Writes events, which were encoded from these payloads. */
-  CompletableFuture<Optional<Exception>> write(Operation.WriteEvents operation, List<?> payloads) {
-    for (int i = 0; i < payloads.size(); i++) {
-      own.add(operation.events().get(i).payload(), payloads.get(i));
-    }
+  CompletableFuture<Optional<Exception>> write(Operation.WriteEvents operation) {
     CompletableFuture<Optional<Exception>> done =
         journal.write(operation).thenApply(RaftWriteJournal::accepted);
     underWay.put(operation.persistenceId(), done);
-    return done.whenComplete(
-        (result, error) -> {
-          operation.events().forEach(event -> own.remove(event.payload()));
-          underWay.remove(operation.persistenceId(), done);
-        });
+    return done.whenComplete((result, error) -> underWay.remove(operation.persistenceId(), done));
   }
 
   /** See {@link SwarmJournal#begin}. */
@@ -60,7 +50,7 @@ final class EntityWrites {
       if (!hasNoActor.getAsBoolean() || journal.head(persistenceId).highest() > 0) {
         return Optional.empty();
       }
-      done = write(first(persistenceId, events), events);
+      done = write(first(persistenceId, events));
       return Optional.of(done);
     } catch (RuntimeException invalid) {
       return Optional.of(CompletableFuture.failedFuture(invalid));

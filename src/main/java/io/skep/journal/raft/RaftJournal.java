@@ -41,8 +41,7 @@ public final class RaftJournal implements SwarmJournal {
   private final PayloadCipher cipher;
   private final PayloadCodec codec;
   private final JournalServer server;
-  private final OwnEvents own = new OwnEvents();
-  private final EntityWrites entities = new EntityWrites(this, own);
+  private final EntityWrites entities = new EntityWrites(this);
   private volatile LongConsumer taken = nanos -> {};
 
   private RaftJournal(
@@ -56,7 +55,7 @@ public final class RaftJournal implements SwarmJournal {
     this.cipher = cipher;
     this.codec = codec;
     this.reader = new EventReader(cipher, codec);
-    this.log = new StoreEventLog(store, applier, reader, own);
+    this.log = new StoreEventLog(store, applier, reader);
     this.server = new JournalServer(config, store, applier, log);
   }
 

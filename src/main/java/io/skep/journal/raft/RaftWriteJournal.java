@@ -104,7 +104,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
       // The event itself is invalid, so Pekko expects a rejection and not a failure.
       return journal.write(numbersOf(write)).thenApply(skipped -> Optional.of(e));
     }
-    return entities.write(operation, events.stream().map(RaftWriteJournal::payload).toList());
+    return entities.write(operation);
   }
 
   private static Object payload(PersistentRepr event) {

@@ -17,12 +17,10 @@ final class StoreEventLog implements EventLog {
   private final EventStore store;
   private final Applier applier;
   private final EventReader reader;
-  private final OwnEvents own;
   private final RecentEvents recent = new RecentEvents();
   private final Set<LogSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
-  StoreEventLog(EventStore store, Applier applier, EventReader reader, OwnEvents own) {
-    this.own = own;
+  StoreEventLog(EventStore store, Applier applier, EventReader reader) {
     this.store = store;
     this.applier = applier;
     this.reader = reader;
@@ -104,7 +102,7 @@ final class StoreEventLog implements EventLog {
         int size = each.row().body().payload().sealed().length;
         // Large events are not cached, so that a page from the cache is small.
         if (size <= EventStore.LARGE) {
-          recent.add(own.known(reader.event(each), each.row().body().payload()), size);
+          recent.add(reader.event(each), size);
         }
       }
       subscriptions.forEach(LogSubscription::wake);
