@@ -39,6 +39,7 @@ final class CommandTypes {
           "the agents",
           Set.of(
               TaskCommand.ReportTaskStatus.class,
+              TaskCommand.ReportTaskStatuses.class,
               NodeCommand.DescribeNode.class,
               NodeCommand.ReportRepairs.class,
               NetworkCommand.ObserveContainer.class),
