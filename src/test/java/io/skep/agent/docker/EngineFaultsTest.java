@@ -11,6 +11,7 @@ import io.skep.agent.TestDispatcher;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AssignedTask;
+import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import java.io.IOException;
@@ -87,12 +88,26 @@ final class EngineFaultsTest {
           .until(() -> host.docker().lines("ps", "-aq").size() > 3);
       host.killEngine();
       host.startEngine();
-      for (AssignedTask each : many) {
-        // Tasks that were running when the engine died have failed; the others must start.
-        testDispatcher.untilAny(each, RUNNING, FAILED);
+      try {
+        settle(testDispatcher, many);
+      } catch (AssertionError late) {
+        // After such a kill, dockerd may come back locked up, and then only a restart helps.
+        if (new DockerCli(host.engineUri(), Duration.ofSeconds(20)).run("info").exit() == 0) {
+          throw late;
+        }
+        host.killEngine();
+        host.startEngine();
+        settle(testDispatcher, many);
       }
       List<String> names = host.docker().lines("ps", "-a", "--format", "{{.Names}}");
       assertThat(names).hasSize(many.length).hasSameSizeAs(new HashSet<>(names));
+    }
+  }
+
+  /** Tasks that were running when the engine died have failed; the others must start. */
+  private static void settle(TestDispatcher dispatcher, AssignedTask... tasks) {
+    for (AssignedTask each : tasks) {
+      dispatcher.untilAny(each, RUNNING, FAILED);
     }
   }
 
