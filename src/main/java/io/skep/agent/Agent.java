@@ -369,6 +369,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     CompletableFuture<AgentAnswer> answering =
         switch (ask.question()) {
           case AgentQuestion.ReadOutput wanted -> tasks.output(wanted);
+          case AgentQuestion.PullImage wanted -> tasks.pullAhead(wanted);
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
           case null, default -> calls.free(() -> networks.answer(ask.question()));
         };

@@ -3,6 +3,8 @@ package io.skep.agent;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.engine.EngineException;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.RegistryAuth;
 import java.util.Map;
@@ -42,7 +44,27 @@ final class ImagePuller {
 
   /** Pulls the task's image, or joins a pull in progress. */
   Fetch fetch(AssignedTask task) {
-    Wanted wanted = new Wanted(TaskWork.image(task), task.registryAuth());
+    return fetch(new Wanted(TaskWork.image(task), task.registryAuth()));
+  }
+
+  /** Pulls an image before a task needs it. */
+  CompletableFuture<AgentAnswer> answer(AgentQuestion.PullImage question) {
+    return calls
+        .run(settings.call(), () -> mayDiffer(engine, question.image()))
+        .thenCompose(
+            needed ->
+                needed
+                    ? fetch(new Wanted(question.image(), question.auth())).done()
+                    : CompletableFuture.completedFuture(Optional.<String>empty()))
+        .handle((trouble, why) -> new AgentAnswer.Pulled(why == null && trouble.isEmpty()));
+  }
+
+  /** Whether a registry may have something under this name that the node has not. */
+  static boolean mayDiffer(Engine engine, String image) {
+    return !image.startsWith("sha256:") && !(image.contains("@") && engine.hasImage(image));
+  }
+
+  private Fetch fetch(Wanted wanted) {
     Fetch fetch = underWay.computeIfAbsent(wanted, this::begin);
     CompletableFuture<Optional<String>> _ =
         fetch.done().whenComplete((done, why) -> underWay.remove(wanted, fetch));

@@ -84,6 +84,11 @@ final class TaskControllers {
     return steps.outputs().answer(question);
   }
 
+  /** Pulls an image for tasks that are still to come. */
+  CompletableFuture<AgentAnswer> pullAhead(AgentQuestion.PullImage question) {
+    return steps.images().answer(question);
+  }
+
   /** Tells the task's controller that the managers have stored this report. */
   void reported(TaskReport report) {
     tell(report.id(), new TaskMessage.Reported(report));

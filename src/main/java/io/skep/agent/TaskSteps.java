@@ -77,6 +77,10 @@ final class TaskSteps {
     return outputs;
   }
 
+  ImagePuller images() {
+    return images;
+  }
+
   Backoff backoff() {
     return new Backoff(settings.retryFirst(), settings.retryMost());
   }

@@ -67,10 +67,7 @@ final class TaskWork {
 
   /** Whether the image must be pulled before the container is created. */
   boolean needsPull(AssignedTask task) {
-    String image = image(task);
-    return !image.startsWith("sha256:")
-        && !(image.contains("@") && engine.hasImage(image))
-        && engine.inspect(task.name()).isEmpty();
+    return ImagePuller.mayDiffer(engine, image(task)) && engine.inspect(task.name()).isEmpty();
   }
 
   /** Whether the image is on the node and can be used, as the registry does not answer. */

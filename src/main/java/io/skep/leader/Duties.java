@@ -28,6 +28,7 @@ import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
 import io.skep.orchestrator.runtime.PlanExecutor;
 import io.skep.orchestrator.runtime.SchedulerActor;
+import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.state.LiveView;
 import io.skep.state.ViewListener;
@@ -67,7 +68,8 @@ public final class Duties {
       RetentionSettings retention,
       Optional<TrailConfig> trail,
       List<Discovery> places,
-      CompletionStage<LastOutput> output) {}
+      CompletionStage<LastOutput> output,
+      AgentQuestions questions) {}
 
   /**
    * What duties need from the daemon, which outlives its swarms.
@@ -105,6 +107,10 @@ public final class Duties {
     all.add(retention(term, manager));
     all.add(webhooks(term, manager));
     all.add(lastOutput(manager));
+    all.add(
+        Duty.of(
+            "pulls-ahead",
+            _ -> OwnThreads.of(failed -> PullsAhead.lead(term, manager.questions(), failed))));
     manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
     if (!manager.places().isEmpty()) {
       all.add(discovery(term, manager));

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 @JsonSubTypes({
   @JsonSubTypes.Type(value = AgentAnswer.Unable.class, name = "unable"),
   @JsonSubTypes.Type(value = AgentAnswer.Output.class, name = "output"),
+  @JsonSubTypes.Type(value = AgentAnswer.Pulled.class, name = "pulled"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsOpen.class, name = "paths-open"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsTried.class, name = "paths-tried"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsClosed.class, name = "paths-closed"),
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
         AgentAnswer.Output,
+        AgentAnswer.Pulled,
         AgentAnswer.PathsOpen,
         AgentAnswer.PathsTried,
         AgentAnswer.PathsClosed,
@@ -36,6 +38,9 @@ public sealed interface AgentAnswer
 
   /** What a failed task has written last. */
   record Output(TaskOutput output) implements AgentAnswer {}
+
+  /** Whether the pull of an image has succeeded, or was not needed. */
+  record Pulled(boolean there) implements AgentAnswer {}
 
   /**
    * The node is ready for probes.

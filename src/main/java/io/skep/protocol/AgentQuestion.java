@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.TaskId;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a manager asks a node, mostly to find faults in the swarm's networks; answered by an {@link
@@ -21,6 +22,7 @@ import java.util.List;
   @JsonSubTypes.Type(value = AgentQuestion.ReadHost.class, name = "read-host"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadUsage.class, name = "read-usage"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadOutput.class, name = "read-output"),
+  @JsonSubTypes.Type(value = AgentQuestion.PullImage.class, name = "pull-image"),
 })
 public sealed interface AgentQuestion {
   /**
@@ -29,6 +31,13 @@ public sealed interface AgentQuestion {
    * @param container the name of its container
    */
   record ReadOutput(TaskId task, String container) implements AgentQuestion {}
+
+  /**
+   * Pull an image that a task will need soon. Only asked in a swarm of format 3.
+   *
+   * @param auth null if the registry needs no credentials; the agent never stores them
+   */
+  record PullImage(String image, @Nullable RegistryAuth auth) implements AgentQuestion {}
 
   /**
    * Get ready to receive probes from these nodes, over the way that containers' packets take.

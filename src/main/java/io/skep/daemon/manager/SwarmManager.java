@@ -106,7 +106,7 @@ public final class SwarmManager implements AutoCloseable {
   private final LogBroker logs;
   private final EngineTunnels tunnels;
   private final NetworkCheck networkCheck;
-  private final AgentQuestions questions;
+  private final CompletableFuture<AgentQuestions> questions = new CompletableFuture<>();
   private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
   private final ViewCheckpoints checkpoints;
   private final ReplayCheck replayCheck;
@@ -184,9 +184,9 @@ public final class SwarmManager implements AutoCloseable {
             ids,
             readers,
             LOGS_BEGIN);
-    this.questions =
-        new SessionQuestions(context.state().nodeId(), context.agent(), gate, node.actors());
-    this.networkCheck = new NetworkCheck(system.view(), questions, clocks::apart, readers);
+    questions.complete(
+        new SessionQuestions(context.state().nodeId(), context.agent(), gate, node.actors()));
+    this.networkCheck = new NetworkCheck(system.view(), questions(), clocks::apart, readers);
     output.complete(output(context));
     this.eventHistory = new EventHistory(journal.log());
     this.tree = tree(context, journal);
@@ -257,7 +257,8 @@ public final class SwarmManager implements AutoCloseable {
             RetentionSettings.of(settings.all().getConfig("skep")),
             TrailConfig.of(settings.all()),
             settings.discovery(),
-            output);
+            output,
+            questions());
     return new TermActors.Dependencies(
         settings.leader(),
         journal,
@@ -272,7 +273,7 @@ public final class SwarmManager implements AutoCloseable {
         new LastOutput.Context(
             context.state().nodeId(),
             system.view(),
-            questions,
+            questions(),
             new OutputExchange(context.client()),
             OutputSettings.of(context.settings().all().getConfig("skep")),
             context.clock()),
@@ -444,7 +445,7 @@ public final class SwarmManager implements AutoCloseable {
 
   /** Asks the agents, while this manager leads. */
   public AgentQuestions questions() {
-    return questions;
+    return (node, question, limit) -> questions.thenCompose(it -> it.ask(node, question, limit));
   }
 
   public ManagerSystem system() {

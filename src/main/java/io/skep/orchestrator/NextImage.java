@@ -1,0 +1,82 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.state.Slot;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The image that a rolling update or rollback is about to need.
+ *
+ * @param nodes those on which a task with another image waits for its turn, the lowest slot first
+ */
+public record NextImage(String image, List<NodeId> nodes) {
+  /** Copies the list. */
+  public NextImage {
+    nodes = List.copyOf(nodes);
+  }
+
+  /** Returns that of a service; empty unless an update or rollback is under way. */
+  public static Optional<NextImage> of(SwarmView view, ServiceId id) {
+    Service service = view.service(id).map(Versioned::value).orElse(null);
+    TaskSpec template = service == null ? null : service.spec().taskTemplate();
+    String image = imageOf(template);
+    if (service == null
+        || template == null
+        || image == null
+        || service.hasSettled()
+        || service.hasPaused()) {
+      return Optional.empty();
+    }
+    List<Task> wanted =
+        view.tasksOf(id).stream()
+            .flatMap(task -> view.task(task).stream())
+            .map(Versioned::value)
+            .filter(task -> task.desired().compareTo(TaskState.RUNNING) <= 0)
+            .toList();
+    Set<Slot> begun =
+        wanted.stream()
+            .filter(task -> image.equals(imageOf(task.spec())))
+            .map(NextImage::slotOf)
+            .collect(Collectors.toSet());
+    List<NodeId> nodes =
+        wanted.stream()
+            .filter(task -> !begun.contains(slotOf(task)))
+            .sorted(Comparator.comparing(NextImage::slotOf, SlotTasks.ORDER))
+            .flatMap(task -> Stream.ofNullable(task.nodeId()))
+            .distinct()
+            .filter(node -> mayRun(view, node, template))
+            .toList();
+    return Optional.of(new NextImage(image, nodes));
+  }
+
+  private static boolean mayRun(SwarmView view, NodeId id, TaskSpec template) {
+    return view.node(id)
+        .map(Versioned::value)
+        .filter(node -> node.isReady() && node.isActive())
+        .filter(node -> Eligibility.meets(id, node, template.placement()))
+        .isPresent();
+  }
+
+  private static Slot slotOf(Task task) {
+    return new Slot(task.serviceId(), task.slot(), task.slot() == 0 ? task.nodeId() : null);
+  }
+
+  private static @Nullable String imageOf(@Nullable TaskSpec spec) {
+    ContainerSpec container = spec == null ? null : spec.containerSpec();
+    return container == null ? null : container.image();
+  }
+}
