@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Skep and Docker Swarm in one run on the same kind of hosts: {@code skep bench-failover [skep]
- * [docker] [--times N] [--parts writes,rows,idle,joins,stack,worker,leader]}. Needs root; prints
- * lines as it goes and a table in the end.
+ * [docker] [--times N] [--parts writes,rows,idle,joins,stack,busy,worker,leader]}. Needs root;
+ * prints lines as it goes and a table in the end.
  */
 public final class FailoverBench {
 
@@ -85,6 +85,9 @@ public final class FailoverBench {
       if (parts.contains("stack")) {
         stacks(swarm);
       }
+      if (parts.contains("busy")) {
+        row("ten minutes with saturated cores", Saturation.measure(swarm));
+      }
       failovers(new Failover(swarm));
     }
   }
@@ -141,11 +144,15 @@ public final class FailoverBench {
   }
 
   private void stacks(Swarm swarm) throws IOException {
-    double[] seconds = new double[times];
+    double[] deployed = new double[times];
+    double[] updated = new double[times];
     for (int i = 0; i < times; i++) {
-      seconds[i] = StackParts.deploy(swarm, "stack" + i);
+      StackRollout rollout = StackRollout.measure(swarm, "stack" + i);
+      deployed[i] = rollout.deployed();
+      updated[i] = rollout.updated();
     }
-    row("a stack of 20 services, to all running, s", new Times(seconds));
+    row("a stack of 20 services, to all running, s", new Times(deployed));
+    row("its rolling update, to all running, s", new Times(updated));
   }
 
   private void joins(Swarm swarm) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -18,11 +19,11 @@ record Footprint(double cpuPercent, double privateMegabytes, double residentMega
 
   private static final double TICKS_A_SECOND = 100;
 
-  /** Processor time that a process and its threads have used so far, in seconds. */
+  /** Processor time that a process and the tools that it ran have used so far, in seconds. */
   static double cpuSeconds(ProcessHandle process) {
     String stat = read(Path.of("/proc/" + process.pid() + "/stat"));
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_A_SECOND;
+    return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() / TICKS_A_SECOND;
   }
 
   /** What a process takes now, having used some processor time over a span. */

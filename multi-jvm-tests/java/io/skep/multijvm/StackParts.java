@@ -1,15 +1,8 @@
 package io.skep.multijvm;
 
-import static org.awaitility.Awaitility.await;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** A network, a secret and a config, by their ids, for services like those of a stack. */
 record StackParts(String network, String secret, String config) {
@@ -17,7 +10,8 @@ record StackParts(String network, String secret, String config) {
     String payload = "{\"Name\":\"part\",\"Data\":\"eA==\"}";
     String network =
         """
-      {"Name":"part","Driver":"overlay","IPAM":{"Config":[{"Subnet":"10.64.0.0/16"}]}}""";
+        {"Name":"part","Driver":"overlay","IPAM":{"Config":[{"Subnet":"10.64.0.0/16"}]}}\
+        """;
     return new StackParts(
         api.send("POST", "/networks/create", network).ok().path("Id").asText(),
         api.send("POST", "/secrets/create", payload).ok().path("ID").asText(),
@@ -46,45 +40,5 @@ record StackParts(String network, String secret, String config) {
                     .put("UID", "0")
                     .put("GID", "0")
                     .put("Mode", 256));
-  }
-
-  /** Deploys 20 services with {@code docker stack deploy}; returns the seconds until all run. */
-  static double deploy(Swarm swarm, String name) throws IOException {
-    Member leader = swarm.leader();
-    int services = 20;
-    String yaml =
-        IntStream.range(0, services)
-            .mapToObj(
-                "  s%d: {image: busybox, command: sleep 1000, stop_signal: KILL}\n"::formatted)
-            .collect(Collectors.joining("", "version: '3.8'\nservices:\n", ""));
-    Path file = Files.writeString(leader.host().folder().resolve("stack.yml"), yaml);
-    long begun = System.nanoTime();
-    swarm
-        .docker(leader)
-        .ok("stack", "deploy", "--resolve-image=never", "-c", file.toString(), name);
-    awaitRunning(swarm.api(leader), services);
-    double seconds = (System.nanoTime() - begun) / 1e9;
-    swarm.docker(leader).ok("stack", "rm", name);
-    awaitRunning(swarm.api(leader), 0);
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                swarm.members().stream()
-                    .allMatch(member -> member.host().docker().ok("ps", "-q").isEmpty()));
-    return seconds;
-  }
-
-  private static void awaitRunning(Api api, int count) {
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .until(
-            () ->
-                api.get("/tasks")
-                        .ok()
-                        .valueStream()
-                        .filter(task -> task.at("/Status/State").asText().equals("running"))
-                        .count()
-                    == count);
   }
 }
