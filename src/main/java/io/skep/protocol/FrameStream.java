@@ -1,5 +1,6 @@
 package io.skep.protocol;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -8,8 +9,10 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
+import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.StreamSubscriptionTimeoutTerminationMode;
 import org.apache.pekko.stream.javadsl.AsPublisher;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
@@ -23,6 +26,12 @@ import org.apache.pekko.stream.typed.javadsl.ActorSink;
  * that is full.
  */
 public final class FrameStream {
+  /**
+   * How long a WebSocket waits for its actor. A busy manager that gave up sooner would throw away
+   * the handshake, and have to do another.
+   */
+  public static final Duration OPENING = Duration.ofMinutes(1);
+
   /** How many frames may wait to be sent. */
   private static final int WAITING = 4096;
 
@@ -71,10 +80,12 @@ public final class FrameStream {
       Function<Out, CompletionStage<ActorRef<M>>> actor,
       Function<Event, M> wrap,
       Materializer materializer) {
-    // Not preMaterialize: its stream would be cancelled if the actor is not there within 5 s.
     var queue =
         Source.<Frame>queue(WAITING)
             .toMat(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.both())
+            .withAttributes(
+                ActorAttributes.streamSubscriptionTimeout(
+                    OPENING.multipliedBy(2), StreamSubscriptionTimeoutTerminationMode.cancel()))
             .run(materializer);
     Out frames = new QueueOut(queue.first());
     Source<Message, NotUsed> out =
@@ -140,8 +151,10 @@ public final class FrameStream {
 
     @Override
     public void end() {
-      if (!queue.isCompleted()) {
+      try {
         queue.complete();
+      } catch (IllegalStateException ended) {
+        // The other end was quicker, which a check before would not rule out.
       }
     }
   }
