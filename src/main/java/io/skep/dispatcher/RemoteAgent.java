@@ -149,6 +149,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
       case Frame.Again f -> notTheirs(f);
       case Frame.Managers f -> notTheirs(f);
       case Frame.Cell f -> notTheirs(f);
+      case Frame.StandBy f -> notTheirs(f);
       case Frame.Role f -> notTheirs(f);
       case Frame.Clocks f -> notTheirs(f);
       case Frame.Logs f -> notTheirs(f);

@@ -59,7 +59,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   /** The nodes whose clocks are wrong, as found by the leader. */
   public record Clocks(Frame.Clocks clocks) implements Message {}
 
-  /** Sends a frame to the node's agent; the reply is whether the agent has a session here. */
+  /**
+   * Sends a frame to the node's agent; the reply is whether this node leads and has its session.
+   */
   public record Tell(NodeId node, Frame frame, ActorRef<Boolean> replyTo) implements Message {}
 
   /** Asks the node's agent. */
@@ -78,7 +80,6 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
 
   private record Changed(SwarmView view, List<LoggedEvent> events) implements Message {}
 
-  private static final Duration OPENING = Duration.ofSeconds(5);
   private static final Duration REGISTERING = Duration.ofSeconds(5);
 
   private final TimerScheduler<Message> timers;
@@ -142,7 +143,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
             AskPattern.ask(
                 gate,
                 (ActorRef<ActorRef<AgentMessage>> replyTo) -> new Open(peer, out, replyTo),
-                OPENING,
+                FrameStream.OPENING,
                 system.scheduler()),
         Wire::new);
   }
@@ -183,7 +184,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     }
     open.replyTo().tell(session);
     if (!pace.equals(Frame.Pace.NORMAL)) {
-      session.tell(new Send(pace));
+      tellPace(session);
     }
     tellPlace(node);
     if (!clocks.apart().isEmpty()) {
@@ -204,6 +205,13 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
    */
   private boolean isStranger(NodeId node) {
     return dispatcher != null && live.current().node(node).isEmpty();
+  }
+
+  private void tellPace(ActorRef<AgentMessage> session) {
+    session.tell(new Send(pace));
+    if (!pace.equals(Frame.Pace.NORMAL)) {
+      session.tell(new Send(new Frame.StandBy()));
+    }
   }
 
   /** Tells a node where the managers are, and with whom it gossips. */
@@ -308,7 +316,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   private Behavior<Message> tell(Tell tell) {
-    ActorRef<AgentMessage> session = sessions.get(tell.node());
+    ActorRef<AgentMessage> session = dispatcher == null ? null : sessions.get(tell.node());
     if (session != null) {
       session.tell(new Send(tell.frame()));
     }
@@ -317,7 +325,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   private Behavior<Message> ask(Ask ask) {
-    ActorRef<AgentMessage> session = sessions.get(ask.node());
+    ActorRef<AgentMessage> session = dispatcher == null ? null : sessions.get(ask.node());
     AgentMessage.Ask question = ask.question();
     if (session == null) {
       Unable unable = new Unable("its daemon is not connected to the leader");
@@ -332,7 +340,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     Frame.Pace next = Frame.Pace.of(changed.view().nodes().size());
     if (!next.equals(pace)) {
       pace = next;
-      sessions.values().forEach(session -> session.tell(new Send(next)));
+      sessions.values().forEach(this::tellPace);
     }
     if (hasCells != (changed.view().nodes().size() > GossipCells.SIZE)) {
       hasCells = !hasCells;

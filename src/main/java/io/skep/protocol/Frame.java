@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Frame.Managers.class, name = "managers"),
   @JsonSubTypes.Type(value = Frame.Role.class, name = "role"),
   @JsonSubTypes.Type(value = Frame.Cell.class, name = "cell"),
+  @JsonSubTypes.Type(value = Frame.StandBy.class, name = "stand-by"),
   @JsonSubTypes.Type(value = Frame.Neighbours.class, name = "neighbours"),
   @JsonSubTypes.Type(value = Frame.Clocks.class, name = "clocks"),
   @JsonSubTypes.Type(value = Frame.Networks.class, name = "networks"),
@@ -224,6 +225,12 @@ public sealed interface Frame {
    * @param seed the gossip address to join, host:port; null until a node has named its own
    */
   record Cell(int number, @Nullable String seed) implements Frame {}
+
+  /**
+   * From a manager: keep a session with every other manager too, in which the agent does not
+   * register, until the pace is normal again.
+   */
+  record StandBy() implements Frame {}
 
   /**
    * From the agent: what its gossip sees, sent after {@link Cell} and whenever it changes.

@@ -115,6 +115,7 @@ public final class FrameCodec {
           Frame.Again _,
           Frame.Managers _,
           Frame.Cell _,
+          Frame.StandBy _,
           Frame.Clocks _ ->
           Stream.empty();
     };

@@ -239,4 +239,46 @@ final class SessionTest extends SessionBench {
     assertThat(w1.paces).extracting(Frame.Pace::factor).containsExactly(2, 4, 2, 1);
     assertThat(w1.heard).isEqualTo(heard);
   }
+
+  /** The old leader stays connected, as one does whose host is cut off from the managers. */
+  @Test
+  void anAgentOfALargeSwarmGoesOnInTheSessionThatItHadWithTheNextLeader() {
+    IntStream.range(0, 120).forEach(i -> join(new NodeId("other" + i)));
+    Manager m1 = manager("m1");
+    Manager m2 = manager("m2");
+    Manager m3 = manager("m3");
+    m1.lead(1);
+    List.of(m1, m2, m3).forEach(each -> each.where(led(1, m1, m1, m2, m3)));
+    Worker w1 = worker("w1");
+    w1.know(led(1, m1, m1, m2, m3));
+    awaitState(W1, NodeState.READY);
+    await()
+        .atMost(SOON)
+        .during(Duration.ofSeconds(3))
+        .until(() -> m2.calls.get() > 0 && m3.calls.get() > 0);
+    assertThat(w1.roles).containsExactly("worker");
+    List<Integer> calls = List.of(m2.calls.get(), m3.calls.get());
+
+    m3.where(led(2, m2, m1, m2, m3));
+    await().atMost(SOON).until(() -> w1.heard.contains(led(2, m2, m1, m2, m3)));
+    m1.close();
+    m2.lead(2);
+    m2.where(led(2, m2, m1, m2, m3));
+    create("web");
+    awaitRunning();
+
+    assertThat(List.of(m2.calls.get(), m3.calls.get())).isEqualTo(calls);
+    assertThat(w1.paces).containsExactly(new Frame.Pace(2));
+  }
+
+  @Test
+  void anAgentOfASmallSwarmCallsNoOtherManager() {
+    Manager m1 = manager("m1");
+    Manager m2 = manager("m2");
+    m1.lead(1);
+    m1.where(led(1, m1, m1, m2));
+    worker("w1").know(led(1, m1, m1, m2));
+    awaitState(W1, NodeState.READY);
+    await().atMost(SOON).during(Duration.ofSeconds(5)).until(() -> m2.calls.get() == 0);
+  }
 }

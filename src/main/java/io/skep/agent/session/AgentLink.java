@@ -69,7 +69,9 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private final TimerScheduler<Message> timers;
   private final KnownManagers known;
 
+  private final StandbySessions standby = new StandbySessions();
   private Frame.Pace pace = Frame.Pace.NORMAL;
+  private boolean standsBy;
   private boolean wasRegistered;
   private boolean leads;
 
@@ -143,6 +145,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(LinkUpdate.TunnelWanted.class, it -> did(() -> listener.tunnel(it.tunnel())))
         .onMessage(Discovered.class, it -> did(() -> known.discover(it.addresses())))
         .onMessage(LinkUpdate.CellReceived.class, it -> did(() -> listener.cell(it.cell())))
+        .onMessage(LinkUpdate.StandByWanted.class, it -> did(this::standByWanted))
+        .onMessage(LinkUpdate.Overheard.class, it -> onOverheard(it.managers()))
         .onMessage(Report.class, this::onReport)
         .onMessage(Failed.class, this::onFailed)
         .onMessage(Ended.class, this::onEnded)
@@ -169,16 +173,45 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private Behavior<Message> learn(Frame.Managers managers, boolean news) {
     if (news) {
       listener.managers(managers);
+      standBySoon(false);
     }
     Optional<String> leader = known.leader();
     if (!leads && leader.isPresent() && !leader.get().equals(manager)) {
       // The manager that this node is connected to is not the leader.
       drop(leader.get() + " leads");
     }
+    if (!leads && manager == null && leader.filter(standby::has).isPresent()) {
+      timers.cancel(Timer.RETRY);
+      return call();
+    }
     if (!leads && manager == null && !timers.isTimerActive(Timer.RETRY)) {
       callSoon();
     }
     return this;
+  }
+
+  private Behavior<Message> onOverheard(Frame.Managers said) {
+    return known.isSuccession(said) ? learn(said, known.learn(said)) : this;
+  }
+
+  private void standByWanted() {
+    standsBy = true;
+    standBySoon(false);
+  }
+
+  private void standBySoon(boolean again) {
+    if (standsBy && !timers.isTimerActive(Timer.STAND_BY)) {
+      timers.startSingleTimer(Timer.STAND_BY, pauses.beforeStandingBy(pace, again));
+    }
+  }
+
+  /** Waits while the agent is not registered, as that is more urgent. */
+  private void standBy() {
+    if (wasRegistered && manager != null) {
+      standby.keepWith(known.besides(manager), this::connect);
+    } else {
+      standBySoon(false);
+    }
   }
 
   private Behavior<Message> onManagers(ManagersReceived said) {
@@ -221,6 +254,11 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       agent.tell(new AgentMessage.Paced(next));
       listener.pace(next);
     }
+    if (next.equals(Frame.Pace.NORMAL)) {
+      standsBy = false;
+      timers.cancel(Timer.STAND_BY);
+      standby.keepWith(List.of(), this::connect);
+    }
   }
 
   private Behavior<Message> onTimer(Timer timer) {
@@ -228,6 +266,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       case RETRY -> call();
       case DOUBT -> did(this::believe);
       case LOBBY -> did(this::giveUpWaiting);
+      case STAND_BY -> did(this::standBy);
     };
   }
 
@@ -278,23 +317,34 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     if (leads || manager != null || next.isEmpty()) {
       return this;
     }
-    long mine = ++attempt;
+    attempt++;
     manager = next.get();
-    ActorRef<Message> self = getContext().getSelf();
-    calls
-        .session(next.get(), RemoteDispatcher.frames(getContext().getSystem(), self, mine))
-        .whenComplete(
-            (done, why) -> {
-              if (why != null) {
-                self.tell(new Failed(mine, String.valueOf(why.getMessage())));
-              }
-            });
+    session = standby.take(next.get()).orElse(null);
+    if (session == null) {
+      connect(next.get(), attempt);
+    } else {
+      wasRegistered = false;
+      session.tell(new LinkEvent.Adopt());
+    }
     return this;
   }
 
+  private void connect(String to, long number) {
+    ActorRef<Message> self = getContext().getSelf();
+    calls
+        .session(to, RemoteDispatcher.frames(getContext().getSystem(), self, number))
+        .whenComplete(
+            (done, why) -> {
+              if (why != null) {
+                self.tell(new Failed(number, String.valueOf(why.getMessage())));
+              }
+            });
+  }
+
   private Behavior<Message> onOpen(Open open) {
-    String to = manager;
-    if (open.attempt() != attempt || to == null) {
+    boolean own = open.attempt() == attempt;
+    String to = own ? manager : standby.settle(open.attempt()).orElse(null);
+    if (to == null) {
       open.out().end();
       return this;
     }
@@ -308,9 +358,14 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
                     getContext().getSelf(),
                     settings,
                     new LogStreams(logs, calls, getContext().getSystem()),
-                    pace));
+                    pace,
+                    !own));
     getContext().watchWith(opened, new Ended(opened));
-    session = opened;
+    if (own) {
+      session = opened;
+    } else {
+      standby.opened(to, opened);
+    }
     open.replyTo().tell(opened);
     return this;
   }
@@ -326,6 +381,9 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private void ordered(ActorRef<DispatcherMessage> by) {
     if (by.equals(session)) {
       timers.cancel(Timer.LOBBY);
+      if (!wasRegistered) {
+        standBySoon(true);
+      }
       pauses.reset();
       wasRegistered = true;
       known.trust();
@@ -342,6 +400,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       getContext().getLog().debug("cannot reach manager {}: {}", manager, failed.why());
       listener.notReached(failed.why());
       lost();
+    } else if (standby.settle(failed.attempt()).isPresent()) {
+      standBySoon(true);
     }
     return this;
   }
@@ -352,6 +412,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       known.lose();
       listener.disconnected();
       lost();
+    } else if (standby.ended(ended.session())) {
+      standBySoon(true);
     }
     return this;
   }

@@ -58,6 +58,13 @@ final class Jitter {
     return Duration.ofMillis(least + random.nextLong(bound - least + 1));
   }
 
+  /** The pause before calls that are in no hurry, which all agents may want to make at once. */
+  Duration beforeStandingBy(Frame.Pace pace, boolean again) {
+    Duration spread = pace.times(SPREAD);
+    Duration pause = Duration.ofMillis(random.nextLong(spread.toMillis()));
+    return again ? pause.plus(spread).multipliedBy(2) : pause;
+  }
+
   void failed() {
     failures++;
   }

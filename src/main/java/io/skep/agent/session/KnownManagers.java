@@ -58,6 +58,19 @@ final class KnownManagers {
         || (said.term() == last.term() && said.leader() == null && last.leader() != null);
   }
 
+  /** Whether this names the leader of a later term, or the first one of the known term. */
+  boolean isSuccession(Frame.Managers said) {
+    return said.leader() != null
+        && (said.term() > last.term() || (said.term() == last.term() && last.leader() == null));
+  }
+
+  /** The managers besides this node and the given one. */
+  List<String> besides(@Nullable String manager) {
+    return last.managers().stream()
+        .filter(each -> !each.equals(self) && !each.equals(manager))
+        .toList();
+  }
+
   /** Adds addresses to try, in place of those that were discovered before. */
   void discover(List<String> addresses) {
     discovered = addresses;

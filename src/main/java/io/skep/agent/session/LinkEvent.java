@@ -12,6 +12,9 @@ sealed interface LinkEvent extends DispatcherMessage {
   /** Send this frame to the manager. */
   record Send(Frame frame) implements LinkEvent {}
 
+  /** A session that stood by is now the agent's. */
+  record Adopt() implements LinkEvent {}
+
   /** Close the session. */
   record End(String why) implements LinkEvent {}
 

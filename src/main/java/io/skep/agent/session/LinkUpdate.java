@@ -38,7 +38,8 @@ sealed interface LinkUpdate extends AgentLink.Message {
   enum Timer implements LinkUpdate {
     RETRY,
     DOUBT,
-    LOBBY
+    LOBBY,
+    STAND_BY
   }
 
   /** A session has begun with this pace of heartbeats, or has changed to it. */
@@ -49,4 +50,10 @@ sealed interface LinkUpdate extends AgentLink.Message {
 
   /** The leader has named the cell of this node's gossip. */
   record CellReceived(Frame.Cell cell) implements LinkUpdate {}
+
+  /** The manager wants the agent to stand by at the others. */
+  record StandByWanted() implements LinkUpdate {}
+
+  /** A manager at which the agent stands by has sent the list of managers and the leader. */
+  record Overheard(Frame.Managers managers) implements LinkUpdate {}
 }

@@ -24,6 +24,8 @@ import io.skep.protocol.FrameStream.Event.Closed;
 import io.skep.protocol.FrameStream.Event.Opened;
 import io.skep.protocol.FrameStream.Event.Received;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -37,6 +39,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
@@ -46,8 +49,6 @@ import org.slf4j.event.Level;
 final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   /** A heartbeat is sent when nothing else was sent for this long. */
   private static final Duration IDLE = Duration.ofSeconds(2);
-
-  private static final Duration OPENING = Duration.ofSeconds(5);
 
   private final String manager;
   private final FrameStream.Out out;
@@ -60,6 +61,9 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private boolean live;
   private Frame.Pace pace;
 
+  /** The last frame of each kind that holds a state, while the session stands by; else null. */
+  private @Nullable Map<Class<?>, Frame> held;
+
   private RemoteDispatcher(
       ActorContext<DispatcherMessage> context,
       TimerScheduler<DispatcherMessage> timers,
@@ -69,8 +73,10 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       ActorRef<AgentLink.Message> link,
       LinkSettings settings,
       LogStreams logs,
-      Frame.Pace last) {
+      Frame.Pace last,
+      boolean standsBy) {
     super(context);
+    this.held = standsBy ? new LinkedHashMap<>() : null;
     this.pace = last;
     this.timers = timers;
     this.manager = manager;
@@ -83,7 +89,11 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     spoke();
   }
 
-  /** Creates a session, which waits for its first frame at the pace of the last one. */
+  /**
+   * Creates a session, which waits for its first frame at the pace of the last one.
+   *
+   * @param standsBy whether it passes nothing on but the list of managers, until it is adopted
+   */
   static Behavior<DispatcherMessage> create(
       String manager,
       FrameStream.Out out,
@@ -91,13 +101,15 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       ActorRef<AgentLink.Message> link,
       LinkSettings settings,
       LogStreams logs,
-      Frame.Pace last) {
+      Frame.Pace last,
+      boolean standsBy) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new RemoteDispatcher(
-                        context, timers, manager, out, agent, link, settings, logs, last)));
+                        context, timers, manager, out, agent, link, settings, logs, last,
+                        standsBy)));
   }
 
   /**
@@ -112,7 +124,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
                 link,
                 (ActorRef<ActorRef<DispatcherMessage>> replyTo) ->
                     new LinkUpdate.Open(attempt, out, replyTo),
-                OPENING,
+                FrameStream.OPENING,
                 system.scheduler()),
         Wire::new);
   }
@@ -135,6 +147,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(Leave.class, it -> send(new Frame.Leave(false)))
         .onMessage(Stopping.class, it -> send(new Frame.Stop()))
         .onMessage(LinkEvent.Send.class, it -> send(it.frame()))
+        .onMessage(LinkEvent.Adopt.class, it -> adopt())
         .onMessage(Tick.class, this::onTick)
         .onMessage(End.class, end -> end(end.why()))
         .onSignal(PostStop.class, signal -> closed())
@@ -144,7 +157,8 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> onWire(FrameStream.Event event) {
     return switch (event) {
       case Opened opened -> acknowledged(this, opened.done());
-      case Received received -> acknowledged(onFrame(received.frame()), received.done());
+      case Received(Frame frame, ActorRef<Ack> done) ->
+          acknowledged(held == null ? onFrame(frame) : hold(held, frame), done);
       case Closed closed -> end(closed.why());
     };
   }
@@ -153,6 +167,44 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       Behavior<DispatcherMessage> next, ActorRef<Ack> done) {
     done.tell(Ack.ACK);
     return next;
+  }
+
+  private Behavior<DispatcherMessage> hold(Map<Class<?>, Frame> states, Frame frame) {
+    heard();
+    switch (frame) {
+      case Frame.Pace _,
+          Frame.StandBy _,
+          Frame.Managers _,
+          Frame.Role _,
+          Frame.Cell _,
+          Frame.Clocks _ ->
+          states.put(frame.getClass(), frame);
+      default -> {
+        // Everything else is for a registered agent.
+      }
+    }
+    if (frame instanceof Frame.Managers managers) {
+      link.tell(new LinkUpdate.Overheard(managers));
+    }
+    if (frame instanceof Frame.Pace next) {
+      pace = next;
+      heard();
+      return send(next);
+    }
+    return this;
+  }
+
+  /** Goes on as if the session had just been opened. */
+  private Behavior<DispatcherMessage> adopt() {
+    Map<Class<?>, Frame> states = held == null ? Map.of() : held;
+    held = null;
+    link.tell(new LinkUpdate.PaceReceived(pace));
+    for (Frame frame : states.values()) {
+      if (onFrame(frame) != this) {
+        return Behaviors.stopped();
+      }
+    }
+    return this;
   }
 
   private Behavior<DispatcherMessage> onFrame(Frame frame) {
@@ -179,6 +231,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.Clocks clocks ->
           link.tell(new LinkUpdate.ClocksReceived(getContext().getSelf(), clocks));
       case Frame.Cell cell -> link.tell(new LinkUpdate.CellReceived(cell));
+      case Frame.StandBy _ -> link.tell(new LinkUpdate.StandByWanted());
       case Frame.Logs wanted -> logs.open(manager, wanted);
       case Frame.Tunnel wanted -> link.tell(new LinkUpdate.TunnelWanted(wanted));
       case Frame.LogsEnd ended -> logs.close(ended.id());

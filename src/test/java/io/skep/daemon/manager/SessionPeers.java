@@ -41,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -66,6 +67,10 @@ public final class SessionPeers {
     final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "manager");
     public final ActorRef<SessionServer.Message> gate;
     public final LogBroker logs;
+
+    /** Grows with each connection to its control port. */
+    public final AtomicInteger calls = new AtomicInteger();
+
     final ControlServer server;
     private final ExecutorService waiting = Executors.newVirtualThreadPerTaskExecutor();
     private final LiveView live;
@@ -98,7 +103,7 @@ public final class SessionPeers {
                   system,
                   new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                   credentials,
-                  peer -> true,
+                  peer -> calls.incrementAndGet() > 0,
                   SessionRoutes.of(system, gate, logs),
                   CONTROL));
     }
