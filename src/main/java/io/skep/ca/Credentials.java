@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Open connections stay open.
  */
 public final class Credentials {
-  private static final String PROTOCOL = "TLSv1.3";
+  /** The only version of TLS between nodes. */
+  public static final String PROTOCOL = "TLSv1.3";
 
   /**
    * Longer than the maximum lifetime of a session ticket, which makes the JDK send none. With a
@@ -196,7 +197,8 @@ public final class Credentials {
     return new LiveTrustManager(this::material, unlessShutOut(allowed));
   }
 
-  private Predicate<Identity> unlessShutOut(Predicate<Identity> allowed) {
+  /** Narrows a predicate to the nodes that have not been removed. */
+  public Predicate<Identity> unlessShutOut(Predicate<Identity> allowed) {
     return peer -> !shutOut.contains(peer.node()) && allowed.test(peer);
   }
 

@@ -16,7 +16,6 @@ import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.protocol.FrameCodec;
 import io.skep.protocol.FrameStream;
-import io.skep.protocol.FrameStream.Ack;
 import io.skep.protocol.FrameStream.Event.Closed;
 import io.skep.protocol.FrameStream.Event.Opened;
 import io.skep.protocol.FrameStream.Event.Received;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Represents an agent on another host: the dispatcher treats it as the agent, and the agent as the
- * manager at the other end of the WebSocket. The node's id comes from its certificate, not from
+ * manager at the other end of the connection. The node's id comes from its certificate, not from
  * what the agent sends.
  */
 final class RemoteAgent extends AbstractBehavior<AgentMessage> {
@@ -113,9 +112,8 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     };
   }
 
-  private static Behavior<AgentMessage> acknowledged(
-      Behavior<AgentMessage> next, ActorRef<Ack> done) {
-    done.tell(Ack.ACK);
+  private static Behavior<AgentMessage> acknowledged(Behavior<AgentMessage> next, Runnable done) {
+    done.run();
     return next;
   }
 

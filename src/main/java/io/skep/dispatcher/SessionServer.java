@@ -15,6 +15,7 @@ import io.skep.protocol.AgentMessage;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.protocol.FrameStream;
+import io.skep.protocol.SessionActor;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -24,7 +25,6 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -35,7 +35,6 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,16 +128,13 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   /**
-   * Returns the handler of a WebSocket.
+   * Returns the manager's end of a session.
    *
    * @param peer the node that the client certificate identifies
    */
-  public static Flow<
-          org.apache.pekko.http.javadsl.model.ws.Message,
-          org.apache.pekko.http.javadsl.model.ws.Message,
-          NotUsed>
-      flow(ActorSystem<?> system, ActorRef<Message> gate, NodeId peer) {
-    return FrameStream.<AgentMessage>of(
+  public static SessionActor<AgentMessage> end(
+      ActorSystem<?> system, ActorRef<Message> gate, NodeId peer) {
+    return new SessionActor<AgentMessage>(
         out ->
             AskPattern.ask(
                 gate,

@@ -33,7 +33,7 @@ public final class FrameStream {
   public static final Duration OPENING = Duration.ofMinutes(1);
 
   /** How many frames may wait to be sent. */
-  private static final int WAITING = 4096;
+  static final int WAITING = 4096;
 
   private FrameStream() {}
 
@@ -46,33 +46,27 @@ public final class FrameStream {
     void end();
   }
 
-  /** An event of the WebSocket. The actor acknowledges it by a message to {@code done}. */
+  /** An event of the connection. The actor acknowledges it by running {@code done}. */
   public sealed interface Event {
     /** The connection is open. */
-    record Opened(ActorRef<Ack> done) implements Event {}
+    record Opened(Runnable done) implements Event {}
 
     /** A frame was received. */
-    record Received(Frame frame, ActorRef<Ack> done) implements Event {}
+    record Received(Frame frame, Runnable done) implements Event {}
 
     /** The connection is closed. */
     record Closed(String why) implements Event {}
   }
 
   /** The acknowledgement of an event. */
-  public enum Ack {
+  private enum Ack {
     ACK
   }
 
-  /**
-   * Returns the handler of one WebSocket.
-   *
-   * @param actor creates the actor, given its output
-   * @param wrap wraps an event into a message of the actor
-   */
-  public static <M> Flow<Message, Message, NotUsed> of(
-      Function<Out, CompletionStage<ActorRef<M>>> actor, Function<Event, M> wrap) {
+  /** Returns the handler of one WebSocket. */
+  public static <M> Flow<Message, Message, NotUsed> of(SessionActor<M> actor) {
     return Flow.<Message, Message, NotUsed>fromMaterializer(
-            (materializer, how) -> join(actor, wrap, materializer))
+            (materializer, how) -> join(actor.start(), actor.wrap(), materializer))
         .mapMaterializedValue(used -> NotUsed.getInstance());
   }
 
@@ -109,8 +103,8 @@ public final class FrameStream {
     Sink<Frame, NotUsed> sink =
         ActorSink.actorRefWithBackpressure(
             actor,
-            (done, frame) -> wrap.apply(new Event.Received(frame, done)),
-            done -> wrap.apply(new Event.Opened(done)),
+            (done, frame) -> wrap.apply(new Event.Received(frame, () -> done.tell(Ack.ACK))),
+            done -> wrap.apply(new Event.Opened(() -> done.tell(Ack.ACK))),
             Ack.ACK,
             wrap.apply(new Event.Closed("closed by the other end")),
             why -> wrap.apply(new Event.Closed(String.valueOf(why.getMessage()))));

@@ -1,22 +1,23 @@
 package io.skep.protocol;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** The requests of an agent to a manager's control port, with mutual TLS. */
 public interface ManagerCalls {
+  /** Why a session failed whose manager took the connection, but gave no reason. */
+  String HUNG_UP = "they do not answer, or close the connection";
+
   /**
    * Opens a session.
    *
    * @param manager the manager's control address, host:port
    * @return completes when the session is open; fails with the reason if it is refused or if there
-   *     is no answer within a few seconds
+   *     is no answer within the limit
    */
-  CompletionStage<?> session(String manager, Flow<Message, Message, NotUsed> frames);
+  CompletionStage<?> session(String manager, Duration limit, SessionActor<?> actor);
 
   /**
    * Sends the log of a task.

@@ -332,7 +332,10 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private void connect(String to, long number) {
     ActorRef<Message> self = getContext().getSelf();
     calls
-        .session(to, RemoteDispatcher.frames(getContext().getSystem(), self, number))
+        .session(
+            to,
+            pace.times(settings.silence()),
+            RemoteDispatcher.frames(getContext().getSystem(), self, number))
         .whenComplete(
             (done, why) -> {
               if (why != null) {
@@ -398,6 +401,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private Behavior<Message> onFailed(Failed failed) {
     if (failed.attempt() == attempt && manager != null) {
       getContext().getLog().debug("cannot reach manager {}: {}", manager, failed.why());
+      known.lose();
       listener.notReached(failed.why());
       lost();
     } else if (standby.settle(failed.attempt()).isPresent()) {

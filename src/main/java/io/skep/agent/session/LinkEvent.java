@@ -6,7 +6,7 @@ import io.skep.protocol.FrameStream;
 
 /** Messages to a session with a manager, besides those from the agent. */
 sealed interface LinkEvent extends DispatcherMessage {
-  /** An event of the session's WebSocket. */
+  /** An event of the session's connection. */
   record Wire(FrameStream.Event event) implements LinkEvent {}
 
   /** Send this frame to the manager. */

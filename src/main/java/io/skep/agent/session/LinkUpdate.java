@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Messages to a link from its own connection attempts and sessions. */
 sealed interface LinkUpdate extends AgentLink.Message {
-  /** The connection attempt with this number needs an actor for its WebSocket. */
+  /** The connection attempt with this number needs an actor. */
   record Open(long attempt, FrameStream.Out out, ActorRef<ActorRef<DispatcherMessage>> replyTo)
       implements LinkUpdate {}
 

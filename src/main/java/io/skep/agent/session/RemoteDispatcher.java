@@ -19,14 +19,13 @@ import io.skep.protocol.DispatcherMessage.Stopping;
 import io.skep.protocol.Frame;
 import io.skep.protocol.FrameException;
 import io.skep.protocol.FrameStream;
-import io.skep.protocol.FrameStream.Ack;
 import io.skep.protocol.FrameStream.Event.Closed;
 import io.skep.protocol.FrameStream.Event.Opened;
 import io.skep.protocol.FrameStream.Event.Received;
+import io.skep.protocol.SessionActor;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -37,14 +36,12 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
  * Local stand-in for the dispatcher of a manager on another host. It forwards the agent's messages
- * over a WebSocket and stops when that is closed.
+ * over a connection and stops when that is closed.
  */
 final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   /** A heartbeat is sent when nothing else was sent for this long. */
@@ -113,12 +110,11 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   /**
-   * The WebSocket handler of a connection attempt; the link starts the session's actor once it is
-   * open.
+   * The agent's end of a connection attempt; the link starts the session's actor once it is open.
    */
-  static Flow<Message, Message, NotUsed> frames(
+  static SessionActor<DispatcherMessage> frames(
       ActorSystem<?> system, ActorRef<AgentLink.Message> link, long attempt) {
-    return FrameStream.<DispatcherMessage>of(
+    return new SessionActor<DispatcherMessage>(
         out ->
             AskPattern.ask(
                 link,
@@ -157,15 +153,15 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> onWire(FrameStream.Event event) {
     return switch (event) {
       case Opened opened -> acknowledged(this, opened.done());
-      case Received(Frame frame, ActorRef<Ack> done) ->
+      case Received(Frame frame, Runnable done) ->
           acknowledged(held == null ? onFrame(frame) : hold(held, frame), done);
       case Closed closed -> end(closed.why());
     };
   }
 
   private static Behavior<DispatcherMessage> acknowledged(
-      Behavior<DispatcherMessage> next, ActorRef<Ack> done) {
-    done.tell(Ack.ACK);
+      Behavior<DispatcherMessage> next, Runnable done) {
+    done.run();
     return next;
   }
 

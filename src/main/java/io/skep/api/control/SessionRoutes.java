@@ -37,7 +37,7 @@ public final class SessionRoutes {
 
   private CompletionStage<HttpResponse> session(ControlRequest request) {
     return CompletableFuture.completedFuture(
-        request.upgrade(SessionServer.flow(system, gate, request.identity().node())));
+        request.session(SessionServer.end(system, gate, request.identity().node())));
   }
 
   private CompletionStage<HttpResponse> log(ControlRequest request) {

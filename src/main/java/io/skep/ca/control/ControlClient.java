@@ -2,72 +2,58 @@ package io.skep.ca.control;
 
 import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
+import io.skep.protocol.FrameStream;
+import io.skep.protocol.SessionActor;
 import java.net.InetSocketAddress;
-import java.util.Optional;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.apache.pekko.event.LoggingAdapter;
-import org.apache.pekko.event.NoLogging;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.HttpsConnectionContext;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.WebSocketRequest;
 import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgradeResponse;
-import org.apache.pekko.http.javadsl.settings.ConnectionPoolSettings;
 import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for the control ports of managers. Addresses may be unresolved. After a certificate
  * renewal, new requests use new connections, so that they are made in the node's current role.
+ *
+ * <p>Whole requests and sessions use channels, which cost far less CPU time than Pekko HTTP. That
+ * is loaded only for streams, and for managers of earlier releases.
  */
 public final class ControlClient {
   private static final int DEFAULT_PORT = 2377;
   private static final Pattern ADDRESS =
       Pattern.compile("(\\[(?<ipv6>[0-9a-fA-F:.%]+)]|(?<host>[^:/\\[\\]]+))(:(?<port>\\d{1,5}))?");
-  private static final LoggingAdapter QUIET = NoLogging.getInstance();
 
-  private final Http http;
-  private final Materializer materializer;
+  private final ClassicActorSystemProvider system;
   private final ControlSettings settings;
-  private final ConnectionPoolSettings pool;
-  private final SSLContext tls;
-  private final LongSupplier revision;
-  private final boolean pooled;
-  private volatile Context context;
-
-  /** The TLS context for a revision of the credentials. Pekko pools connections by context. */
-  private record Context(long revision, HttpsConnectionContext https) {}
+  private final @Nullable ChannelCalls channels;
+  private final Supplier<HttpCalls> loader;
+  private @Nullable HttpCalls http;
 
   private ControlClient(
       ClassicActorSystemProvider system,
-      SSLContext tls,
-      LongSupplier revision,
-      boolean pooled,
-      ControlSettings settings) {
-    this.pooled = pooled;
-    this.http = Http.get(system);
-    this.materializer = SystemMaterializer.get(system).materializer();
+      ControlSettings settings,
+      @Nullable ChannelCalls channels,
+      Supplier<HttpCalls> loader) {
+    this.system = system;
     this.settings = settings;
-    this.pool = Timeouts.pool(system, settings);
-    this.tls = tls;
-    this.revision = revision;
-    this.context = contextOf(revision.getAsLong());
+    this.channels = channels;
+    this.loader = loader;
   }
 
   /**
@@ -81,12 +67,27 @@ public final class ControlClient {
       Credentials credentials,
       Predicate<Identity> allowed,
       ControlSettings settings) {
+    Predicate<Identity> managers = peer -> peer.isManager() && allowed.test(peer);
+    ChannelCalls channels =
+        new ChannelCalls(
+            new Channels(
+                credentials.context(managers),
+                credentials.unlessShutOut(managers),
+                settings.connectTimeout()),
+            credentials::revision,
+            settings);
+    var _ = system.classicSystem().getWhenTerminated().thenRun(channels::keepNone);
     return new ControlClient(
         system,
-        credentials.guardedContext(peer -> peer.isManager() && allowed.test(peer)),
-        credentials::revision,
-        true,
-        settings);
+        settings,
+        channels,
+        () ->
+            new HttpCalls(
+                system,
+                credentials.guardedContext(managers),
+                credentials::revision,
+                true,
+                settings));
   }
 
   /**
@@ -94,7 +95,24 @@ public final class ControlClient {
    */
   public static ControlClient joining(
       ClassicActorSystemProvider system, SSLContext tls, ControlSettings settings) {
-    return new ControlClient(system, tls, () -> 0, false, settings);
+    ChannelCalls channels =
+        new ChannelCalls(
+            new Channels(tls, peer -> true, settings.connectTimeout()), () -> 0, settings);
+    channels.keepNone();
+    return new ControlClient(
+        system, settings, channels, () -> new HttpCalls(system, tls, () -> 0, false, settings));
+  }
+
+  /** Returns a client that speaks only HTTP, as nodes of earlier releases do. */
+  public ControlClient withoutChannels() {
+    return new ControlClient(system, settings, null, loader);
+  }
+
+  private synchronized HttpCalls http() {
+    if (http == null) {
+      http = loader.get();
+    }
+    return http;
   }
 
   /**
@@ -139,13 +157,16 @@ public final class ControlClient {
     return send(to, request)
         .thenCompose(
             response ->
-                response
-                    .entity()
-                    .withSizeLimit(settings.maxBody())
-                    .toStrict(settings.requestTimeout().toMillis(), materializer)
-                    .thenApply(strict -> accepted(response, strict.getData())))
+                whole(response.entity()).thenApply(strict -> accepted(response, strict.getData())))
         .toCompletableFuture()
         .orTimeout(settings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private CompletionStage<HttpEntity.Strict> whole(HttpEntity body) {
+    return body instanceof HttpEntity.Strict strict && strict.getData().size() <= settings.maxBody()
+        ? CompletableFuture.completedFuture(strict)
+        : body.withSizeLimit(settings.maxBody())
+            .toStrict(settings.requestTimeout().toMillis(), system);
   }
 
   private static ByteString accepted(HttpResponse response, ByteString body) {
@@ -160,23 +181,41 @@ public final class ControlClient {
    * stage completes normally for every HTTP status. The caller must consume or discard the body.
    */
   public CompletionStage<HttpResponse> send(InetSocketAddress to, HttpRequest request) {
-    if (!pooled) {
-      return stream(to, request);
+    return either(calls -> calls.send(to, request), () -> http().send(to, request));
+  }
+
+  /** Opens a session; see {@link io.skep.protocol.ManagerCalls#session}. */
+  CompletionStage<Done> session(
+      InetSocketAddress to, String path, Duration limit, SessionActor<?> actor) {
+    return either(
+        calls -> calls.session(to, path, limit, actor),
+        () ->
+            webSocket(to, path, FrameStream.of(actor))
+                .first()
+                .thenCompose(
+                    answer ->
+                        answer.isValid()
+                            ? CompletableFuture.completedFuture(Done.getInstance())
+                            : ControlManagerCalls.refused(answer.response())));
+  }
+
+  private <T> CompletionStage<T> either(
+      Function<ChannelCalls, CompletionStage<T>> byChannel, Supplier<CompletionStage<T>> byHttp) {
+    if (channels == null) {
+      return byHttp.get();
     }
-    return http.singleRequest(
-        request.withUri(absolute("https", to, request)), https(), pool, QUIET);
+    return byChannel
+        .apply(channels)
+        .exceptionallyCompose(
+            failure ->
+                JoinFailures.cause(failure) instanceof Channels.Unsupported
+                    ? byHttp.get()
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** Like {@link #send}, but on a separate connection, for bodies that stream for a long time. */
   public CompletionStage<HttpResponse> stream(InetSocketAddress to, HttpRequest request) {
-    return Source.single(request.withUri(request.getUri().toRelative()))
-        .via(
-            http.connectionTo(to.getHostString())
-                .toPort(to.getPort())
-                .withCustomHttpsConnectionContext(https())
-                .withClientConnectionSettings(pool.getConnectionSettings())
-                .https())
-        .runWith(Sink.head(), materializer);
+    return http().stream(to, request);
   }
 
   /**
@@ -186,34 +225,6 @@ public final class ControlClient {
    */
   public <M> Pair<CompletionStage<WebSocketUpgradeResponse>, M> webSocket(
       InetSocketAddress to, String path, Flow<Message, Message, M> flow) {
-    WebSocketRequest request =
-        WebSocketRequest.create(absolute("wss", to, HttpRequest.GET(path)).toString());
-    return http.singleWebSocketRequest(
-        request,
-        flow,
-        https(),
-        Optional.empty(),
-        pool.getConnectionSettings(),
-        QUIET,
-        materializer);
-  }
-
-  private static Uri absolute(String scheme, InetSocketAddress to, HttpRequest request) {
-    return request.getUri().scheme(scheme).host(to.getHostString()).port(to.getPort());
-  }
-
-  private HttpsConnectionContext https() {
-    long now = revision.getAsLong();
-    Context last = context;
-    if (last.revision() != now) {
-      last = contextOf(now);
-      context = last;
-    }
-    return last.https();
-  }
-
-  private Context contextOf(long now) {
-    return new Context(
-        now, ConnectionContext.httpsClient((host, port) -> Credentials.clientEngine(tls)));
+    return http().webSocket(to, path, flow);
   }
 }

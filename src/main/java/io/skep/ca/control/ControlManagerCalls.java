@@ -1,24 +1,22 @@
 package io.skep.ca.control;
 
 import io.skep.protocol.ManagerCalls;
+import io.skep.protocol.SessionActor;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgradeResponse;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** The agent's calls to managers, made over their control ports. */
 public final class ControlManagerCalls implements ManagerCalls {
-  /** The path of the session WebSocket. */
+  /** The path of the session. */
   public static final String SESSION = "/control/v1/session";
 
   /** The path that logs are sent to, followed by the id of the log request. */
@@ -34,25 +32,16 @@ public final class ControlManagerCalls implements ManagerCalls {
   }
 
   @Override
-  public CompletionStage<Done> session(String manager, Flow<Message, Message, NotUsed> frames) {
+  public CompletionStage<Done> session(String manager, Duration limit, SessionActor<?> actor) {
     try {
-      return client
-          .webSocket(ControlClient.address(manager), SESSION, frames)
-          .first()
-          .thenCompose(ControlManagerCalls::opened);
+      return client.session(ControlClient.address(manager), SESSION, limit, actor);
     } catch (IllegalStateException | IllegalArgumentException e) {
       // The address is invalid, or the actor system is terminating and runs no new streams.
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private static CompletionStage<Done> opened(WebSocketUpgradeResponse answer) {
-    return answer.isValid()
-        ? CompletableFuture.completedFuture(Done.getInstance())
-        : refused(answer.response());
-  }
-
-  private static CompletionStage<Done> refused(HttpResponse response) {
+  static CompletionStage<Done> refused(HttpResponse response) {
     return CompletableFuture.failedFuture(
         new ControlException(response.status().intValue(), response.status().reason()));
   }

@@ -2,6 +2,8 @@ package io.skep.ca.control;
 
 import io.skep.access.Denial;
 import io.skep.ca.Identity;
+import io.skep.protocol.FrameStream;
+import io.skep.protocol.SessionActor;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -116,13 +118,22 @@ public final class ControlRequest {
     http.discardEntityBytes(materializer);
   }
 
+  /** Turns the connection into a session, which lasts as long as a WebSocket would. */
+  public HttpResponse session(SessionActor<?> actor) {
+    if (!connection.socket().isChannel()) {
+      return upgrade(FrameStream.of(actor));
+    }
+    connection.continueAs(actor);
+    return HttpResponse.create();
+  }
+
   /**
    * Upgrades the connection to a WebSocket. It is closed when the flow completes, when the peer
    * disconnects, or when {@link ControlServer#disconnect} is called for the peer's node.
    */
   public HttpResponse upgrade(Flow<Message, Message, ?> flow) {
     return http.getAttribute(AttributeKeys.webSocketUpgrade)
-        .map(upgrade -> upgrade.handleMessagesWith(connection.upgraded(flow)))
+        .map(upgrade -> upgrade.handleMessagesWith(flow))
         .orElseGet(() -> ControlJson.refusal(400, "expected a WebSocket request"));
   }
 }

@@ -5,19 +5,15 @@ import io.skep.access.Caller;
 import io.skep.access.Caller.Role;
 import io.skep.ca.Identity;
 import io.skep.model.Principal;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.TlsSessionInfo;
 import org.apache.pekko.stream.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +41,7 @@ final class ControlRequestHandler {
   /** Handles a request. The stage never fails: failures become error responses. */
   CompletionStage<HttpResponse> answer(HttpRequest http, PeerConnection connection) {
     try {
-      Optional<Identity> shown = peer(http);
+      Optional<Identity> shown = peer(connection);
       shown.ifPresent(identity -> connection.belongsTo(identity.node()));
       Optional<Identity> peer = shown.flatMap(this::today);
       ControlRoutes.Match route =
@@ -68,6 +64,9 @@ final class ControlRequestHandler {
       http.discardEntityBytes(materializer);
       return CompletableFuture.completedFuture(
           ControlJson.refusal(refused.status(), String.valueOf(refused.getMessage())));
+    } catch (RuntimeException e) {
+      http.discardEntityBytes(materializer);
+      return CompletableFuture.completedFuture(failed(http, e));
     }
   }
 
@@ -91,20 +90,9 @@ final class ControlRequestHandler {
    * Reads the identity from the TLS session. The certificate may have expired since the handshake,
    * so its validity is checked again.
    */
-  private static Optional<Identity> peer(HttpRequest http) {
-    Optional<TlsSessionInfo> tls = http.getHeader(TlsSessionInfo.class);
-    if (tls.isEmpty()) {
-      throw new IllegalStateException("the request has no TLS session header");
-    }
+  private static Optional<Identity> peer(PeerConnection connection) {
     try {
-      Certificate[] chain = tls.get().getSession().getPeerCertificates();
-      if (chain.length == 0 || !(chain[0] instanceof X509Certificate certificate)) {
-        return Optional.empty();
-      }
-      certificate.checkValidity();
-      return Identity.of(certificate);
-    } catch (SSLPeerUnverifiedException noCertificate) {
-      return Optional.empty();
+      return connection.socket().peer();
     } catch (CertificateException e) {
       throw new ControlException(401, "x509: certificate has expired or is not yet valid");
     }

@@ -3,40 +3,62 @@ package io.skep.ca.control;
 import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
 import io.skep.model.NodeId;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.IncomingConnection;
-import org.apache.pekko.http.javadsl.ServerBinding;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The control port of a manager: HTTP over TLS 1.3. A client certificate is requested but not
- * required; each route decides whether it needs one. The handshake fails if a certificate is
- * presented that is from another swarm or from a removed node.
+ * The control port of a manager: channels and HTTP over TLS 1.3. A client certificate is requested
+ * but not required; each route decides whether it needs one. The handshake fails if a certificate
+ * is presented that is from another swarm or from a removed node.
  */
 public final class ControlServer {
   private static final Duration STOP_WITHIN = Duration.ofSeconds(2);
 
-  private final ServerBinding binding;
-  private final PeerConnection.Open open;
+  private static final Logger LOG = LoggerFactory.getLogger(ControlServer.class);
+  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final int BACKLOG = 1024;
 
-  private ControlServer(ServerBinding binding, PeerConnection.Open open) {
-    this.binding = binding;
-    this.open = open;
+  private final ServerSocket listener;
+  private final SSLContext tls;
+  private final ControlSettings settings;
+  private final ServedChannel channels;
+  private final ServedHttp http;
+  private final Semaphore places;
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final PeerConnection.Open open = new PeerConnection.Open();
+  private final Thread acceptor = Thread.ofVirtual().name("control").unstarted(this::acceptAll);
+
+  private ControlServer(
+      ServerSocket listener,
+      SSLContext tls,
+      ControlRequestHandler handler,
+      ControlSettings settings,
+      Materializer materializer) {
+    this.listener = listener;
+    this.tls = tls;
+    this.settings = settings;
+    this.channels = new ServedChannel(handler, settings, materializer);
+    this.http = new ServedHttp(handler, settings, materializer);
+    this.places = new Semaphore(settings.maxConnections());
   }
 
   /**
@@ -53,53 +75,71 @@ public final class ControlServer {
       ControlRoutes routes,
       ControlSettings settings) {
     Materializer materializer = SystemMaterializer.get(system).materializer();
-    PeerConnection.Open open = new PeerConnection.Open();
     SSLContext tls = credentials.context(peer -> allowed.test(peer.asWorker()));
     ControlRequestHandler controlRequestHandler =
         new ControlRequestHandler(allowed, routes, settings, materializer);
-    return Http.get(system)
-        .newServerAt(bind.getHostString(), bind.getPort())
-        .enableHttps(ConnectionContext.httpsServer(() -> Credentials.serverEngine(tls)))
-        .withSettings(serverSettings(system, settings))
-        .connectionSource()
-        .toMat(
-            Sink.foreach(
-                connection -> serve(connection, controlRequestHandler, open, materializer)),
-            Keep.left())
-        .run(materializer)
-        .thenApply(binding -> new ControlServer(binding, open));
+    try {
+      ServerSocket listener =
+          new ServerSocket(bind.getPort(), BACKLOG, InetAddress.getByName(bind.getHostString()));
+      ControlServer server =
+          new ControlServer(listener, tls, controlRequestHandler, settings, materializer);
+      server.acceptor.start();
+      system
+          .classicSystem()
+          .registerOnTermination(
+              () -> {
+                server.close(Duration.ZERO);
+              });
+      return CompletableFuture.completedFuture(server);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
-  private static ServerSettings serverSettings(
-      ClassicActorSystemProvider system, ControlSettings settings) {
-    ServerSettings all = ServerSettings.create(system.classicSystem());
-    return all.withParserSettings(all.getParserSettings().withIncludeTlsSessionInfoHeader(true))
-        .withMaxConnections(settings.maxConnections())
-        .withTimeouts(Timeouts.of(all.getTimeouts(), settings));
+  private void acceptAll() {
+    try {
+      while (!listener.isClosed()) {
+        places.acquire();
+        try {
+          Socket tcp = listener.accept();
+          sockets.add(tcp);
+          Thread.startVirtualThread(() -> serve(tcp));
+        } catch (IOException e) {
+          places.release();
+          LOG.debug("control: cannot accept a connection", e);
+          Thread.sleep(RETRY);
+        }
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
   }
 
-  private static void serve(
-      IncomingConnection connection,
-      ControlRequestHandler controlRequestHandler,
-      PeerConnection.Open open,
-      Materializer materializer) {
-    PeerConnection peer = new PeerConnection(open, connection.remoteAddress());
-    Flow<HttpRequest, HttpResponse, ?> flow =
-        Flow.of(HttpRequest.class)
-            .via(peer.guard())
-            .mapAsync(1, request -> controlRequestHandler.answer(request, peer))
-            .via(peer.guard())
-            .watchTermination(
-                (used, done) -> {
-                  done.whenComplete((Done end, Throwable failure) -> peer.exchangeEnded());
-                  return used;
-                });
-    connection.handleWith(flow, materializer);
+  private void serve(Socket tcp) {
+    try (tcp) {
+      tcp.setSoTimeout(ControlSocket.millis(settings.idleTimeout()));
+      ControlSocket socket = ControlSocket.accept(tcp, tls);
+      PeerConnection connection = new PeerConnection(open, socket);
+      try {
+        if (socket.isChannel()) {
+          channels.serve(socket, connection);
+        } else {
+          http.serve(socket, connection);
+        }
+      } finally {
+        connection.forget();
+      }
+    } catch (IOException | CompletionException | IllegalStateException e) {
+      LOG.debug("control: the connection of {} ends: {}", tcp.getInetAddress(), e.toString());
+    } finally {
+      sockets.remove(tcp);
+      places.release();
+    }
   }
 
   /** The local address; has the actual port if port 0 was requested. */
   public InetSocketAddress localAddress() {
-    return binding.localAddress();
+    return (InetSocketAddress) listener.getLocalSocketAddress();
   }
 
   /**
@@ -117,6 +157,21 @@ public final class ControlServer {
 
   /** Closes the port, waits briefly for requests in progress, then closes all connections. */
   public CompletionStage<Done> stop() {
-    return binding.terminate(STOP_WITHIN).thenApply(ended -> Done.getInstance());
+    return CompletableFuture.runAsync(() -> close(STOP_WITHIN), Thread::startVirtualThread)
+        .thenApply(closed -> Done.getInstance());
+  }
+
+  private void close(Duration patience) {
+    ControlSocket.quietly(listener);
+    acceptor.interrupt();
+    try {
+      acceptor.join();
+      sockets.forEach(tcp -> ControlSocket.quietly(tcp::shutdownInput));
+      var _ =
+          places.tryAcquire(settings.maxConnections(), patience.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    sockets.forEach(ControlSocket::quietly);
   }
 }

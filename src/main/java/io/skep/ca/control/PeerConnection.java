@@ -1,36 +1,33 @@
 package io.skep.ca.control;
 
 import io.skep.model.NodeId;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.skep.protocol.SessionActor;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.SharedKillSwitch;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 
 /** An open connection to the control port. It is closed when its node is removed. */
 final class PeerConnection {
-  private final SharedKillSwitch kill = KillSwitches.shared("control-connection");
+
   private final AtomicReference<@Nullable NodeId> node = new AtomicReference<>();
   private final Open open;
-  private final InetSocketAddress remote;
-  private volatile boolean upgraded;
+  private final ControlSocket socket;
+  private volatile @Nullable SessionActor<?> session;
 
-  PeerConnection(Open open, InetSocketAddress remote) {
+  PeerConnection(Open open, ControlSocket socket) {
     this.open = open;
-    this.remote = remote;
+    this.socket = socket;
+  }
+
+  ControlSocket socket() {
+    return socket;
   }
 
   String remoteAddress() {
-    InetAddress address = remote.getAddress();
-    return address == null ? remote.getHostString() : address.getHostAddress();
+    return socket.remoteAddress();
   }
 
   /** The open connections of each node. */
@@ -40,7 +37,7 @@ final class PeerConnection {
     void closeAll(NodeId node) {
       Set<PeerConnection> all = byNode.get(node);
       if (all != null) {
-        all.forEach(connection -> connection.kill.shutdown());
+        all.forEach(connection -> connection.socket.close());
       }
     }
 
@@ -75,32 +72,17 @@ final class PeerConnection {
     }
   }
 
-  /** A flow that completes when the connection is to be closed. */
-  <T> Flow<T, T, NotUsed> guard() {
-    return Flow.fromGraph(kill.<T>flow()).mapMaterializedValue(used -> NotUsed.getInstance());
+  /** Turns this channel into a session, after the response to the present request. */
+  void continueAs(SessionActor<?> actor) {
+    session = actor;
   }
 
-  /** Wraps the flow of a WebSocket, so that it completes when the connection is to be closed. */
-  Flow<Message, Message, NotUsed> upgraded(Flow<Message, Message, ?> flow) {
-    upgraded = true;
-    return this.<Message>guard()
-        .via(flow)
-        .via(guard())
-        .watchTermination(
-            (used, done) -> {
-              done.whenComplete((Done end, Throwable failure) -> forget());
-              return NotUsed.getInstance();
-            });
+  Optional<SessionActor<?>> session() {
+    return Optional.ofNullable(session);
   }
 
-  /** Called when the HTTP exchange is complete. The connection may have become a WebSocket. */
-  void exchangeEnded() {
-    if (!upgraded) {
-      forget();
-    }
-  }
-
-  private void forget() {
+  /** Called when the connection has ended. */
+  void forget() {
     NodeId peer = node.get();
     if (peer != null) {
       open.remove(peer, this);

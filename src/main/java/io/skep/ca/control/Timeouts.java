@@ -10,8 +10,8 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 /** Translates {@link ControlSettings} to the settings of Pekko HTTP. */
 final class Timeouts {
   private static final Duration BACKOFF = Duration.ofMillis(100);
-  private static final int CONNECTIONS = 8;
-  private static final int OPEN_REQUESTS = 1024;
+  static final int CONNECTIONS = 8;
+  static final int OPEN_REQUESTS = 1024;
 
   private Timeouts() {}
 

@@ -7,6 +7,7 @@ import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.ManagerRenewalClient;
 import io.skep.protocol.Frame;
+import io.skep.protocol.ManagerCalls;
 import io.skep.protocol.TaskLogs;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -37,8 +38,6 @@ public final class ManagerConnections {
 
   private static final String STRANDED =
       "this node knows no manager of its swarm: run \"docker swarm leave\" here, and join again";
-
-  private static final String HUNG_UP = "they do not answer, or close the connection";
 
   private static final String WAY =
       ": start the managers, or see to it that this host reaches them. Containers here run on";
@@ -169,7 +168,7 @@ public final class ManagerConnections {
 
   /** A manager that refuses this node looks like one whose host is off, so both are named. */
   static String advice(String why) {
-    return why.contains("certificate") || why.contains(HUNG_UP) ? WAY + SHUT_OUT : WAY;
+    return why.contains("certificate") || why.contains(ManagerCalls.HUNG_UP) ? WAY + SHUT_OUT : WAY;
   }
 
   /** Removes the names of exception classes from a message. */
@@ -269,7 +268,7 @@ public final class ManagerConnections {
       renewal.tell(new CertificateRenewer.Announced(null));
       clocks = List.of();
       if (!greeted) {
-        notReached(HUNG_UP);
+        notReached(ManagerCalls.HUNG_UP);
       }
       greeted = false;
     }

@@ -1,0 +1,138 @@
+package io.skep.protocol;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects a {@link MessageChannel} to an actor, as {@link FrameStream} does a WebSocket. */
+public final class FrameChannel implements FrameStream.Out {
+  private static final Logger LOG = LoggerFactory.getLogger(FrameChannel.class);
+
+  /** How many frames the actor may have without having acknowledged them. */
+  private static final int AHEAD = 4;
+
+  /** A character of Java takes up to three bytes. */
+  private static final int LARGEST_BYTES = 3 * FrameCodec.LARGEST;
+
+  /** Waiting frames are written together up to this size. */
+  private static final int TOGETHER_BYTES = 16 << 10;
+
+  /** How long the last frames may take once the session has ended. */
+  private static final long LINGER_SECONDS = 2;
+
+  private final MessageChannel channel;
+  private final Semaphore ahead = new Semaphore(AHEAD);
+  private final Queue<Frame> waiting = new ArrayDeque<>();
+  private boolean writing;
+  private volatile boolean ended;
+
+  private FrameChannel(MessageChannel channel) {
+    this.channel = channel;
+  }
+
+  /** Starts the actor, and reads on this thread until the session ends. Closes the channel. */
+  public static <M> void run(MessageChannel channel, SessionActor<M> session) {
+    FrameChannel frames = new FrameChannel(channel);
+    try {
+      ActorRef<M> actor = session.start().apply(frames).toCompletableFuture().join();
+      String why = frames.read(event -> actor.tell(session.wrap().apply(event)));
+      actor.tell(session.wrap().apply(new FrameStream.Event.Closed(why)));
+    } catch (CompletionException | IllegalStateException e) {
+      LOG.debug("the actor of a session did not start", e);
+    } finally {
+      channel.close();
+    }
+  }
+
+  /** Returns why the session has ended. */
+  private String read(Consumer<FrameStream.Event> actor) {
+    Runnable done = ahead::release;
+    try {
+      while (true) {
+        Optional<Frame> frame =
+            FrameCodec.decode(new String(channel.read(LARGEST_BYTES), StandardCharsets.UTF_8));
+        if (frame.isPresent() && !ended) {
+          ahead.acquireUninterruptibly();
+          actor.accept(new FrameStream.Event.Received(frame.get(), done));
+        }
+      }
+    } catch (IOException | FrameException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  @Override
+  public synchronized boolean send(Frame frame) {
+    if (ended || waiting.size() >= FrameStream.WAITING) {
+      return false;
+    }
+    waiting.add(frame);
+    startWriting();
+    return true;
+  }
+
+  @Override
+  public synchronized void end() {
+    if (!ended) {
+      ended = true;
+      ahead.release();
+      startWriting();
+      CompletableFuture.delayedExecutor(LINGER_SECONDS, TimeUnit.SECONDS).execute(channel::close);
+    }
+  }
+
+  private void startWriting() {
+    if (!writing) {
+      writing = true;
+      Thread.startVirtualThread(this::write);
+    }
+  }
+
+  private void write() {
+    try {
+      while (hasMore()) {
+        channel.write(encodeSome());
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot send a frame", e); // The reader gets what is left, and the same error.
+    } catch (FrameException e) {
+      LOG.warn("a session ends: {}", e.getMessage());
+      channel.close();
+    }
+  }
+
+  private synchronized boolean hasMore() {
+    writing = !waiting.isEmpty();
+    if (!writing && ended) {
+      channel.finish();
+    }
+    return writing;
+  }
+
+  private List<byte[]> encodeSome() {
+    List<byte[]> messages = new ArrayList<>();
+    int bytes = 0;
+    for (Frame frame = next(); frame != null; frame = bytes < TOGETHER_BYTES ? next() : null) {
+      messages.add(FrameCodec.encode(frame).getBytes(StandardCharsets.UTF_8));
+      bytes += messages.getLast().length;
+    }
+    return messages;
+  }
+
+  private synchronized @Nullable Frame next() {
+    return waiting.poll();
+  }
+}

@@ -1,0 +1,24 @@
+package io.skep.protocol;
+
+import java.io.IOException;
+import java.util.List;
+
+/** A connection that carries whole messages. One thread may read while another writes. */
+public interface MessageChannel {
+  /**
+   * Waits for the next message.
+   *
+   * @param largest the most bytes that it may have
+   * @throws java.io.EOFException if the other end has closed the connection
+   */
+  byte[] read(int largest) throws IOException;
+
+  /** Sends messages. Blocks while the other end does not read. */
+  void write(List<byte[]> messages) throws IOException;
+
+  /** Tells the other end that no message follows. Does not block. */
+  void finish();
+
+  /** Closes the connection at once, so that reads and writes fail. */
+  void close();
+}

@@ -1,0 +1,15 @@
+package io.skep.protocol;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The actor at one end of a session.
+ *
+ * @param start creates the actor, given its output
+ * @param wrap wraps an event into a message of the actor
+ */
+public record SessionActor<M>(
+    Function<FrameStream.Out, CompletionStage<ActorRef<M>>> start,
+    Function<FrameStream.Event, M> wrap) {}
