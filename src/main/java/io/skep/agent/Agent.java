@@ -18,6 +18,7 @@ import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
+import io.skep.protocol.TaskReport;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -350,7 +351,17 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private Behavior<AgentMessage> onReported(AgentEvent.TaskReported message) {
     usage.reported(message.report().id(), message.report().status(), true);
-    return did(() -> managers.report(message.report()));
+    return Behaviors.withTimers(
+        timers -> {
+          if (!message.passing()) {
+            timers.cancel(Tick.RELEASE);
+            return did(() -> managers.report(message.report()));
+          }
+          if (!timers.isTimerActive(Tick.RELEASE)) {
+            timers.startSingleTimer(Tick.RELEASE, TaskReport.HOLD);
+          }
+          return did(() -> managers.hold(message.report()));
+        });
   }
 
   private Behavior<AgentMessage> onSample() {
@@ -406,6 +417,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           managers.heartbeat(clock.instant());
         }
       }
+      case RELEASE -> managers.release();
       case RESEND -> managers.repeat();
       case REFRESH -> managers.refresh();
     }

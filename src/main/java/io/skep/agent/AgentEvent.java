@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Messages that an agent receives from its own components. */
 sealed interface AgentEvent extends AgentMessage {
   /** A task has reached a state, which is already in the store. */
-  record TaskReported(TaskReport report) implements AgentEvent {}
+  record TaskReported(TaskReport report, boolean passing) implements AgentEvent {}
 
   /** A dropped task and its container have been removed. */
   record TaskGone(TaskId task) implements AgentEvent {}
@@ -63,6 +63,7 @@ sealed interface AgentEvent extends AgentMessage {
   enum Tick implements AgentEvent {
     HEARTBEAT,
     RESEND,
+    RELEASE,
     REFRESH
   }
 }

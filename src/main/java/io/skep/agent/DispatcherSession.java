@@ -162,6 +162,17 @@ final class DispatcherSession {
 
   void report(TaskReport report) {
     reports.add(report);
+    release();
+  }
+
+  /** Keeps a passing report until the next other one, or until {@link #release}. */
+  void hold(TaskReport report) {
+    reports.hold(report);
+  }
+
+  /** Sends the reports that were held back. */
+  void release() {
+    reports.release();
     if (!reports.isUnderWay()) {
       send();
     }

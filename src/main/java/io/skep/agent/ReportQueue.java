@@ -16,6 +16,9 @@ final class ReportQueue {
   private List<TaskReport> sent = List.of();
   private long batch;
 
+  /** How many of the waiting reports, from the first on, must not be held back. */
+  private int due;
+
   /**
    * Creates a queue whose batches are numbered from {@code before + 1}. After a restart the agent
    * must use other numbers than before. Otherwise a late confirmation of an old batch could be
@@ -28,17 +31,28 @@ final class ReportQueue {
 
   void add(TaskReport report) {
     waiting.add(report);
+    release();
   }
 
-  /** The batch to send or resend; empty if there are no reports. */
+  /** Adds a report that waits for a later one, or for {@link #release}. */
+  void hold(TaskReport report) {
+    waiting.add(report);
+  }
+
+  void release() {
+    due = waiting.size();
+  }
+
+  /** The batch to send or resend; empty if no report is due. */
   List<TaskReport> batch() {
-    if (sent.isEmpty() && !waiting.isEmpty()) {
+    if (sent.isEmpty() && due > 0) {
       List<TaskReport> next = new ArrayList<>();
       while (next.size() < most && !waiting.isEmpty()) {
         next.add(waiting.remove());
       }
       sent = List.copyOf(next);
       batch++;
+      due = Math.max(0, due - sent.size());
     }
     return sent;
   }

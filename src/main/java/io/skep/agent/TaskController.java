@@ -248,7 +248,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     backoff.reset();
     record = record.told(message.reports());
     for (TaskReport report : message.reports()) {
-      agent.tell(new AgentEvent.TaskReported(report));
+      agent.tell(new AgentEvent.TaskReported(report, report.isPassing(record.task().desired())));
       getContext().getLog().debug("task {} is {}", id(), report.status().state());
     }
     advance();

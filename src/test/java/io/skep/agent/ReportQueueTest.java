@@ -3,6 +3,7 @@ package io.skep.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.TaskReport;
@@ -14,6 +15,44 @@ final class ReportQueueTest {
   private static TaskReport report(TaskState state) {
     return new TaskReport(
         new TaskId("t1"), new TaskStatus(Instant.EPOCH, state, null, null, null, null), 1);
+  }
+
+  @Test
+  void heldReportsGoWithTheNextOtherInTheirOrder() {
+    ReportQueue queue = new ReportQueue(2, 0);
+    queue.hold(report(TaskState.ACCEPTED));
+    queue.hold(report(TaskState.PREPARING));
+    assertThat(queue.batch()).isEmpty();
+    queue.add(report(TaskState.REJECTED));
+    assertThat(queue.batch())
+        .containsExactly(report(TaskState.ACCEPTED), report(TaskState.PREPARING));
+    queue.stored(queue.number());
+    assertThat(queue.batch()).containsExactly(report(TaskState.REJECTED));
+  }
+
+  @Test
+  void aConfirmationReleasesNoHeldReport() {
+    ReportQueue queue = new ReportQueue(10, 0);
+    queue.add(report(TaskState.READY));
+    queue.batch();
+    queue.hold(report(TaskState.STARTING));
+    queue.stored(queue.number());
+    assertThat(queue.batch()).isEmpty();
+    queue.release();
+    assertThat(queue.batch()).containsExactly(report(TaskState.STARTING));
+  }
+
+  @Test
+  void noReportPassesOnWhichADecisionDepends() {
+    assertThat(report(TaskState.READY).isPassing(TaskState.RUNNING)).isTrue();
+    assertThat(report(TaskState.READY).isPassing(TaskState.READY)).isFalse();
+    assertThat(report(TaskState.RUNNING).isPassing(TaskState.COMPLETE)).isFalse();
+    assertThat(report(TaskState.FAILED).isPassing(TaskState.REMOVE)).isFalse();
+    TaskStatus mayWriteData =
+        new TaskStatus(
+            Instant.EPOCH, TaskState.STARTING, null, null, new ContainerStatus("c", 7, 0), null);
+    assertThat(new TaskReport(new TaskId("t1"), mayWriteData, 1).isPassing(TaskState.RUNNING))
+        .isFalse();
   }
 
   /**

@@ -106,9 +106,10 @@ public final class SteppedAgent {
     dropped.addAll(records.keySet());
   }
 
-  /** Sends a heartbeat. */
+  /** Sends a heartbeat, and the reports that were held back. */
   public void heartbeat() {
     link.heartbeat(Instant.EPOCH);
+    link.release();
   }
 
   /** Repeats reports that were not acknowledged. */
@@ -278,7 +279,13 @@ public final class SteppedAgent {
     if (after.state() == TaskState.RUNNING) {
       due.remove(id);
     }
-    fresh.forEach(link::report);
+    for (TaskReport report : fresh) {
+      if (report.isPassing(after.task().desired())) {
+        link.hold(report);
+      } else {
+        link.report(report);
+      }
+    }
   }
 
   /** Returns the state of a task, if the agent knows it. */

@@ -27,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * An agent without containers. It reports each state that a real one does, with pauses for the
@@ -49,7 +50,8 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
   }
 
   private enum Tick implements AgentMessage {
-    HEARTBEAT
+    HEARTBEAT,
+    RELEASE
   }
 
   /** The engine has done a step for a task, which may go on to this state. */
@@ -80,15 +82,19 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
   private final List<TaskReport> waiting = new ArrayList<>();
   private List<TaskReport> sent = List.of();
   private long batch;
+  private boolean due;
+  private final TimerScheduler<AgentMessage> timers;
   private ActorRef<DispatcherMessage> dispatcher;
 
   private SimulatedAgent(
       ActorContext<AgentMessage> context,
+      TimerScheduler<AgentMessage> timers,
       NodeId node,
       NodeDescription description,
       Duration heartbeat,
       Progress progress) {
     super(context);
+    this.timers = timers;
     this.heartbeat = heartbeat;
     this.node = node;
     this.description = description;
@@ -102,22 +108,22 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
         timers -> {
           timers.startTimerWithFixedDelay(Tick.HEARTBEAT, heartbeat);
           return Behaviors.setup(
-              context -> new SimulatedAgent(context, node, description, heartbeat, progress));
+              context ->
+                  new SimulatedAgent(context, timers, node, description, heartbeat, progress));
         });
   }
 
   @Override
   public Receive<AgentMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Tick.class, tick -> beat())
+        .onMessageEquals(Tick.HEARTBEAT, this::beat)
+        .onMessageEquals(Tick.RELEASE, this::release)
         .onMessage(
             AgentMessage.Paced.class,
-            it ->
-                Behaviors.withTimers(
-                    timers -> {
-                      it.pace().repeat(timers, Tick.HEARTBEAT, heartbeat);
-                      return beat();
-                    }))
+            it -> {
+              it.pace().repeat(timers, Tick.HEARTBEAT, heartbeat);
+              return beat();
+            })
         .onMessage(AgentMessage.Assignments.class, this::assigned)
         .onMessage(Stepped.class, this::stepped)
         .onMessage(AgentMessage.Networks.class, it -> applied(it.update()))
@@ -150,6 +156,7 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> assigned(AgentMessage.Assignments assignments) {
     if (assignments.complete()) {
       waiting.addAll(0, sent);
+      due = !waiting.isEmpty();
       sent = List.of();
       progress.term = assignments.term();
     }
@@ -192,18 +199,29 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
     return report();
   }
 
-  /** As in a real agent, a report goes at once unless a batch is under way. */
+  /** As in a real agent, a report goes at once unless it is passing, or a batch is under way. */
   private void enter(TaskId id, Course course, TaskState state) {
     course.state = state;
     ContainerStatus container =
         state.isAfter(TaskState.PREPARING)
-            ? new ContainerStatus(id.value().repeat(3).substring(0, 64), 1, 0)
+            ? new ContainerStatus(
+                id.value().repeat(3).substring(0, 64), state == TaskState.RUNNING ? 1 : 0, 0)
             : null;
     TaskStatus status =
         new TaskStatus(
             Instant.now(), state, state.toString(), null, container, new PortStatus(null));
     waiting.add(new TaskReport(id, status, course.cause));
-    report();
+    if (!waiting.getLast().isPassing(course.desired)) {
+      release();
+    } else if (!timers.isTimerActive(Tick.RELEASE)) {
+      timers.startSingleTimer(Tick.RELEASE, TaskReport.HOLD);
+    }
+  }
+
+  private Behavior<AgentMessage> release() {
+    timers.cancel(Tick.RELEASE);
+    due = !waiting.isEmpty();
+    return report();
   }
 
   private Behavior<AgentMessage> stored(AgentMessage.ReportsStored stored) {
@@ -223,11 +241,12 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> report() {
-    if (!sent.isEmpty() || waiting.isEmpty()) {
+    if (!sent.isEmpty() || !due) {
       return this;
     }
     sent = List.copyOf(waiting);
     waiting.clear();
+    due = false;
     return send(new DispatcherMessage.Reports(node, ++batch, sent, getContext().getSelf()));
   }
 
