@@ -3,6 +3,7 @@ package io.skep.bench;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.ca.control.ControlClient;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLDecoder;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -89,7 +91,10 @@ public final class ScaleBench {
 
   private static ScaleBench run(Path dir, String classPath, List<String> sizes, boolean whole)
       throws Exception {
-    try (SimulatedNodes nodes = new SimulatedNodes(Files.createDirectory(dir))) {
+    // Asking an earlier release for a channel would cost it a second handshake.
+    UnaryOperator<ControlClient> transport =
+        whole ? UnaryOperator.identity() : ControlClient::withoutChannels;
+    try (SimulatedNodes nodes = new SimulatedNodes(Files.createDirectory(dir), transport)) {
       ScaleBench bench = new ScaleBench(nodes);
       try {
         bench.found(dir, classPath);

@@ -38,6 +38,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -68,7 +69,15 @@ final class SimulatedNodes implements AutoCloseable {
   /** The pooled connections of the first worker, which spare the others a handshake to join. */
   private volatile @Nullable ControlClient joins;
 
+  private final UnaryOperator<ControlClient> transport;
+
   SimulatedNodes(Path dir) {
+    this(dir, UnaryOperator.identity());
+  }
+
+  /** The same with a change to each worker's client. */
+  SimulatedNodes(Path dir, UnaryOperator<ControlClient> transport) {
+    this.transport = transport;
     this.dir = dir;
   }
 
@@ -121,7 +130,8 @@ final class SimulatedNodes implements AutoCloseable {
             new Resources(8_000_000_000L, 1L << 35, null),
             new EngineDescription("0", null, List.of()),
             credentials.tlsInfo());
-    ControlClient client = ControlClient.of(system, credentials, peer -> true, settings.control());
+    ControlClient client =
+        transport.apply(ControlClient.of(system, credentials, peer -> true, settings.control()));
     if (joins == null) {
       joins = client;
     }
