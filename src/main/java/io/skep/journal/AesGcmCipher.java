@@ -3,6 +3,8 @@ package io.skep.journal;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
@@ -27,7 +29,9 @@ public final class AesGcmCipher implements PayloadCipher {
   private final SecretKey key;
   private final byte[] random = new byte[RANDOM_BYTES];
   private final AtomicLong counter = new AtomicLong();
-  private final ThreadLocal<Cipher> ciphers = ThreadLocal.withInitial(AesGcmCipher::newCipher);
+
+  /** Not one for each thread: a request has a new thread, and a new cipher expands the key. */
+  private final Queue<Cipher> idle = new ArrayBlockingQueue<>(16);
 
   /**
    * Creates a cipher.
@@ -45,10 +49,11 @@ public final class AesGcmCipher implements PayloadCipher {
     sealed[0] = KEY_NUMBER;
     nextNonce(sealed);
     try {
-      var cipher = ciphers.get();
+      var cipher = take();
       cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, sealed, 1, NONCE_BYTES));
       cipher.updateAAD(place.getBytes(StandardCharsets.UTF_8));
       cipher.doFinal(payload, 0, payload.length, sealed, PREFIX_BYTES);
+      idle.offer(cipher);
       return sealed;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-GCM could not encrypt the payload of " + place, e);
@@ -65,10 +70,12 @@ public final class AesGcmCipher implements PayloadCipher {
               + ")");
     }
     try {
-      var cipher = ciphers.get();
+      var cipher = take();
       cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, sealed, 1, NONCE_BYTES));
       cipher.updateAAD(place.getBytes(StandardCharsets.UTF_8));
-      return cipher.doFinal(sealed, PREFIX_BYTES, sealed.length - PREFIX_BYTES);
+      var payload = cipher.doFinal(sealed, PREFIX_BYTES, sealed.length - PREFIX_BYTES);
+      idle.offer(cipher);
+      return payload;
     } catch (GeneralSecurityException e) {
       throw new EventUnreadableException(place + ": the key is wrong or the bytes were changed", e);
     }
@@ -83,6 +90,11 @@ public final class AesGcmCipher implements PayloadCipher {
     for (int i = 0; i < NONCE_BYTES - RANDOM_BYTES; i++) {
       sealed[1 + RANDOM_BYTES + i] = (byte) (number >>> (8 * i));
     }
+  }
+
+  private Cipher take() {
+    var cipher = idle.poll();
+    return cipher == null ? newCipher() : cipher;
   }
 
   private static Cipher newCipher() {
