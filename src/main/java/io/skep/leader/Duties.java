@@ -44,7 +44,7 @@ import java.util.function.Function;
  * may stop at any point: when it fails, or when the leader changes.
  */
 public final class Duties {
-  private static final Duration CLOCKS = Duration.ofMillis(500);
+  private static final Duration CLOCKS = Duration.ofSeconds(3);
   private static final Duration DISCOVERY = Duration.ofSeconds(5);
   private static final Duration RETENTION = Duration.ofSeconds(10);
 

@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
+  /** The same while all is in line. Changes are told, so this is only a safeguard. */
+  private static final Duration CALM = Duration.ofSeconds(15);
+
   /** The messages of this actor. */
   sealed interface Message {}
 
@@ -66,6 +69,9 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   private Map<NodeId, ManagerStatus> lastLook = Map.of();
 
   private boolean busy;
+
+  /** Whether something has differed, or may have changed, since the last check began. */
+  private boolean unsettled;
 
   private RoleManager(
       ActorContext<Message> context,
@@ -97,7 +103,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startTimerWithFixedDelay(new Look(), PERIOD);
+                  timers.startSingleTimer(new Look(), PERIOD);
                   return new RoleManager(context, managers, live, commands, clock, ids);
                 }));
   }
@@ -120,15 +126,21 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
 
   private Behavior<Message> done() {
     busy = false;
-    return this;
+    return Behaviors.withTimers(
+        timers -> {
+          timers.startSingleTimer(new Look(), unsettled ? PERIOD : CALM);
+          return this;
+        });
   }
 
   private Behavior<Message> look() {
     if (busy) {
+      unsettled = true;
       return this;
     }
     List<Manager> members = managers.members();
     Optional<Manager> surplus = members.stream().filter(each -> !isWanted(each)).findFirst();
+    unsettled = surplus.isPresent();
     CompletionStage<?> work = surplus.isPresent() ? remove(surplus.get()) : note(members);
     busy = true;
     getContext().pipeToSelf(work, (result, failure) -> new Done());
@@ -171,6 +183,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
       if (now != null) {
         look.put(node.getKey(), now);
       }
+      unsettled |= !Objects.equals(before, now);
       if (!Objects.equals(before, now) && isSure(node.getKey(), before, now)) {
         all = CompletableFuture.allOf(all, set(node.getKey(), now).toCompletableFuture());
       }
