@@ -7,6 +7,7 @@ import io.skep.protocol.NetworkUpdate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -56,7 +57,7 @@ final class NetworkRounds {
     /** Whether the last round has left something for another. */
     boolean isUnfinished();
 
-    /** Whether the kernel tells of changes at present. */
+    /** Whether the kernel tells of changes at present, or there is nothing to change. */
     boolean isTold();
   }
 
@@ -72,6 +73,10 @@ final class NetworkRounds {
   private long told = -1;
   private long asked;
   private long done;
+
+  /** The last round that somebody waits for. */
+  private long awaited;
+
   private String problem = "";
   private boolean closed;
 
@@ -133,7 +138,7 @@ final class NetworkRounds {
     return problem;
   }
 
-  /** Asks for a round at once. */
+  /** Asks for a round soon. */
   synchronized void ask() {
     asked++;
     notifyAll();
@@ -143,6 +148,7 @@ final class NetworkRounds {
   synchronized void awaitNext() {
     ask();
     long mine = asked;
+    awaited = mine;
     await(() -> done >= mine);
   }
 
@@ -220,7 +226,7 @@ final class NetworkRounds {
         gathering = false;
         now = state;
         // News are passed on at once. What others have changed is looked for afterwards.
-        Duration due = touched || !work.isTold() ? CHECK : RARE_CHECK;
+        Duration due = work.isTold() ? RARE_CHECK : CHECK;
         look = number == done || System.nanoTime() - looked > due.toNanos();
         if (touched || number != done) {
           stirred = System.nanoTime();
@@ -231,7 +237,9 @@ final class NetworkRounds {
         }
       }
       try {
-        finished(number, now, work.compare(now, look));
+        long begun = System.nanoTime();
+        List<String> repairs = work.compare(now, look);
+        finished(number, now, repairs, Duration.ofNanos(System.nanoTime() - begun));
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException | IOException e) {
@@ -252,7 +260,7 @@ final class NetworkRounds {
     }
   }
 
-  private void finished(long number, NetworkState now, List<String> repairs) {
+  private void finished(long number, NetworkState now, List<String> repairs, Duration taken) {
     Consumer<InLine> to;
     boolean fresh;
     Duration calm;
@@ -270,7 +278,26 @@ final class NetworkRounds {
       to.accept(new InLine(now.version(), repairs));
     }
     Duration quiet = work.isTold() ? rareCheck(calm) : CHECK;
+    rest(restAfter(taken));
     pause(work.isUnfinished() ? RETRY : quiet, number);
+  }
+
+  /** The least pause after a round, so that changes add up where rounds are slow. */
+  static Duration restAfter(Duration round) {
+    return Duration.ofNanos(Math.min(3 * round.toNanos(), GATHER.toNanos()));
+  }
+
+  /** Waits for some time, unless a container waits for a round. */
+  private synchronized void rest(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    try {
+      while (!closed && awaited <= done && end - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      closed = true;
+    }
   }
 
   /** The time until the next check, after nothing has happened for so long. */

@@ -212,7 +212,7 @@ public final class NodeNetworks implements ContainerNetworks {
 
     @Override
     public boolean isTold() {
-      return host.isTold();
+      return host.isTold() || !rounds.state().nodes().containsKey(self.value());
     }
   }
 
