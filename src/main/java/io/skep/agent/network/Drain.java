@@ -79,6 +79,6 @@ final class Drain {
   }
 
   private static String connections(long pid) throws InterruptedException {
-    return new Shell().run(OpenRequests.script(pid)).text();
+    return OpenRequests.arePossible(pid) ? new Shell().run(OpenRequests.script(pid)).text() : "";
   }
 }

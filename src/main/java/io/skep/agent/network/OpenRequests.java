@@ -1,6 +1,11 @@
 package io.skep.agent.network;
 
 import io.skep.agent.network.KernelReading.TablePlace;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +21,10 @@ import java.util.stream.Stream;
  */
 final class OpenRequests {
   private static final Pattern LAST = Pattern.compile("lastsnd:([0-9]+) lastrcv:([0-9]+)");
+
+  /** A line of the kernel's table with the state "established" or "SYN received". */
+  private static final Pattern CONNECTED = Pattern.compile("^\\s*\\d+: \\S+ \\S+ 0[13] ");
+
   private static final int LOCAL = 3;
   private static final String BETWEEN = "---";
 
@@ -23,6 +32,22 @@ final class OpenRequests {
   private static final long FRESH = 500;
 
   private OpenRequests() {}
+
+  /** Whether the container may have any, which is known without starting a program. */
+  static boolean arePossible(long pid) {
+    for (String table : List.of("tcp", "tcp6")) {
+      try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid + "/net/" + table))) {
+        if (lines.anyMatch(CONNECTED.asPredicate())) {
+          return true;
+        }
+      } catch (NoSuchFileException e) {
+        // The container has ended, or has no IPv6.
+      } catch (IOException | UncheckedIOException e) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   /** Returns a command that prints the container's connections. */
   static String script(long pid) {
