@@ -62,11 +62,10 @@ public interface SwarmJournal extends AutoCloseable {
   CompletionStage<OptionalLong> lengthIfLeading();
 
   /**
-   * Informs the other managers at once about everything that was committed before this call.
-   * Otherwise they learn it some milliseconds later. Has no effect if this manager is not the
-   * leader.
+   * Informs another manager at once about everything that was committed before this call. Otherwise
+   * it learns of it some milliseconds later. Has no effect if this manager is not the leader.
    */
-  default void spread() {}
+  default void spread(String manager) {}
 
   /**
    * Sets a consumer for the duration of each successful write in nanoseconds, from its submission

@@ -307,7 +307,7 @@ public final class ForwardedRequest {
             abandoned.clientLeft(request))
         .thenApply(
             answer -> {
-              journal.spread();
+              journal.spread(request.identity().node().value());
               return answer.addHeader(
                   RawHeader.create(INDEX, Long.toString(journal.log().lastIndex())));
             });

@@ -1,6 +1,7 @@
 package io.skep.journal.raft;
 
 import io.skep.raft.group.ManagerGroup;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ final class CommitNotifier {
   private final Supplier<@Nullable ManagerGroup> running;
   private final AtomicBoolean planned = new AtomicBoolean();
   private final AtomicLong rounds = new AtomicLong();
+  private volatile long committedAt;
 
   /**
    * Creates a notifier.
@@ -38,6 +40,7 @@ final class CommitNotifier {
 
   /** Called after each commit. */
   void committed() {
+    committedAt = System.nanoTime();
     var group = running.get();
     if (group != null && group.hasListeners() && planned.compareAndSet(false, true)) {
       threads.afterMillis(PATIENCE_MILLIS, this::told);
@@ -45,6 +48,11 @@ final class CommitNotifier {
   }
 
   private void told() {
+    long left = PATIENCE_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - committedAt);
+    if (left > 0) {
+      threads.afterMillis(left, this::told);
+      return;
+    }
     planned.set(false);
     repeat(rounds.incrementAndGet(), PATIENCE_MILLIS);
   }
@@ -56,8 +64,16 @@ final class CommitNotifier {
     }
   }
 
+  /** Informs one follower at once. */
+  void hurry(String follower) {
+    var group = running.get();
+    if (group != null) {
+      group.hurry(follower);
+    }
+  }
+
   /** Informs the followers that do not have the latest commit index yet; false if all have. */
-  boolean tell() {
+  private boolean tell() {
     var group = running.get();
     return group != null && group.tellCommitted();
   }

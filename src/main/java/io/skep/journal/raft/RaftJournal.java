@@ -127,8 +127,8 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   @Override
-  public void spread() {
-    server.news().tell();
+  public void spread(String manager) {
+    server.news().hurry(manager);
   }
 
   @Override

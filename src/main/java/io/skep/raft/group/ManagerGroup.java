@@ -259,6 +259,11 @@ public final class ManagerGroup implements AutoCloseable {
     return senders.tell();
   }
 
+  /** See {@link PeerRpc.Senders#hurry}. */
+  public void hurry(String follower) {
+    senders.hurry(follower);
+  }
+
   /** If this member is the leader, cancels the addition of members that no longer respond. */
   public void pressNewcomers() {
     senders.pressNewcomers();

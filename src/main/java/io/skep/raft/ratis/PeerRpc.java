@@ -63,9 +63,20 @@ public final class PeerRpc implements RpcType {
     }
 
     private void heard(LogAppender by, AppendEntriesReplyProto reply) {
+      if (by instanceof ThriftyAppender thrifty) {
+        thrifty.heard();
+      }
       var check = quorumCheck;
       if (check != null) {
         check.heard(by, reply);
+      }
+    }
+
+    /** Sends one follower all that is committed, without delay. */
+    public void hurry(String follower) {
+      if (all.get(RaftPeerId.valueOf(follower)) instanceof ThriftyAppender sender
+          && sender.isRunning()) {
+        sender.hurry();
       }
     }
 
@@ -117,7 +128,7 @@ public final class PeerRpc implements RpcType {
     public LogAppender newLogAppender(
         RaftServer.Division server, LeaderState state, FollowerInfo follower) {
       var overheard = new ObservedLeader(state, senders::heard);
-      var sender = super.newLogAppender(server, overheard, follower);
+      var sender = new ThriftyAppender(server, overheard, follower, senders.all);
       senders.all.put(follower.getId(), sender);
       return sender;
     }

@@ -98,8 +98,29 @@ public final class QuorumCheck {
             .told()
             .completeOnTimeout(0L, LIMIT_MILLIS, TimeUnit.MILLISECONDS)
             .whenComplete((told, failure) -> forget(question));
-    senders.values().forEach(LogAppender::triggerHeartbeat);
+    for (var sender : senders.values()) {
+      if (sender instanceof ThriftyAppender thrifty && thrifty.isSpare()) {
+        askLater(sender, question);
+      } else {
+        sender.triggerHeartbeat();
+      }
+    }
     return question.told();
+  }
+
+  /** Asks a follower only if the quicker ones have not answered in time. */
+  private static void askLater(LogAppender spare, PendingCheck question) {
+    var _ =
+        question
+            .told()
+            .copy()
+            .orTimeout(ThriftyAppender.BATCH_NANOS, TimeUnit.NANOSECONDS)
+            .whenComplete(
+                (term, late) -> {
+                  if (late != null) {
+                    spare.triggerHeartbeat();
+                  }
+                });
   }
 
   private synchronized void forget(PendingCheck question) {

@@ -1,0 +1,116 @@
+package io.skep.raft.ratis;
+
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends entries to a follower, but in batches while the majority does not need it (see {@link
+ * Standing}). A message and its fsync cost far more than an entry in it. To Raft, this looks like a
+ * slower link.
+ */
+final class ThriftyAppender extends GrpcLogAppender {
+  /** The least time between two batches, and so the delay of a write if a quick follower fails. */
+  static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+  /** How long after a forwarded request the next one is expected. */
+  private static final long AWAITED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final Map<RaftPeerId, LogAppender> all;
+  private final KeptSignal signal = new KeptSignal("appender");
+  private volatile long sentAt = System.nanoTime() - BATCH_NANOS;
+  private volatile long awaitedAt = System.nanoTime() - AWAITED_NANOS;
+  private volatile long stored = -1;
+  private volatile long storedAt;
+
+  /** Creates one of all appenders of a leader. */
+  ThriftyAppender(
+      RaftServer.Division server,
+      LeaderState state,
+      FollowerInfo follower,
+      Map<RaftPeerId, LogAppender> all) {
+    super(server, state, follower);
+    this.all = all;
+  }
+
+  /** The follower has replied. */
+  void heard() {
+    long match = getFollower().getMatchIndex();
+    if (match != stored) {
+      storedAt = System.nanoTime();
+      stored = match;
+    }
+  }
+
+  /** A client of the follower waits for all that is committed. */
+  void hurry() {
+    awaitedAt = System.nanoTime();
+    if (super.hasAppendEntries()) {
+      notifyLogAppender(); // The entries bring the commit index along.
+    } else if (getFollower().getCommitIndex() < getRaftLog().getLastCommittedIndex()) {
+      triggerHeartbeat();
+    }
+  }
+
+  private Standing standing(long now) {
+    return new Standing(now - awaitedAt < AWAITED_NANOS, stored, storedAt);
+  }
+
+  @Override
+  public KeptSignal getEventAwaitForSignal() {
+    return signal;
+  }
+
+  /** Whether quicker followers make a majority. */
+  boolean isSpare() {
+    long now = System.nanoTime();
+    var group = getServer().getRaftConf();
+    if (group.getPeer(getFollowerId()) == null || !group.getPreviousPeers().isEmpty()) {
+      return false;
+    }
+    var voters = group.getCurrentPeers();
+    var others = new ArrayList<Standing>();
+    for (var voter : voters) {
+      if (all.get(voter.getId()) instanceof ThriftyAppender other
+          && !other.equals(this)
+          && other.isRunning()) {
+        others.add(other.standing(now));
+      }
+    }
+    return standing(now).isSpare(others, voters.size());
+  }
+
+  @Override
+  public boolean hasAppendEntries() {
+    return super.hasAppendEntries() && (System.nanoTime() - sentAt >= BATCH_NANOS || !isSpare());
+  }
+
+  @Override
+  public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+      throws RaftLogIOException {
+    if (!heartbeat && getHeartbeatWaitTimeMs() > 0 && !hasAppendEntries()) {
+      return null;
+    }
+    var request = super.newAppendEntriesRequest(callId, heartbeat);
+    if (request != null && request.getEntriesCount() > 0) {
+      sentAt = System.nanoTime();
+    }
+    return request;
+  }
+
+  @Override
+  public long getWaitTimeMs() {
+    long left = sentAt + BATCH_NANOS - System.nanoTime();
+    long usual = super.getWaitTimeMs();
+    return left > 0 ? Math.min(usual, TimeUnit.NANOSECONDS.toMillis(left) + 1) : usual;
+  }
+}
