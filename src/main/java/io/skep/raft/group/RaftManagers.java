@@ -69,10 +69,10 @@ public final class RaftManagers implements Managers, AutoCloseable {
     long timeout = electionTimeout.toMillis();
     this.peerActivity =
         new PeerActivity(self, Math.max(LEAST_SILENT_MILLIS, timeout * SILENT_TIMEOUTS));
-    this.lookInterval = Duration.ofMillis(Math.clamp(timeout / 2, 250, 1_000));
+    this.lookInterval = Duration.ofMillis(Math.clamp(timeout, 250, 1_500));
   }
 
-  /** How often {@link #look} should be called: about as often as the leader sends heartbeats. */
+  /** How often {@link #look} should be called: once in an election timeout. */
   public Duration lookInterval() {
     return lookInterval;
   }

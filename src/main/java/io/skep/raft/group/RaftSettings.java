@@ -88,6 +88,8 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRIES);
     RaftServerConfigKeys.Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(config.entryBytes() + (1 << 20)));
+    // A follower appends on the thread that has received the entries.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
     // Otherwise Ratis would write another log entry after each commit to inform the followers,
@@ -113,6 +115,8 @@ final class RaftSettings {
     // Ratis would stop a member that was suspended for too long; it should continue as a follower.
     RaftServerConfigKeys.setCloseThreshold(
         properties, TimeDuration.valueOf(LONGEST_PAUSE_DAYS, TimeUnit.DAYS));
+    // Also the interval at which Ratis wakes up to measure pauses.
+    RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(500));
     RaftServerConfigKeys.setStagingTimeout(
         properties, TimeDuration.valueOf(STAGING_SECONDS, TimeUnit.SECONDS));
     long timeout = config.electionTimeout().toMillis();
