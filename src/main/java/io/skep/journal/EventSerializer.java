@@ -9,6 +9,7 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.journal.EventManifests.Manifest;
 import io.skep.model.Meta;
 import io.skep.model.Recorded;
+import io.skep.model.json.IsoTimes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -28,6 +29,7 @@ public final class EventSerializer extends SerializerWithStringManifest {
   private static final ObjectMapper CBOR =
       CBORMapper.builder()
           .addModule(new JavaTimeModule())
+          .addModule(IsoTimes.module())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)

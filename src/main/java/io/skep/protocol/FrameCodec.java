@@ -9,8 +9,10 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.model.json.IsoTimes;
 import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.Frame.Assign;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +27,7 @@ public final class FrameCodec {
   private static final ObjectMapper JSON =
       JsonMapper.builder()
           .addModule(new JavaTimeModule())
+          .addModule(IsoTimes.module())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
@@ -43,6 +46,12 @@ public final class FrameCodec {
   /** The maximum number of objects of one kind in one part of a {@link NetworkUpdate}. */
   private static final int ENTRIES = 5_000;
 
+  /** Heartbeats are all that an idle node sends, so they bypass Jackson. */
+  private static final String BEAT = "{\"t\":\"beat\",\"well\":true}";
+
+  private static final String BEAT_AT = "{\"t\":\"beat\",\"well\":true,\"at\":\"";
+  private static final String BEAT_END = "\"}";
+
   private FrameCodec() {}
 
   /**
@@ -51,6 +60,10 @@ public final class FrameCodec {
    * @throws FrameException if it is larger than {@link #LARGEST}
    */
   public static String encode(Frame frame) {
+    if (frame instanceof Frame.Heartbeat beat && beat.well()) {
+      Instant at = beat.at();
+      return at == null ? BEAT : BEAT_AT + IsoTimes.format(at) + BEAT_END;
+    }
     try {
       String text = WRITER.writeValueAsString(frame);
       if (text.length() > LARGEST) {
@@ -69,6 +82,18 @@ public final class FrameCodec {
    * @throws FrameException if the text is not a frame
    */
   public static Optional<Frame> decode(String text) {
+    if (text.equals(BEAT)) {
+      return Optional.of(new Frame.Heartbeat(true));
+    }
+    int end = text.length() - BEAT_END.length();
+    Optional<Instant> at =
+        text.startsWith(BEAT_AT) && text.endsWith(BEAT_END) && end > BEAT_AT.length()
+            ? IsoTimes.parse(text.substring(BEAT_AT.length(), end))
+            : Optional.empty();
+    return at.isPresent() ? Optional.of(new Frame.Heartbeat(true, at.get())) : read(text);
+  }
+
+  private static Optional<Frame> read(String text) {
     if (text.length() > LARGEST) {
       throw new FrameException(
           "frame too large: %d characters (expected: <= %d)".formatted(text.length(), LARGEST));
@@ -119,6 +144,15 @@ public final class FrameCodec {
           Frame.Clocks _ ->
           Stream.empty();
     };
+  }
+
+  /** Builds the readers and writers of an agent's first frames before they are needed. */
+  public static void prepare() {
+    var _ = JSON.writerFor(Frame.Register.class);
+    for (Class<?> type :
+        List.of(Frame.Managers.class, Frame.Role.class, Assign.class, Frame.Networks.class)) {
+      var _ = JSON.readerFor(type);
+    }
   }
 
   private static String beginning(String text) {

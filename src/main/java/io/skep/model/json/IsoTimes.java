@@ -1,0 +1,118 @@
+package io.skep.model.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.datatype.jsr310.deser.InstantDeserializer;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.Optional;
+
+/**
+ * Reads and writes instants as {@link Instant#toString} does. The JDK's general formatter takes as
+ * long for one of them as Jackson does for the rest of a task's status.
+ */
+public final class IsoTimes {
+  private static final String FORM = "0000-00-00T00:00:00.000000000";
+  private static final int SECONDS_END = 19;
+
+  /** The first second of the year 10000. */
+  private static final long BEYOND = 253_402_300_800L;
+
+  private IsoTimes() {}
+
+  /** Returns a module that takes instants over from a {@code JavaTimeModule} added before it. */
+  public static SimpleModule module() {
+    return new SimpleModule("iso-times")
+        .addSerializer(Instant.class, new Writing())
+        .addDeserializer(Instant.class, new Reading());
+  }
+
+  /** Returns the same as {@link Instant#toString}. */
+  public static String format(Instant time) {
+    if (time.getEpochSecond() < 0 || time.getEpochSecond() >= BEYOND) {
+      return time.toString();
+    }
+    int nanos = time.getNano();
+    LocalDateTime at = LocalDateTime.ofEpochSecond(time.getEpochSecond(), nanos, ZoneOffset.UTC);
+    char[] text = (FORM + "Z").toCharArray();
+    put(text, 4, at.getYear());
+    put(text, 7, at.getMonthValue());
+    put(text, 10, at.getDayOfMonth());
+    put(text, 13, at.getHour());
+    put(text, 16, at.getMinute());
+    put(text, SECONDS_END, at.getSecond());
+    put(text, FORM.length(), nanos);
+    int end = nanos == 0 ? SECONDS_END : nanos % 1_000_000 == 0 ? 23 : nanos % 1_000 == 0 ? 26 : 29;
+    text[end] = 'Z';
+    return new String(text, 0, end + 1);
+  }
+
+  private static void put(char[] text, int end, int number) {
+    for (int at = end - 1, rest = number; rest > 0; at--, rest /= 10) {
+      text[at] = (char) ('0' + rest % 10);
+    }
+  }
+
+  /** Reads the usual form; empty for any other, valid or not. */
+  public static Optional<Instant> parse(String text) {
+    int end = text.length() - 1;
+    if (end < SECONDS_END || end > FORM.length() || text.charAt(end) != 'Z') {
+      return Optional.empty();
+    }
+    char[] full = FORM.toCharArray();
+    for (int at = 0; at < end; at++) {
+      char given = text.charAt(at);
+      if (full[at] == '0' ? given < '0' || given > '9' : given != full[at]) {
+        return Optional.empty();
+      }
+      full[at] = given;
+    }
+    try {
+      return Optional.of(
+          LocalDate.of(number(full, 0, 4), number(full, 5, 7), number(full, 8, 10))
+              .atTime(
+                  number(full, 11, 13),
+                  number(full, 14, 16),
+                  number(full, 17, 19),
+                  number(full, 20, 29))
+              .toInstant(ZoneOffset.UTC));
+    } catch (DateTimeException unusual) {
+      return Optional.empty();
+    }
+  }
+
+  private static int number(char[] text, int from, int to) {
+    int number = 0;
+    for (int at = from; at < to; at++) {
+      number = number * 10 + text[at] - '0';
+    }
+    return number;
+  }
+
+  private static final class Writing extends JsonSerializer<Instant> {
+    @Override
+    public void serialize(Instant time, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      out.writeString(format(time));
+    }
+  }
+
+  private static final class Reading extends JsonDeserializer<Instant> {
+    @Override
+    public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      Optional<Instant> usual =
+          in.hasToken(JsonToken.VALUE_STRING) ? parse(in.getText()) : Optional.empty();
+      return usual.isPresent() ? usual.get() : InstantDeserializer.INSTANT.deserialize(in, context);
+    }
+  }
+}
