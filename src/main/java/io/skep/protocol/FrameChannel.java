@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -33,26 +35,44 @@ public final class FrameChannel implements FrameStream.Out {
   /** How long the last frames may take once the session has ended. */
   private static final long LINGER_SECONDS = 2;
 
+  /**
+   * The first sessions get threads of the system. Virtual ones wait while others compute, which the
+   * short timeouts of a small swarm do not allow, and take longer to wake.
+   */
+  private static final Semaphore OWN_THREADS = new Semaphore(200);
+
+  private static final Executor POOL =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("skep-session").factory());
+
   private final MessageChannel channel;
+  private final Executor threads;
   private final Semaphore ahead = new Semaphore(AHEAD);
   private final Queue<Frame> waiting = new ArrayDeque<>();
   private boolean writing;
   private volatile boolean ended;
 
-  private FrameChannel(MessageChannel channel) {
+  private FrameChannel(MessageChannel channel, Executor threads) {
+    this.threads = threads;
     this.channel = channel;
   }
 
-  /** Starts the actor, and reads on this thread until the session ends. Closes the channel. */
+  /** Starts the actor, and waits until the session ends. Closes the channel. */
   public static <M> void run(MessageChannel channel, SessionActor<M> session) {
-    FrameChannel frames = new FrameChannel(channel);
+    boolean own = OWN_THREADS.tryAcquire();
+    FrameChannel frames = new FrameChannel(channel, own ? POOL : Thread::startVirtualThread);
     try {
       ActorRef<M> actor = session.start().apply(frames).toCompletableFuture().join();
-      String why = frames.read(event -> actor.tell(session.wrap().apply(event)));
+      String why =
+          CompletableFuture.supplyAsync(
+                  () -> frames.read(event -> actor.tell(session.wrap().apply(event))),
+                  own ? POOL : Runnable::run)
+              .exceptionally(Throwable::toString)
+              .join();
       actor.tell(session.wrap().apply(new FrameStream.Event.Closed(why)));
     } catch (CompletionException | IllegalStateException e) {
       LOG.debug("the actor of a session did not start", e);
     } finally {
+      OWN_THREADS.release(own ? 1 : 0);
       channel.close();
     }
   }
@@ -97,7 +117,7 @@ public final class FrameChannel implements FrameStream.Out {
   private void startWriting() {
     if (!writing) {
       writing = true;
-      Thread.startVirtualThread(this::write);
+      threads.execute(this::write);
     }
   }
 
