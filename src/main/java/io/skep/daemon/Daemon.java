@@ -33,6 +33,7 @@ import io.skep.automation.load.LoadMeter;
 import io.skep.automation.registry.Registries;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.memory.MemoryRelease;
+import io.skep.daemon.rehearsal.JoinWarmup;
 import io.skep.daemon.rehearsal.WarmupRunner;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.socket.MountedSockets;
@@ -213,6 +214,9 @@ public final class Daemon implements AutoCloseable {
             engineProxy,
             options.dataDir().resolve("practice")));
     started.push(() -> manager(host).ifPresent(SwarmManager::handOver));
+    if (host.membership().isEmpty() && options.settings().warmupWrites() > 0) {
+      JoinWarmup.begin(options.containers());
+    }
     StartupCaches.missing().ifPresent(started::push);
     LOG.info("listening on {}", options.hosts());
   }
