@@ -63,10 +63,19 @@ final class GossipSystem {
             "pekko.cluster.failure-detector.acceptable-heartbeat-pause", settings.pause());
     Map<String, Object> pace =
         Map.of(
-            "pekko.cluster.gossip-interval", settings.heartbeat(),
-            "pekko.cluster.leader-actions-interval", settings.heartbeat(),
-            "pekko.cluster.unreachable-nodes-reaper-interval", settings.heartbeat(),
-            "pekko.cluster.gossip-time-to-live", settings.heartbeat().plusSeconds(2));
+            // By default the streams to a node that has gone are built anew each second.
+            "pekko.remote.artery.advanced.outbound-restart-backoff",
+            settings.heartbeat(),
+            "pekko.remote.artery.advanced.handshake-retry-interval",
+            settings.heartbeat().dividedBy(2),
+            "pekko.cluster.gossip-interval",
+            settings.heartbeat(),
+            "pekko.cluster.leader-actions-interval",
+            settings.heartbeat(),
+            "pekko.cluster.unreachable-nodes-reaper-interval",
+            settings.heartbeat(),
+            "pekko.cluster.gossip-time-to-live",
+            settings.heartbeat().plusSeconds(2));
     Config pekko =
         ConfigFactory.defaultReference()
             .withoutPath("pekko.actor.serializers")
