@@ -74,7 +74,9 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     LOOK,
     /** There are events in the backlog. */
     CHANGED,
-    RESTED
+    RESTED,
+    /** Reports have added up for long enough. */
+    GATHERED
   }
 
   private record Gone(NodeId node, ActorRef<AgentMessage> agent) implements DispatcherMessage {}
@@ -91,6 +93,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private final Map<NodeId, Instant> repaired = new HashMap<>();
   private final TimerScheduler<DispatcherMessage> timers;
   private final Backlog backlog;
+  private final List<Reports> gathered = new ArrayList<>();
   private final AgentSessions agentSessions;
   private final NodeMonitor nodes;
   private final Supplier<Set<NodeId>> unreachable;
@@ -176,6 +179,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(NetworksApplied.class, this::applied)
         .onMessageEquals(Tick.CHANGED, this::changed)
         .onMessageEquals(Tick.RESTED, this::follow)
+        .onMessageEquals(Tick.GATHERED, this::storeGathered)
         .onMessage(Stored.class, this::stored)
         .onMessage(Noted.class, this::noted)
         .onMessage(Leaving.class, this::leaving)
@@ -294,8 +298,12 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
+  private Duration rest() {
+    return REST.multipliedBy(Frame.Pace.of(seen.nodes().size()).factor() - 1L);
+  }
+
   private Behavior<DispatcherMessage> changed() {
-    Duration rest = REST.multipliedBy(Frame.Pace.of(seen.nodes().size()).factor() - 1L);
+    Duration rest = rest();
     if (rest.isZero()) {
       return follow();
     }
@@ -317,9 +325,21 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     OverlapWarnings.log(before, seen, part.events());
   }
 
+  /** In a large swarm, the reports of many nodes share an entry of the log. */
   private Behavior<DispatcherMessage> reports(Reports reports) {
-    store(reports, reports.reports());
+    gathered.add(reports);
+    if (rest().isZero()) {
+      storeGathered();
+    } else if (gathered.size() == 1) {
+      timers.startSingleTimer(Tick.GATHERED, rest().dividedBy(2));
+    }
     return heard(reports.node());
+  }
+
+  private Behavior<DispatcherMessage> storeGathered() {
+    gathered.forEach(reports -> store(reports, reports.reports()));
+    gathered.clear();
+    return this;
   }
 
   private void store(Reports reports, List<TaskReport> some) {
