@@ -146,7 +146,7 @@ run_program() {
   native='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
   # shellcheck disable=SC2016,SC2046,SC2086 # lists of options, and a script for the inner shell
   case $program in
-    *.jmh.*) exec "$java" $(daemon_flags) "$@" ;;
+    *.jmh.*) exec "$java" $(daemon_flags manager) "$@" ;;
     *.Simulate) exec "$java" -Xmx2g -XX:+UseParallelGC -XX:+UseCompactObjectHeaders "$@" ;;
     *.Fuzz) cd "$home" && exec "$java" -Xmx256m -XX:+UseSerialGC $native "$@" ;;
     *.DaemonBench) exec "$java" -Xmx512m "$@" ;;
@@ -162,7 +162,7 @@ run_program() {
       ;;
     *) # in a network namespace of its own
       exec unshare --net sh -c 'ip link set lo up && exec "$@"' bench \
-        "$java" $native -XX:+UseCompactObjectHeaders -XX:+UseParallelGC -Xmx4g -Xss512k "$@"
+        "$java" $native -XX:+UseCompactObjectHeaders -XX:+UseParallelGC -Xmx6g -Xss512k "$@"
       ;;
   esac
 }
