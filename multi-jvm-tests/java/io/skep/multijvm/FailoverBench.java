@@ -1,5 +1,6 @@
 package io.skep.multijvm;
 
+import io.skep.testbed.DockerCli;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,12 @@ import java.util.stream.Stream;
  */
 public final class FailoverBench {
 
-  private static final int IDLE_SECONDS = 30;
+  private static final int IDLE_SECONDS = 60;
+  private static final int IDLE_TASKS = 12;
+
+  /** The time between the start of a host and its join. */
+  private static final int BOOTED_SECONDS = 3;
+
   private static final int WRITE_SECONDS = 2;
   private static final int WARM_UP_SECONDS = 10;
 
@@ -155,11 +161,12 @@ public final class FailoverBench {
     row("its rolling update, to all running, s", new Times(updated));
   }
 
-  private void joins(Swarm swarm) {
+  private void joins(Swarm swarm) throws InterruptedException {
     double[] seconds = new double[times];
     for (int i = 0; i < times; i++) {
       String name = "x" + (i + 1);
       swarm.boot(name);
+      pause(BOOTED_SECONDS);
       long begin = System.nanoTime();
       swarm.join(name, "worker", swarm.leader());
       seconds[i] = (System.nanoTime() - begin) / 1e9;
@@ -170,9 +177,17 @@ public final class FailoverBench {
     row("docker swarm join of a worker, to shown Ready, s", new Times(seconds));
   }
 
-  /** After a minute's rest, over half a minute in which nobody asks for anything. */
+  /** With tasks in an overlay network, in the second minute in which nobody asks for anything. */
   private void idle(Swarm swarm) throws InterruptedException {
-    pause(2 * IDLE_SECONDS);
+    DockerCli docker = swarm.docker(swarm.leader());
+    docker.ok("network", "create", "--driver=overlay", "idle");
+    docker.ok(
+        ("service create --detach --name=idle --network=idle --no-resolve-image"
+                + " --stop-signal=KILL --replicas=%d busybox sleep 1000")
+            .formatted(IDLE_TASKS)
+            .split(" "));
+    StackRollout.awaitRunning(swarm.api(swarm.leader()), IDLE_TASKS, "");
+    pause(IDLE_SECONDS);
     Map<ProcessHandle, Double> used = new LinkedHashMap<>();
     swarm.members().forEach(member -> processes(member).forEach(p -> used.put(p, cpu(p))));
     pause(IDLE_SECONDS);
@@ -181,6 +196,8 @@ public final class FailoverBench {
     rowIdle("idle 5-node swarm: leader", List.of(leader), used);
     rowIdle("idle 5-node swarm: another manager", swarm.followers(), used);
     rowIdle("idle 5-node swarm: worker", swarm.workers(), used);
+    docker.ok("service", "rm", "idle");
+    StackRollout.awaitNoContainers(swarm);
   }
 
   private void rowIdle(String what, List<Member> members, Map<ProcessHandle, Double> used) {

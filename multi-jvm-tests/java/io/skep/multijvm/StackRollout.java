@@ -22,14 +22,18 @@ record StackRollout(double deployed, double updated) {
     StackRollout rollout = new StackRollout(deploy(swarm, name, 1), deploy(swarm, name, 2));
     Member leader = swarm.leader();
     swarm.docker(leader).ok("stack", "rm", name);
-    awaitRunning(swarm.api(leader), 0, "");
+    awaitNoContainers(swarm);
+    return rollout;
+  }
+
+  static void awaitNoContainers(Swarm swarm) {
+    awaitRunning(swarm.api(swarm.leader()), 0, "");
     await()
         .atMost(Duration.ofMinutes(1))
         .until(
             () ->
                 swarm.members().stream()
                     .allMatch(member -> member.host().docker().ok("ps", "-aq").isEmpty()));
-    return rollout;
   }
 
   private static double deploy(Swarm swarm, String name, int release) throws IOException {
