@@ -18,8 +18,10 @@ public record TaskReport(TaskId id, TaskStatus status, long causeIndex) {
   /** Whether the task only passes this state, and has no process yet: no decision depends on it. */
   public boolean isPassing(TaskState desired) {
     ContainerStatus container = status.containerStatus();
-    return desired.isAfter(status.state())
-        && TaskState.RUNNING.isAfter(status.state())
+    TaskState state = status.state();
+    return state != null
+        && desired.isAfter(state)
+        && TaskState.RUNNING.isAfter(state)
         && (container == null || container.pid() == 0);
   }
 }
