@@ -81,6 +81,9 @@ final class AgentOrdersTest extends AgentBench {
       assertThat(again.reports()).isEqualTo(first.reports());
       assertThat(first.reports().getFirst().causeIndex()).isEqualTo(7);
       testDispatcher.agent().tell(new AgentMessage.ReportsStored(first.batch()));
+      testDispatcher
+          .agent()
+          .tell(new AgentMessage.Assignments(1, 2, false, List.of(Tasks.of("t2")), List.of()));
       DispatcherMessage.Reports next = nextReports(dispatcher);
       assertThat(next.batch()).isGreaterThan(first.batch());
     }
