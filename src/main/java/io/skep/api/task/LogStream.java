@@ -13,6 +13,7 @@ import io.skep.state.Versioned;
 import io.skep.state.ViewListener;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Merges the logs of several tasks into one stream. When following, tasks that start later are
  * added, and the stream ends when no more can come. Reading stops when the client disconnects.
+ *
+ * <p>Errors come last, because the {@code docker} command stops reading at the first one.
  */
 final class LogStream implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(LogStream.class);
@@ -50,6 +53,7 @@ final class LogStream implements ViewListener {
   private final AtomicBoolean due = new AtomicBoolean();
   private final Set<TaskId> seen = new HashSet<>();
   private final List<AutoCloseable> readers = new ArrayList<>();
+  private final Set<String> errors = new LinkedHashSet<>();
   private int running;
   private boolean first = true;
   private boolean over;
@@ -107,7 +111,7 @@ final class LogStream implements ViewListener {
   private void look() {
     due.set(false);
     begin(swarm.view().current()).forEach(this::open);
-    ended();
+    ended(null);
   }
 
   /**
@@ -147,10 +151,25 @@ final class LogStream implements ViewListener {
     }
   }
 
-  private synchronized void ended() {
-    running--;
-    if (running == 0 && !(request.follow() && wanted.more().apply(swarm.view().current()))) {
+  private void ended(@Nullable String error) {
+    String reasons;
+    synchronized (this) {
+      if (error != null) {
+        errors.add(error);
+      }
+      running--;
+      if (running > 0
+          || over
+          || (request.follow() && wanted.more().apply(swarm.view().current()))) {
+        return;
+      }
+      over = true;
+      reasons = String.join("\n", errors);
+    }
+    if (reasons.isEmpty()) {
       out.complete();
+    } else {
+      out.offer(frames.error(reasons)).whenComplete((result, gone) -> out.complete());
     }
   }
 
@@ -193,10 +212,7 @@ final class LogStream implements ViewListener {
 
     @Override
     public void end(@Nullable String error) {
-      if (error != null) {
-        push(frames.error(error));
-      }
-      ended();
+      ended(error);
     }
 
     /** Blocks until there is room in the buffer; returns at once if the client has disconnected. */

@@ -134,6 +134,34 @@ final class LogStreamTest {
     await().atMost(LONG).until(() -> logs.closed.containsKey("t1"));
   }
 
+  @Test
+  void tasksThatCannotBeReadAreNamedOnceAfterTheLinesOfTheOthers() {
+    service();
+    List.of("away1", "t1", "away2", "t2").forEach(this::running);
+    feed();
+
+    assertThat(strings(stream(false)))
+        .hasSize(3)
+        .contains("of t1", "of t2")
+        .endsWith("Error grabbing logs: node is away\n");
+  }
+
+  @Test
+  void followingGoesOnWithoutATaskThatCannotBeRead() {
+    service();
+    running("away1");
+    feed();
+    SinkQueueWithCancel<ByteString> lines = stream(true);
+    await().atMost(LONG).until(() -> logs.opened.containsKey("away1"));
+    running("t1");
+    feed();
+    assertThat(next(lines)).isEqualTo("of t1");
+
+    world.service("s1", new RemoveService());
+    feed();
+    assertThat(strings(lines)).containsExactly("Error grabbing logs: node is away\n");
+  }
+
   private SinkQueueWithCancel<ByteString> stream(boolean follow) {
     LogQuery request = new LogQuery(true, true, follow, false, false, null, -1);
     LogStream.Wanted wanted =
@@ -234,6 +262,10 @@ final class LogStreamTest {
         gate.await();
       } catch (InterruptedException e) {
         throw new AssertionError(e);
+      }
+      if (task.value().startsWith("away")) {
+        sink.end("node is away");
+        return () -> {};
       }
       byte[] text = ("of " + task).getBytes(StandardCharsets.UTF_8);
       sink.line(new LogLine(LogLine.Stream.STDOUT, Life.START, text));
