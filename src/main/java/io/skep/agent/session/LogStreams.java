@@ -1,5 +1,6 @@
 package io.skep.agent.session;
 
+import io.skep.protocol.ByteBatches;
 import io.skep.protocol.Frame;
 import io.skep.protocol.LogLine;
 import io.skep.protocol.LogProtocol;
@@ -65,7 +66,9 @@ final class LogStreams {
         .logs(
             manager,
             wanted.id(),
-            Source.fromPublisher(queue.second()).keepAlive(QUIET, LogProtocol::nothing))
+            Source.fromPublisher(queue.second())
+                .via(ByteBatches.flow())
+                .keepAlive(QUIET, LogProtocol::nothing))
         .whenComplete(
             (done, why) -> {
               if (why != null) {
