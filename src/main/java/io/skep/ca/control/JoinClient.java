@@ -128,7 +128,11 @@ public final class JoinClient {
               if (!JoinFailures.mayPass(cause)) {
                 attempt.result.completeExceptionally(JoinFailures.told(cause));
               } else if (!attempt.cancelled.get()) {
-                LOG.info("join: {} failed, will retry: {}", manager, cause.getMessage());
+                LOG.info(
+                    "join: {} port {} failed, will retry: {}",
+                    manager.getHostString(),
+                    manager.getPort(),
+                    cause.getMessage());
                 later(tries, () -> again(attempt, applicant, token, managers, tries + 1));
               }
             });
