@@ -251,7 +251,7 @@ public final class ManagerConnections {
     public void notReached(String why) {
       discovery.search(found -> link.tell(new AgentLink.Discovered(found)));
       String now = unreached(plain(why), managers) + advice(why);
-      if (failure.isEmpty() || (now.endsWith(SHUT_OUT) && !now.equals(failure))) {
+      if (!removed && (failure.isEmpty() || (now.endsWith(SHUT_OUT) && !now.equals(failure)))) {
         LOG.warn("{}", now);
       }
       failure = now;
