@@ -78,19 +78,21 @@ public final class GossipCells {
     return new Frame.Cell(number, seed == null ? null : seed.address());
   }
 
-  /** Takes the report of a node, and returns the nodes whose seed has changed by that. */
+  /** Takes the report of a node, and returns the nodes that must be told their seed. */
   synchronized List<NodeId> heard(NodeId node, Frame.Neighbours report) {
     Integer former = reporters.get(node);
     List<NodeId> told =
         new ArrayList<>(former == null || former == report.cell() ? List.of() : forget(node));
     Frame.Cell before = told(report.cell());
     Cell cell = cells.computeIfAbsent(report.cell(), number -> new Cell());
-    cell.reports.put(node, report);
+    boolean first = cell.reports.put(node, report) == null;
     reporters.put(node, report.cell());
     complaints.compute(node, (id, last) -> report.missing().isEmpty() ? null : report);
     chooseSeed(cell);
     if (!before.equals(told(report.cell()))) {
       told.addAll(cell.reports.keySet());
+    } else if (first) {
+      told.add(node); // It has heard of no change since its session began.
     }
     return told;
   }

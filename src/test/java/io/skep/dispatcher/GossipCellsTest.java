@@ -21,6 +21,7 @@ final class GossipCellsTest {
   void theFirstNodeOfACellIsItsSeedUntilItsSessionEnds() {
     assertThat(cells.told(1).seed()).isNull();
     assertThat(report(A, true)).containsExactly(A);
+    assertThat(report(B, true)).as("may have connected before there was a seed").containsExactly(B);
     assertThat(report(B, true)).isEmpty();
     assertThat(cells.told(1).seed()).isEqualTo("a:7946");
     assertThat(cells.told(2).seed()).isNull();

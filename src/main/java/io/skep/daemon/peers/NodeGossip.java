@@ -217,7 +217,7 @@ public final class NodeGossip implements AutoCloseable {
   }
 
   /** The nodes that answer the gossip. */
-  private synchronized Set<NodeId> reachable() {
+  public synchronized Set<NodeId> reachable() {
     return gossip == null
         ? Set.of()
         : gossip.nodes().entrySet().stream()

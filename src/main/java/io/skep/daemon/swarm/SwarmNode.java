@@ -384,6 +384,10 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     return gossip.apart(view);
   }
 
+  NodeGossip gossip() {
+    return gossip;
+  }
+
   NodeSystem node() {
     return node;
   }

@@ -6,10 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.skep.dispatcher.GossipCells;
 import io.skep.model.NodeId;
 import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +21,29 @@ import org.junit.jupiter.api.io.TempDir;
 /** More real nodes than one cell takes, each with its own gossip, in one JVM. */
 @Tag("exhaustive")
 final class GossipCellsSwarmTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** Waits until each node reaches the nodes of its cell, and no others. */
+  private static void awaitCells(SwarmMember leader, List<SwarmMember> workers) {
+    SwarmView view = leader.manager().system().view().current();
+    Collection<List<SwarmMember>> cells =
+        Stream.concat(Stream.of(leader), workers.stream())
+            .collect(Collectors.groupingBy(each -> GossipCells.of(view, each.state().nodeId())))
+            .values();
+    for (List<SwarmMember> cell : cells) {
+      List<NodeId> ids = cell.stream().map(each -> each.state().nodeId()).toList();
+      await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofSeconds(1))
+          .untilAsserted(
+              () ->
+                  cell.forEach(
+                      each ->
+                          assertThat(each.membership().gossip().reachable())
+                              .hasSameElementsAs(ids)));
+    }
+  }
+
   @Test
   void everyNodeGossipsInItsCellAlsoAfterTheSeedHasGone(@TempDir Path folder) throws Exception {
     List<SwarmMember> workers = new ArrayList<>();
@@ -30,20 +57,19 @@ final class GossipCellsSwarmTest {
               .filter(each -> GossipCells.of(view.current(), each.state().nodeId()) == 1)
               .toList();
       assertThat(second).hasSize(7);
-      await()
-          .atMost(Duration.ofMinutes(4))
-          .untilAsserted(
-              () -> assertThat(leader.membership().withoutGossip(view.current())).isEmpty());
+      awaitCells(leader, workers);
 
       NodeId seed = second.getFirst().state().nodeId();
       workers.remove(second.getFirst());
       second.getFirst().close();
       workers.add(leader.joinedBy(folder.resolve("late"), "Worker"));
+      awaitCells(leader, workers);
       await()
-          .atMost(Duration.ofMinutes(4))
-          .during(Duration.ofSeconds(15))
+          .atMost(PATIENCE)
           .untilAsserted(
-              () -> assertThat(leader.membership().withoutGossip(view.current())).isSubsetOf(seed));
+              () ->
+                  assertThat(leader.membership().gossip().missing(view.current()))
+                      .isSubsetOf(seed));
     } finally {
       for (SwarmMember worker : workers) {
         worker.close();
