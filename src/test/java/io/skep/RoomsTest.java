@@ -222,6 +222,7 @@ final class RoomsTest {
             "api.http.Listener",
             "api.network.NetworkRemoval",
             "api.proxy.EngineClient",
+            "api.task.LogStream",
             "api.ui.OverviewRoute");
     assertThat(using(WAITING, in("daemon.*")))
         .as("this node's start, its own membership and its own connections")

@@ -131,7 +131,7 @@ public final class LogBroker implements TaskLogs {
 
   /** Ends the log on another thread, as the sink may block on its client. */
   private void end(Wanted wanted, String reason) {
-    waiting.execute(() -> wanted.sink.end(INCOMPLETE + reason));
+    waiting.execute(() -> wanted.sink.interrupted(INCOMPLETE + reason));
   }
 
   private void close(String id, Wanted wanted) {

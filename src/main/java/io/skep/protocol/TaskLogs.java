@@ -18,5 +18,10 @@ public interface TaskLogs {
 
     /** Called once, after the last line; the error is null if the log is complete. */
     void end(@Nullable String error);
+
+    /** Called instead of {@link #end} if the task's node is away, so that more may come later. */
+    default void interrupted(String why) {
+      end(why);
+    }
   }
 }

@@ -88,4 +88,10 @@ record LogQuery(
   LogOptions fromItsStart() {
     return new LogOptions(stdout, stderr, follow, since, null, ALL, details);
   }
+
+  /** Options for the rest of a log that was read up to this time. */
+  LogOptions after(Instant read) {
+    Instant next = since != null && since.isAfter(read) ? since : read.plusNanos(1);
+    return new LogOptions(stdout, stderr, follow, next, null, ALL, details);
+  }
 }

@@ -4,6 +4,7 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.TaskState;
 import io.skep.protocol.LogLine;
 import io.skep.protocol.LogOptions;
 import io.skep.protocol.TaskLogs;
@@ -11,12 +12,15 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.state.ViewListener;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -32,12 +36,15 @@ import org.slf4j.LoggerFactory;
  * Merges the logs of several tasks into one stream. When following, tasks that start later are
  * added, and the stream ends when no more can come. Reading stops when the client disconnects.
  *
- * <p>Errors come last, because the {@code docker} command stops reading at the first one.
+ * <p>Errors come last, because the {@code docker} command stops reading at the first one. When
+ * following, the log of a task whose node is away goes on when the node is back.
  */
 final class LogStream implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(LogStream.class);
   private static final int BUFFER = 64;
   private static final int MOST_TASKS = 10_000;
+
+  private static final Duration RETRY = Duration.ofSeconds(2);
 
   private record Next(TaskId id, Task task, LogOptions options) {}
 
@@ -51,9 +58,8 @@ final class LogStream implements ViewListener {
   private final SourceQueueWithComplete<ByteString> out;
   private final Executor openers;
   private final AtomicBoolean due = new AtomicBoolean();
-  private final Set<TaskId> seen = new HashSet<>();
-  private final List<AutoCloseable> readers = new ArrayList<>();
-  private final Set<String> errors = new LinkedHashSet<>();
+  private final LogProgress progress = new LogProgress();
+  private final Map<TaskId, AutoCloseable> readers = new HashMap<>();
   private int running;
   private boolean first = true;
   private boolean over;
@@ -111,7 +117,7 @@ final class LogStream implements ViewListener {
   private void look() {
     due.set(false);
     begin(swarm.view().current()).forEach(this::open);
-    ended(null);
+    ended(() -> {});
   }
 
   /**
@@ -122,9 +128,10 @@ final class LogStream implements ViewListener {
     List<Next> next = new ArrayList<>();
     for (TaskId id : wanted.tasks().apply(view)) {
       Versioned<Task> entry = view.tasks().get(id);
-      if (!over && entry != null && hasContainer(entry.value()) && seen.add(id)) {
-        LogOptions options = first ? request.options() : request.fromItsStart();
-        next.add(new Next(id, entry.value(), options));
+      if (!over && entry != null && hasContainer(entry.value())) {
+        progress
+            .open(id, first ? request.options() : request.fromItsStart())
+            .ifPresent(options -> next.add(new Next(id, entry.value(), options)));
       }
     }
     first = false;
@@ -139,32 +146,27 @@ final class LogStream implements ViewListener {
   }
 
   private void open(Next next) {
-    AutoCloseable reader =
-        swarm.logs().open(next.id(), next.options(), new TaskSink(next.id(), next.task()));
+    AutoCloseable reader = swarm.logs().open(next.id(), next.options(), new TaskSink(next));
     boolean late;
     synchronized (this) {
       late = over;
-      readers.add(reader);
+      readers.put(next.id(), reader);
     }
     if (late) {
       close(reader);
     }
   }
 
-  private void ended(@Nullable String error) {
+  private void ended(Runnable note) {
     String reasons;
     synchronized (this) {
-      if (error != null) {
-        errors.add(error);
-      }
+      note.run();
       running--;
-      if (running > 0
-          || over
-          || (request.follow() && wanted.more().apply(swarm.view().current()))) {
+      if (running > 0 || over || (request.follow() && mayGoOn(swarm.view().current()))) {
         return;
       }
       over = true;
-      reasons = String.join("\n", errors);
+      reasons = progress.errors();
     }
     if (reasons.isEmpty()) {
       out.complete();
@@ -173,12 +175,27 @@ final class LogStream implements ViewListener {
     }
   }
 
+  private boolean mayGoOn(SwarmView view) {
+    return wanted.more().apply(view) && !progress.isUnreadable(id -> runs(view, id));
+  }
+
+  private static boolean runs(SwarmView view, TaskId id) {
+    return view.task(id).filter(it -> it.value().status().state() == TaskState.RUNNING).isPresent();
+  }
+
+  private synchronized void resume(TaskId id, LogOptions rest) {
+    if (!over) {
+      progress.resume(id, rest);
+      lookSoon();
+    }
+  }
+
   private void stop() {
     swarm.view().unlisten(this);
     List<AutoCloseable> open;
     synchronized (this) {
       over = true;
-      open = List.copyOf(readers);
+      open = List.copyOf(readers.values());
     }
     open.forEach(LogStream::close);
   }
@@ -193,26 +210,44 @@ final class LogStream implements ViewListener {
 
   /** Receives the log of one task. */
   private final class TaskSink implements TaskLogs.Sink {
+    private final TaskId id;
+    private final LogOptions options;
     private final String origin;
+    private volatile @Nullable Instant last;
 
-    TaskSink(TaskId id, Task task) {
+    TaskSink(Next next) {
+      this.id = next.id();
+      this.options = next.options();
       this.origin =
           "com.docker.swarm.node.id="
-              + task.nodeId()
+              + next.task().nodeId()
               + ",com.docker.swarm.service.id="
-              + task.serviceId()
+              + next.task().serviceId()
               + ",com.docker.swarm.task.id="
               + id;
+      this.last = options.tail() == 0 ? Instant.now() : null;
     }
 
     @Override
     public void line(LogLine line) {
+      last = line.time();
       push(frames.line(line, origin));
     }
 
     @Override
     public void end(@Nullable String error) {
-      ended(error);
+      ended(() -> progress.ended(id, error));
+    }
+
+    @Override
+    public void interrupted(String why) {
+      ended(() -> progress.interrupted(id, why));
+      if (request.follow()) {
+        Instant time = last;
+        LogOptions rest = time == null ? options : request.after(time);
+        CompletableFuture.delayedExecutor(RETRY.toMillis(), TimeUnit.MILLISECONDS, openers)
+            .execute(() -> resume(id, rest));
+      }
     }
 
     /** Blocks until there is room in the buffer; returns at once if the client has disconnected. */

@@ -162,8 +162,36 @@ final class LogStreamTest {
     assertThat(strings(lines)).containsExactly("Error grabbing logs: node is away\n");
   }
 
+  @Test
+  void followingEndsWithTheErrorIfNoRunningTaskCanBeRead() {
+    service();
+    List.of("mute1", "mute2").forEach(this::running);
+    feed();
+
+    assertThat(strings(stream(true))).containsExactly("Error grabbing logs: no reading\n");
+  }
+
+  @Test
+  void followingGoesOnAfterTheLastLineWhenANodeIsBack() {
+    service();
+    running("flaky");
+    feed();
+    SinkQueueWithCancel<ByteString> lines = stream(true, 10);
+
+    assertThat(List.of(next(lines), next(lines))).containsExactly("before", "of flaky");
+    assertThat(logs.options.get("flaky"))
+        .isEqualTo(new LogOptions(true, true, true, Life.START.plusNanos(1), null, -1));
+    world.service("s1", new RemoveService());
+    feed();
+    assertThat(strings(lines)).isEmpty();
+  }
+
   private SinkQueueWithCancel<ByteString> stream(boolean follow) {
-    LogQuery request = new LogQuery(true, true, follow, false, false, null, -1);
+    return stream(follow, -1);
+  }
+
+  private SinkQueueWithCancel<ByteString> stream(boolean follow, long tail) {
+    LogQuery request = new LogQuery(true, true, follow, false, false, null, tail);
     LogStream.Wanted wanted =
         new LogStream.Wanted(now -> now.tasksOf(SERVICE), now -> now.service(SERVICE).isPresent());
     return LogStream.of(
@@ -253,6 +281,7 @@ final class LogStreamTest {
   private static final class FakeLogs implements TaskLogs {
     final Map<String, Thread> opened = new ConcurrentHashMap<>();
     final Map<String, Boolean> closed = new ConcurrentHashMap<>();
+    final Map<String, LogOptions> options = new ConcurrentHashMap<>();
     volatile CountDownLatch gate = new CountDownLatch(0);
 
     @Override
@@ -264,7 +293,17 @@ final class LogStreamTest {
         throw new AssertionError(e);
       }
       if (task.value().startsWith("away")) {
-        sink.end("node is away");
+        sink.interrupted("node is away");
+        return () -> {};
+      }
+      if (task.value().startsWith("mute")) {
+        sink.end("no reading");
+        return () -> {};
+      }
+      if (this.options.put(task.value(), options) == null && task.value().equals("flaky")) {
+        byte[] text = "before".getBytes(StandardCharsets.UTF_8);
+        sink.line(new LogLine(LogLine.Stream.STDOUT, Life.START, text));
+        sink.interrupted("node is away");
         return () -> {};
       }
       byte[] text = ("of " + task).getBytes(StandardCharsets.UTF_8);

@@ -1,0 +1,59 @@
+package io.skep.api.task;
+
+import io.skep.model.TaskId;
+import io.skep.protocol.LogOptions;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Which logs a {@link LogStream} has opened, and how they ended. Not thread-safe. */
+final class LogProgress {
+  private final Set<TaskId> opened = new HashSet<>();
+  private final Map<TaskId, LogOptions> resumable = new HashMap<>();
+  private final Map<TaskId, String> errors = new LinkedHashMap<>();
+
+  /** The tasks whose node has answered with an error. */
+  private final Set<TaskId> refused = new HashSet<>();
+
+  /** Returns what to read of a task's log now; empty if it is being read, or has ended. */
+  Optional<LogOptions> open(TaskId task, LogOptions atFirst) {
+    return opened.add(task) ? Optional.of(atFirst) : Optional.ofNullable(resumable.remove(task));
+  }
+
+  void ended(TaskId task, @Nullable String error) {
+    if (error == null) {
+      errors.remove(task);
+    } else {
+      errors.put(task, error);
+      refused.add(task);
+    }
+  }
+
+  void interrupted(TaskId task, String why) {
+    errors.put(task, why);
+  }
+
+  /** Lets an interrupted log be opened again. */
+  void resume(TaskId task, LogOptions rest) {
+    resumable.put(task, rest);
+  }
+
+  /**
+   * Whether every log was refused, even that of a running task. That lies with the service, as with
+   * a log driver that cannot be read, so later tasks would fare no better.
+   */
+  boolean isUnreadable(Predicate<TaskId> runs) {
+    return refused.size() == opened.size() && refused.stream().anyMatch(runs);
+  }
+
+  /** Each error once, a line each; empty if there is none. */
+  String errors() {
+    return errors.values().stream().distinct().collect(Collectors.joining("\n"));
+  }
+}
