@@ -11,6 +11,7 @@ record Warnings(Settings settings, SwarmHost host) {
   List<String> all() {
     List<String> all = new ArrayList<>(settings.warnings());
     host.manager().ifPresent(swarm -> all.addAll(FormatRules.suspended(swarm.view().current())));
+    host.joinObstacle().ifPresent(all::add);
     return all;
   }
 }

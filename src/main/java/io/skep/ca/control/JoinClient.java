@@ -66,6 +66,12 @@ public final class JoinClient {
   public static final class Attempt {
     private final CompletableFuture<JoinedNode> result = new CompletableFuture<>();
     private final AtomicBoolean cancelled = new AtomicBoolean();
+    private volatile @Nullable String obstacle;
+
+    /** Why the last try has failed; empty before the first has. */
+    public Optional<String> obstacle() {
+      return Optional.ofNullable(obstacle);
+    }
 
     /** Completes when the machine has joined or was refused. */
     public CompletionStage<JoinedNode> result() {
@@ -128,11 +134,10 @@ public final class JoinClient {
               if (!JoinFailures.mayPass(cause)) {
                 attempt.result.completeExceptionally(JoinFailures.told(cause));
               } else if (!attempt.cancelled.get()) {
-                LOG.info(
-                    "join: {} port {} failed, will retry: {}",
-                    manager.getHostString(),
-                    manager.getPort(),
-                    cause.getMessage());
+                attempt.obstacle =
+                    "join: %s port %d failed, will retry: %s"
+                        .formatted(manager.getHostString(), manager.getPort(), cause.getMessage());
+                LOG.info("{}", attempt.obstacle);
                 later(tries, () -> again(attempt, applicant, token, managers, tries + 1));
               }
             });

@@ -33,7 +33,7 @@ final class PendingJoin {
   private final DaemonOptions options;
   private final ActorSystem<?> system;
   private final CompletableFuture<Void> done;
-  private JoinClient.@Nullable Attempt attempt;
+  private volatile JoinClient.@Nullable Attempt attempt;
 
   PendingJoin(
       NodeEnrollment nodeEnrollment,
@@ -128,6 +128,10 @@ final class PendingJoin {
     if (attempt != null) {
       attempt.cancel();
     }
+  }
+
+  Optional<String> obstacle() {
+    return Optional.ofNullable(attempt).flatMap(JoinClient.Attempt::obstacle);
   }
 
   LocalNodeStatus localStatus() {

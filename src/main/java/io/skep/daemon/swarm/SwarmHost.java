@@ -345,6 +345,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return PendingJoin.inTime(done);
   }
 
+  /** Why a join that is in progress has not succeeded yet. */
+  public Optional<String> joinObstacle() {
+    return swarmJoiner.obstacle();
+  }
+
   /** Changes the node's role to that in its certificate. */
   private void takeRole() {
     SwarmNode in = swarmNode;

@@ -9,6 +9,7 @@ import io.skep.daemon.settings.DaemonOptions;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -54,6 +55,10 @@ final class SwarmJoiner {
   @Nullable LocalNodeStatus localStatus() {
     PendingJoin joining = pending;
     return joining == null ? null : joining.localStatus();
+  }
+
+  Optional<String> obstacle() {
+    return Optional.ofNullable(pending).flatMap(PendingJoin::obstacle);
   }
 
   /** Cancels the join; returns whether there was one. */

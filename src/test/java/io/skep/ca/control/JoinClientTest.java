@@ -16,6 +16,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +125,19 @@ final class JoinClientTest {
       joinService.lead = new LeaderInfo.Here();
 
       assertThat(await(attempt.result()).grant().node()).isEqualTo("n1");
+    }
+  }
+
+  @Test
+  void anAttemptThatGoesOnTellsWhatIsInItsWay() {
+    TestJoinService joinService = desk();
+    joinService.lead = new LeaderInfo.Unknown();
+    try (ControlPort port = port(joinService, joinService.pki.manager("m1"))) {
+      JoinClient.Attempt attempt = join(port, joinService.workerToken);
+
+      String obstacle = Awaitility.await().until(attempt::obstacle, Optional::isPresent).get();
+      attempt.cancel();
+      assertThat(obstacle).matches("join: .+ port \\d+ failed, will retry: .*leader.*");
     }
   }
 
