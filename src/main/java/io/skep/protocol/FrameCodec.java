@@ -1,7 +1,9 @@
 package io.skep.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -24,8 +26,13 @@ import org.slf4j.LoggerFactory;
 /** Encodes and decodes {@link Frame}s, and splits large assignments into parts. */
 public final class FrameCodec {
   private static final Logger LOG = LoggerFactory.getLogger(FrameCodec.class);
+
+  /** By default each thread has buffers of its own, and each session has two threads. */
+  private static final JsonFactory SHARING_BUFFERS =
+      JsonFactory.builder().recyclerPool(JsonRecyclerPools.newBoundedPool(8)).build();
+
   private static final ObjectMapper JSON =
-      JsonMapper.builder()
+      JsonMapper.builder(SHARING_BUFFERS)
           .addModule(new JavaTimeModule())
           .addModule(IsoTimes.module())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
