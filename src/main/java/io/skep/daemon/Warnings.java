@@ -11,7 +11,6 @@ record Warnings(Settings settings, SwarmHost host) {
   List<String> all() {
     List<String> all = new ArrayList<>(settings.warnings());
     host.manager().ifPresent(swarm -> all.addAll(FormatRules.suspended(swarm.view().current())));
-    host.joinObstacle().ifPresent(all::add);
     return all;
   }
 }

@@ -37,6 +37,11 @@ public interface SwarmLifecycle {
   /** The status of this node, and the managers that it knows. */
   LocalNodeStatus localStatus();
 
+  /** Why a join that is in progress has not succeeded yet. */
+  default Optional<String> joinObstacle() {
+    return Optional.empty();
+  }
+
   /** The id of this node; empty outside a swarm. */
   default Optional<NodeId> node() {
     return localStatus().node();

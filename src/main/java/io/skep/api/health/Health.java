@@ -132,12 +132,16 @@ public final class Health {
     return switch (lifecycle.state()) {
       case INACTIVE -> OK;
       case LOCKED -> UNLOCK;
-      case PENDING -> localNodeStatus.error().isEmpty() ? WAITS : localNodeStatus.error();
+      case PENDING -> localNodeStatus.error().isEmpty() ? waits() : localNodeStatus.error();
       case ACTIVE, ERROR ->
           !localNodeStatus.error().isEmpty()
               ? localNodeStatus.error()
               : localNodeStatus.node().isEmpty() ? BETWEEN : OK;
     };
+  }
+
+  private String waits() {
+    return WAITS + lifecycle.joinObstacle().map(why -> " The last try: " + why).orElse("");
   }
 
   /**

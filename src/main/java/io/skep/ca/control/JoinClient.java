@@ -135,9 +135,9 @@ public final class JoinClient {
                 attempt.result.completeExceptionally(JoinFailures.told(cause));
               } else if (!attempt.cancelled.get()) {
                 attempt.obstacle =
-                    "join: %s port %d failed, will retry: %s"
+                    "%s port %d failed: %s"
                         .formatted(manager.getHostString(), manager.getPort(), cause.getMessage());
-                LOG.info("{}", attempt.obstacle);
+                LOG.info("join: {}; will retry", attempt.obstacle);
                 later(tries, () -> again(attempt, applicant, token, managers, tries + 1));
               }
             });

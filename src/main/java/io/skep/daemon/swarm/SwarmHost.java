@@ -345,7 +345,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return PendingJoin.inTime(done);
   }
 
-  /** Why a join that is in progress has not succeeded yet. */
+  @Override
   public Optional<String> joinObstacle() {
     return swarmJoiner.obstacle();
   }

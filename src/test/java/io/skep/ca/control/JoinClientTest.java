@@ -137,7 +137,7 @@ final class JoinClientTest {
 
       String obstacle = Awaitility.await().until(attempt::obstacle, Optional::isPresent).get();
       attempt.cancel();
-      assertThat(obstacle).matches("join: .+ port \\d+ failed, will retry: .*leader.*");
+      assertThat(obstacle).matches(".+ port \\d+ failed: .*leader.*");
     }
   }
 
