@@ -45,8 +45,8 @@ final class LogProgress {
   }
 
   /**
-   * Whether every log was refused, even that of a running task. That lies with the service, as with
-   * a log driver that cannot be read, so later tasks would fare no better.
+   * Whether every log was refused, even that of a running task. A follower would then wait without
+   * seeing either lines or the reason.
    */
   boolean isUnreadable(Predicate<TaskId> runs) {
     return refused.size() == opened.size() && refused.stream().anyMatch(runs);
