@@ -147,7 +147,7 @@ public final class LogBroker implements TaskLogs {
    * Receives a log that was requested, from the control port.
    *
    * @param peer the node that sends it, by its certificate
-   * @return whether the log was read to its end; false if the client closed it before; fails if no
+   * @return whether the log was read to its end; false if either end closed it before; fails if no
    *     log with this id was requested from this node
    */
   public CompletionStage<Boolean> receive(NodeId peer, String id, Source<ByteString, ?> body) {
@@ -169,7 +169,7 @@ public final class LogBroker implements TaskLogs {
           if (whole) {
             finish(wanted, reader);
           }
-          return whole;
+          return whole && reader.hasEnded();
         });
   }
 
