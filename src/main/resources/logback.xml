@@ -53,6 +53,8 @@
        This is harmless, because Skep keeps a copy of the file. -->
   <logger name="org.apache.ratis.server.storage.RaftStorage" level="OFF"/>
   <logger name="org.apache.ratis.util.FileUtils" level="ERROR"/>
+  <!-- It prints a stack trace if a manager is demoted while it closes a connection. -->
+  <logger name="org.apache.ratis.util.NettyUtils" level="ERROR"/>
   <!-- It warns of every gossip heartbeat whose interval is longer than the accepted pause. -->
   <logger name="org.apache.pekko.remote.PhiAccrualFailureDetector" level="ERROR"/>
 
