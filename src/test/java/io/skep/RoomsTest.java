@@ -203,6 +203,12 @@ final class RoomsTest {
     assertThat(using(OTHER_CLIENTS, type -> true)).isEmpty();
   }
 
+  /** If one of its timers uses it first, it has Pekko's name, and so drops all below warnings. */
+  @Test
+  void actorsDoNotUseTheLoggerOfTheirContext() {
+    assertThat(using(Pattern.compile(".*\\.ActorContext\\.getLog\\(.*"), type -> true)).isEmpty();
+  }
+
   /** Loops belong in {@link io.skep.leader.Duties}. */
   @Test
   void theApiAndTheDaemonWaitOnlyForRequestsAndForThisNode() {

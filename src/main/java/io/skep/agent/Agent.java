@@ -39,6 +39,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.StashBuffer;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The worker side of a session with the managers. It runs one {@link TaskController} for each task
@@ -47,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * running. Assignments of an older term, or out of order, are ignored.
  */
 public final class Agent extends AbstractBehavior<AgentMessage> {
+  private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
+
   /**
    * The node leaves the swarm: stop and remove all of its tasks, then notify the managers and stop.
    */
@@ -199,7 +203,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private void begin(TaskStore.Contents contents) {
     fence.begin(contents.term());
-    contents.unreadable().forEach(file -> getContext().getLog().error(UNREADABLE, file));
+    contents.unreadable().forEach(file -> LOG.error(UNREADABLE, file));
     managers.begin(contents);
     for (StoredTask task : contents.tasks()) {
       tasks.restore(task);
@@ -273,7 +277,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> onDispatcherGone(AgentEvent.DispatcherGone message) {
     if (managers.isTo(message.dispatcher())) {
       managers.connect(null);
-      getContext().getLog().info("lost the manager; the tasks keep running");
+      LOG.info("lost the manager; the tasks keep running");
     }
     return this;
   }
@@ -285,10 +289,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private void onOrder(Assignments order) {
     if (!managers.accepts(order)) {
-      getContext()
-          .getLog()
-          .info(
-              "ignored outdated assignments: term {}, number {}", order.term(), order.generation());
+      LOG.info(
+          "ignored outdated assignments: term {}, number {}", order.term(), order.generation());
       return;
     }
     order.tasks().forEach(this::assign);
@@ -307,7 +309,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       tasks.assign(task);
       usage.assigned(task);
     } else {
-      getContext().getLog().warn("ignored task {}, which is for node {}", task.id(), task.nodeId());
+      LOG.warn("ignored task {}, which is for node {}", task.id(), task.nodeId());
     }
   }
 

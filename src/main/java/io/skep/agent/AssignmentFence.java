@@ -6,6 +6,8 @@ import io.skep.protocol.AgentMessage.Assignments;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Releases assignments only after the term of their leader has been written to disk, and rejects
@@ -13,6 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * thread-safe; used by the agent's actor only.
  */
 final class AssignmentFence {
+  private static final Logger LOG = LoggerFactory.getLogger(AssignmentFence.class);
+
   private final ActorContext<AgentMessage> context;
   private final EngineCalls calls;
   private final TaskStore store;
@@ -37,14 +41,12 @@ final class AssignmentFence {
     if (order.term() < term) {
       if (order.term() != refused) {
         refused = order.term();
-        context
-            .getLog()
-            .warn(
-                "an order of term {} is not carried out: this node has obeyed term {}. A leader"
-                    + " that was deposed falls silent by itself; managers restored from a backup"
-                    + " must be begun anew by \"docker swarm init --force-new-cluster\"",
-                order.term(),
-                term);
+        LOG.warn(
+            "an order of term {} is not carried out: this node has obeyed term {}. A leader"
+                + " that was deposed falls silent by itself; managers restored from a backup"
+                + " must be begun anew by \"docker swarm init --force-new-cluster\"",
+            order.term(),
+            term);
       }
       return List.of();
     }
@@ -73,7 +75,7 @@ final class AssignmentFence {
   List<Assignments> kept(AgentEvent.TermKept message) {
     if (message.why() != null) {
       // Without the term on disk, the fence still works until the next restart.
-      context.getLog().error("cannot write term {} to disk", message.term(), message.why());
+      LOG.error("cannot write term {} to disk", message.term(), message.why());
     }
     writing = false;
     term = Math.max(term, message.term());

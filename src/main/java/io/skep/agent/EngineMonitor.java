@@ -24,12 +24,16 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Watches the engine for the agent: whether it is reachable, its description, and container events.
  * Also lists all containers at intervals, because events can be missed.
  */
 final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineMonitor.class);
+
   /** Messages to the monitor. */
   sealed interface Command {}
 
@@ -171,7 +175,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   }
 
   private Behavior<Command> onConnected() {
-    getContext().getLog().info("connected to the engine");
+    LOG.info("connected to the engine");
     connected = true;
     agent.tell(new AgentEvent.EngineSeen(true));
     return describe();
@@ -188,7 +192,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
 
   private Behavior<Command> onBroken(Broken message) {
     if (connected) {
-      getContext().getLog().warn("lost the connection to the engine: {}", message.why().toString());
+      LOG.warn("lost the connection to the engine: {}", message.why().toString());
       agent.tell(new AgentEvent.EngineSeen(false));
     }
     connected = false;
@@ -268,17 +272,13 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   }
 
   private Behavior<Command> onCleared(Cleared message) {
-    getContext()
-        .getLog()
-        .info("removed container {}, which belongs to no task", message.container());
+    LOG.info("removed container {}, which belongs to no task", message.container());
     return this;
   }
 
   private Behavior<Command> onFailed(Failed message) {
     Throwable cause = message.why().getCause();
-    getContext()
-        .getLog()
-        .warn("engine: {}: {}", message.what(), cause == null ? message.why() : cause.toString());
+    LOG.warn("engine: {}: {}", message.what(), cause == null ? message.why() : cause.toString());
     return this;
   }
 }

@@ -34,6 +34,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Brings one task to its desired state, one step at a time.
@@ -42,6 +44,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * step is retried with exponential backoff; the steps of {@link TaskWork} are safe to repeat.
  */
 final class TaskController extends AbstractBehavior<TaskMessage> {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskController.class);
+
   private final TaskSteps steps;
   private final ActorRef<AgentMessage> agent;
   private final TimerScheduler<TaskMessage> timers;
@@ -249,7 +253,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     record = record.told(message.reports());
     for (TaskReport report : message.reports()) {
       agent.tell(new AgentEvent.TaskReported(report, report.isPassing(record.task().desired())));
-      getContext().getLog().debug("task {} is {}", id(), report.status().state());
+      LOG.debug("task {} is {}", id(), report.status().state());
     }
     advance();
     return this;
@@ -261,7 +265,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   }
 
   private Behavior<TaskMessage> onUnwritten(Unwritten message) {
-    getContext().getLog().error("task {}: cannot write its state", id(), message.why());
+    LOG.error("task {}: cannot write its state", id(), message.why());
     timers.startSingleTimer(new Write(message.statuses()), backoff.next());
     return this;
   }
@@ -273,7 +277,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   private Behavior<TaskMessage> onPulled(Pulled message) {
     // Not an error yet: the image may be on the node. If it is not, creating the container fails.
-    message.trouble().ifPresent(why -> getContext().getLog().debug("task {}: {}", id(), why));
+    message.trouble().ifPresent(why -> LOG.debug("task {}: {}", id(), why));
     busy = false;
     pulled = true;
     advance();
@@ -304,12 +308,12 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     pausing = true;
     Duration pause = backoff.next();
     if (message.why() instanceof EngineException e) {
-      getContext().getLog().warn("task {}: retry in {}: {}", id(), pause, e.words());
+      LOG.warn("task {}: retry in {}: {}", id(), pause, e.words());
       if (e.words().startsWith(TaskStatus.AWAITS_NETWORKS)) {
         tellWhy(e.words());
       }
     } else {
-      getContext().getLog().error("task {}: retry in {}", id(), pause, message.why());
+      LOG.error("task {}: retry in {}", id(), pause, message.why());
     }
     timers.startSingleTimer(Word.RETRY, Word.RETRY, pause);
     return this;

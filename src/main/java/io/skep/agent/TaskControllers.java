@@ -21,9 +21,13 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The controllers of an agent's tasks. Not thread-safe; used by the agent's actor only. */
 final class TaskControllers {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskControllers.class);
+
   private final ActorContext<AgentMessage> context;
   private final TaskSteps steps;
   private final ActorRef<EngineMonitor.Command> monitor;
@@ -160,7 +164,7 @@ final class TaskControllers {
    */
   void replace(AgentEvent.ControllerDied died) {
     if (died.controller().equals(tasks.get(died.task()))) {
-      context.getLog().error("the controller of task {} failed", died.task());
+      LOG.error("the controller of task {} failed", died.task());
       context.pipeToSelf(
           steps.reload(died.task()),
           (found, why) ->

@@ -49,12 +49,16 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends each node its tasks, turns the reports of nodes into commands, and records which nodes are
  * ready. Its only state are the sessions; everything else is in the view.
  */
 public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
+  private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration LOOK = Duration.ofMillis(250);
 
@@ -383,10 +387,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
       if (!(noted.outcome() instanceof CommandResult.Refused)) {
         nodes.notStored(asked);
       }
-      getContext()
-          .getLog()
-          .warn(
-              "command {} for node {} failed: {}", asked.command(), asked.node(), noted.outcome());
+      LOG.warn("command {} for node {} failed: {}", asked.command(), asked.node(), noted.outcome());
     }
     return this;
   }

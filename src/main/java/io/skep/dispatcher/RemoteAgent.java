@@ -31,6 +31,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Represents an agent on another host: the dispatcher treats it as the agent, and the agent as the
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * what the agent sends.
  */
 final class RemoteAgent extends AbstractBehavior<AgentMessage> {
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteAgent.class);
+
   /** How many questions may wait for an answer. */
   private static final int MOST_ASKED = 100;
 
@@ -208,13 +212,13 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> notTheirs(Frame frame) {
-    getContext().getLog().warn("node {} sent {}, which only managers send", node, frame.getClass());
+    LOG.warn("node {} sent {}, which only managers send", node, frame.getClass());
     return this;
   }
 
   private Behavior<AgentMessage> onRegister(Frame.Register register) {
     if (!register.node().equals(node)) {
-      getContext().getLog().warn("node {} claims to be node {}", node, register.node());
+      LOG.warn("node {} claims to be node {}", node, register.node());
       return end("the agent claims to be another node");
     }
     asking = register;
@@ -290,7 +294,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> end(String why) {
-    getContext().getLog().info("session of node {} closed: {}", node, why);
+    LOG.info("session of node {} closed: {}", node, why);
     return Behaviors.stopped();
   }
 

@@ -13,6 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the leader's actors while this node is the leader: the entities and the {@link Duties}. The
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * carry the term in which they were decided.
  */
 public final class Leader extends AbstractBehavior<Leader.Message> {
+  private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
+
   /** The messages of this actor. */
   public sealed interface Message {}
 
@@ -139,7 +143,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
       settlingTerm = 0;
     }
     if (settled.failure() != null) {
-      getContext().getLog().info("cannot lead in term {}: {}", settled.term(), settled.failure());
+      LOG.info("cannot lead in term {}: {}", settled.term(), settled.failure());
     } else if (running == null && settled.term() == ledTerm) {
       runningTerm = ledTerm;
       ActorRef<Void> started = getContext().spawnAnonymous(services.apply(runningTerm));
@@ -167,7 +171,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
       return this;
     }
     if (failed) {
-      getContext().getLog().error("the leader's actors of term {} have failed", runningTerm);
+      LOG.error("the leader's actors of term {} have failed", runningTerm);
       getContext().scheduleOnce(AFTER_FAILURE, getContext().getSelf(), new TryAgain());
       return this;
     }

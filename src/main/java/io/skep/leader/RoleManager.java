@@ -35,6 +35,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the Raft group and the node objects consistent; runs on the leader. It removes demoted and
@@ -42,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * are reachable. Stateless except for the operation in progress.
  */
 public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
+  private static final Logger LOG = LoggerFactory.getLogger(RoleManager.class);
+
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /** The same while all is in line. Changes are told, so this is only a safeguard. */
@@ -160,7 +164,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   }
 
   private CompletionStage<?> remove(Manager member) {
-    var log = getContext().getLog();
+    var log = LOG;
     log.info("removing manager {} from the Raft group", member.id());
     return managers
         .remove(member.id())

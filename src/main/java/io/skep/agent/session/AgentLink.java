@@ -28,6 +28,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the agent connected to the dispatcher of the leader: directly if this node leads, else over
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * that not all agents reconnect at once.
  */
 public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
+  private static final Logger LOG = LoggerFactory.getLogger(AgentLink.class);
+
   /** Messages to the link. */
   public sealed interface Message permits Lead, Follow, Know, Discovered, Report, LinkUpdate {}
 
@@ -400,7 +404,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   private Behavior<Message> onFailed(Failed failed) {
     if (failed.attempt() == attempt && manager != null) {
-      getContext().getLog().debug("cannot reach manager {}: {}", manager, failed.why());
+      LOG.debug("cannot reach manager {}: {}", manager, failed.why());
       known.lose();
       listener.notReached(failed.why());
       lost();

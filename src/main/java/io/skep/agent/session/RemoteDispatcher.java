@@ -37,6 +37,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -44,6 +46,8 @@ import org.slf4j.event.Level;
  * over a connection and stops when that is closed.
  */
 final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteDispatcher.class);
+
   /** A heartbeat is sent when nothing else was sent for this long. */
   private static final Duration IDLE = Duration.ofSeconds(2);
 
@@ -258,7 +262,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private void notTheirs(Frame frame) {
-    getContext().getLog().warn("manager {} sent {}, which agents send", manager, frame.getClass());
+    LOG.warn("manager {} sent {}, which agents send", manager, frame.getClass());
   }
 
   private Behavior<DispatcherMessage> onPart(Frame.Assign part) {
@@ -300,7 +304,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     // While no manager answers, there is an attempt about every second. Do not fill the log with
     // them.
     Level level = live ? Level.INFO : Level.DEBUG;
-    getContext().getLog().atLevel(level).log("the session with manager {} ends: {}", manager, why);
+    LOG.atLevel(level).log("the session with manager {} ends: {}", manager, why);
     return Behaviors.stopped();
   }
 

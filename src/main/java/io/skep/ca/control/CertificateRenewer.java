@@ -19,6 +19,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Renews the node's certificate when 50 to 80 % of its lifetime have passed, and immediately when
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Credentials}, so open connections stay open.
  */
 public final class CertificateRenewer extends AbstractBehavior<CertificateRenewer.Message> {
+  private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewer.class);
+
   /**
    * The longest timer. The clock is read again at least this often, since it may have been changed.
    */
@@ -202,12 +206,10 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     busy = false;
     failures = 0;
     due = notAtOnce(nextDue());
-    getContext()
-        .getLog()
-        .info(
-            "certificate renewed as {}, valid until {}",
-            credentials.identity().role().toString(),
-            credentials.notAfter());
+    LOG.info(
+        "certificate renewed as {}, valid until {}",
+        credentials.identity().role().toString(),
+        credentials.notAfter());
     if (again) {
       return renew();
     }
@@ -221,18 +223,14 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     failures++;
     Instant now = clock.instant();
     if (now.isAfter(credentials.notAfter())) {
-      getContext()
-          .getLog()
-          .error(
-              "certificate expired at {} and not renewed: {}; this node must join again",
-              credentials.notAfter(),
-              failed.why());
+      LOG.error(
+          "certificate expired at {} and not renewed: {}; this node must join again",
+          credentials.notAfter(),
+          failed.why());
     } else if (now.isAfter(RenewalPlan.danger(credentials.notBefore(), credentials.notAfter()))) {
-      getContext()
-          .getLog()
-          .warn("certificate expires at {}: {}", credentials.notAfter(), failed.why());
+      LOG.warn("certificate expires at {}: {}", credentials.notAfter(), failed.why());
     } else {
-      getContext().getLog().info("certificate not renewed, will retry: {}", failed.why());
+      LOG.info("certificate not renewed, will retry: {}", failed.why());
     }
     timers.startSingleTimer(
         new RenewNow(), Duration.ofMillis(Math.min(doubled, settings.retryMost().toMillis())));
@@ -265,7 +263,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   }
 
   private Behavior<Message> unanswered(Unanswered message) {
-    getContext().getLog().debug("no manager returned the certificate policy: {}", message.why());
+    LOG.debug("no manager returned the certificate policy: {}", message.why());
     return this;
   }
 
