@@ -3,7 +3,6 @@ package io.skep.bench;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.ca.control.ControlClient;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLDecoder;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,12 +37,12 @@ public final class ScaleBench {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private final List<ScaleManager> managers = new ArrayList<>();
-  private final SimulatedNodes nodes;
+  private final WorkerFleet nodes;
   private final ScaleLoad load = new ScaleLoad();
   private double leaderMillisPerTask;
   private double secondsUntilBack;
 
-  private ScaleBench(SimulatedNodes nodes) {
+  private ScaleBench(WorkerFleet nodes) {
     this.nodes = nodes;
   }
 
@@ -91,10 +89,7 @@ public final class ScaleBench {
 
   private static ScaleBench run(Path dir, String classPath, List<String> sizes, boolean whole)
       throws Exception {
-    // Asking an earlier release for a channel would cost it a second handshake.
-    UnaryOperator<ControlClient> transport =
-        whole ? UnaryOperator.identity() : ControlClient::withoutChannels;
-    try (SimulatedNodes nodes = new SimulatedNodes(Files.createDirectory(dir), transport)) {
+    try (WorkerFleet nodes = new WorkerFleet(Files.createDirectory(dir), whole)) {
       ScaleBench bench = new ScaleBench(nodes);
       try {
         bench.found(dir, classPath);
@@ -137,12 +132,11 @@ public final class ScaleBench {
     OUT.printf(
         "| live heap of each manager, MB | | %s | | | |%n",
         managers.stream().map(ScaleManager::heapMegabytes).toList());
-    step(
-        "idle",
-        () -> {
-          await().pollDelay(IDLE).forever().until(() -> true);
-          return "";
-        });
+    OUT.printf(
+        "| data directory of each manager, MB | | %s | | | |%n",
+        managers.stream().map(ScaleManager::diskMegabytes).toList());
+    rest(); // The compilers and the checkpoint of the deployment have to finish first.
+    step("idle", ScaleBench::rest);
     for (String path :
         List.of(
             "/nodes",
@@ -153,6 +147,11 @@ public final class ScaleBench {
           "GET " + URLDecoder.decode(path, StandardCharsets.UTF_8),
           () -> "%,d bytes".formatted(api().send("GET", path, "").length));
     }
+  }
+
+  private static String rest() {
+    await().pollDelay(IDLE).forever().until(() -> true);
+    return "";
   }
 
   private String deploy(int count) throws IOException {
@@ -173,7 +172,7 @@ public final class ScaleBench {
     step(
         "a tenth of the nodes dies, to all tasks replaced",
         () -> {
-          nodes.lose(nodes.size() / 10);
+          nodes.loseATenth();
           until(() -> nodes.running() >= load.tasks());
           return down() + " nodes down";
         });
@@ -256,17 +255,18 @@ public final class ScaleBench {
 
   private void step(String name, Callable<String> work) throws Exception {
     Map<ProcessHandle, Duration> before = new LinkedHashMap<>();
-    Stream.concat(managers.stream().map(ScaleManager::process), Stream.of(ProcessHandle.current()))
-        .forEach(process -> before.put(process, cpu(process)));
+    managers.forEach(each -> before.put(each.process(), cpu(each.process())));
+    nodes.processes().forEach(process -> before.put(process, cpu(process)));
     long lost = nodes.lostSessions();
     long begun = System.nanoTime();
     String result = work.call();
+    nodes.processes().forEach(process -> before.putIfAbsent(process, Duration.ZERO));
     String used =
         before.entrySet().stream()
             .map(
                 each ->
                     each.getKey().isAlive()
-                        ? "%.1f"
+                        ? "%.2f"
                             .formatted(cpu(each.getKey()).minus(each.getValue()).toMillis() / 1e3)
                         : "-")
             .collect(Collectors.joining(", "));

@@ -37,6 +37,9 @@ final class ScaleManager implements AutoCloseable {
           // A pause for garbage collection lasts much longer if all processes share the cores.
           "-Dskep.raft-journal.election-timeout=3s",
           "-Dskep.leader-wait=30s",
+          // The run is to show how much fits into the heap.
+          "-Dskep.limits.tasks=2000000",
+          "-Dskep.limits.swarm-memory=1TiB",
           "-XX:MaxRAMPercentage=25",
           "-XX:+ExitOnOutOfMemoryError");
   private static final Pattern USED = Pattern.compile("used (\\d+)K");
@@ -45,6 +48,7 @@ final class ScaleManager implements AutoCloseable {
   private final UnixHttp api;
   private final FakeEngine engine;
   private final String host;
+  private final Path folder;
 
   /** Starts a manager that is in no swarm yet, at a loopback address of its own. */
   ScaleManager(Path dir, int number) throws IOException {
@@ -53,7 +57,7 @@ final class ScaleManager implements AutoCloseable {
 
   /** Starts the manager of the build on this class path. */
   ScaleManager(Path dir, int number, String classPath) throws IOException {
-    Path folder = dir.resolve("m" + number);
+    this.folder = dir.resolve("m" + number);
     Path socket = Path.of(folder + ".sock");
     // The API asks the engine for its own networks before it creates one.
     this.engine = FakeEngine.start(Files.createDirectory(Path.of(folder + ".engine")));
@@ -140,6 +144,12 @@ final class ScaleManager implements AutoCloseable {
     String info =
         Ran.of(Duration.ofMinutes(1), List.of(tool("jcmd"), pid, "GC.heap_info")).orThrow();
     return Long.parseLong(USED.matcher(info).results().findFirst().orElseThrow().group(1)) >> 10;
+  }
+
+  long diskMegabytes() {
+    // A file that is compacted away meanwhile is an error for du, which still prints the sum.
+    String sum = Ran.of(Duration.ofMinutes(1), List.of("du", "-sm", folder.toString())).out();
+    return Long.parseLong(sum.split("\\s", 2)[0]);
   }
 
   /** Kills the process. */

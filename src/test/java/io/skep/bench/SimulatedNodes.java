@@ -62,7 +62,7 @@ final class SimulatedNodes implements AutoCloseable {
       ActorSystem.create(Behaviors.empty(), "workers", NodeSystem.ofManager(settings.all()));
   private final SecureRandom random = new SecureRandom();
   private final Queue<Worker> workers = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger numbers = new AtomicInteger();
+  private final AtomicInteger numbers;
   private final AtomicLong lostSessions = new AtomicLong();
   private final Path dir;
 
@@ -72,18 +72,22 @@ final class SimulatedNodes implements AutoCloseable {
   private final UnaryOperator<ControlClient> transport;
 
   SimulatedNodes(Path dir) {
-    this(dir, UnaryOperator.identity());
+    this(dir, 0, UnaryOperator.identity());
   }
 
-  /** The same with a change to each worker's client. */
-  SimulatedNodes(Path dir, UnaryOperator<ControlClient> transport) {
+  /** The same with names that follow this number, and with a change to each worker's client. */
+  SimulatedNodes(Path dir, int after, UnaryOperator<ControlClient> transport) {
+    this.numbers = new AtomicInteger(after);
     this.transport = transport;
     this.dir = dir;
   }
 
   /** Lets workers join until there are this many. */
   void growTo(int count, ScaleManager manager) throws IOException {
-    String token = manager.token("Worker");
+    growTo(count, manager.token("Worker"), manager.address());
+  }
+
+  void growTo(int count, String token, String manager) {
     try (ExecutorService threads = Executors.newFixedThreadPool(JOINING)) {
       IntStream.range(workers.size(), count)
           .mapToObj(
@@ -95,7 +99,7 @@ final class SimulatedNodes implements AutoCloseable {
                               .pollDelay(Duration.ZERO)
                               .pollInSameThread()
                               .ignoreExceptions()
-                              .until(() -> join(token, manager.address())),
+                              .until(() -> join(token, manager)),
                       threads))
           .toList()
           .forEach(CompletableFuture::join);
