@@ -46,7 +46,7 @@ record Footprint(double cpuPercent, double privateMegabytes, double residentMega
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%.1f %% CPU, %.0f MB private, %.0f MB resident",
+        "%.2f %% CPU, %.0f MB private, %.0f MB resident",
         cpuPercent,
         privateMegabytes,
         residentMegabytes);
