@@ -225,7 +225,8 @@ final class LogStream implements ViewListener {
               + next.task().serviceId()
               + ",com.docker.swarm.task.id="
               + id;
-      this.last = options.tail() == 0 ? Instant.now() : null;
+      // A tail that is taken when the node is back would leave out what was written meanwhile.
+      this.last = options.tail() < 0 ? null : Instant.now();
     }
 
     @Override

@@ -34,6 +34,7 @@ import io.skep.testdata.Specs;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -186,6 +187,22 @@ final class LogStreamTest {
     assertThat(strings(lines)).isEmpty();
   }
 
+  @Test
+  void aTailDoesNotCutWhatIsWrittenWhileANodeIsAway() {
+    service();
+    running("away1");
+    feed();
+    Instant before = Instant.now();
+    SinkQueueWithCancel<ByteString> lines = stream(true, 3);
+
+    LogOptions again =
+        await()
+            .atMost(LONG)
+            .until(() -> logs.options.get("away1"), it -> it != null && it.tail() < 0);
+    assertThat(again.since()).isBetween(before, Instant.now());
+    lines.cancel();
+  }
+
   private SinkQueueWithCancel<ByteString> stream(boolean follow) {
     return stream(follow, -1);
   }
@@ -292,6 +309,7 @@ final class LogStreamTest {
       } catch (InterruptedException e) {
         throw new AssertionError(e);
       }
+      boolean first = this.options.put(task.value(), options) == null;
       if (task.value().startsWith("away")) {
         sink.interrupted("node is away");
         return () -> {};
@@ -300,7 +318,7 @@ final class LogStreamTest {
         sink.end("no reading");
         return () -> {};
       }
-      if (this.options.put(task.value(), options) == null && task.value().equals("flaky")) {
+      if (first && task.value().equals("flaky")) {
         byte[] text = "before".getBytes(StandardCharsets.UTF_8);
         sink.line(new LogLine(LogLine.Stream.STDOUT, Life.START, text));
         sink.interrupted("node is away");
