@@ -1,0 +1,22 @@
+package io.skep.model.stack;
+
+import io.skep.model.spec.PayloadSpec;
+import java.util.Objects;
+
+/**
+ * A secret or config of a stack.
+ *
+ * @param base64 its content
+ */
+public record StackPayload(PayloadSpec spec, String base64) {
+  /** Returns its full name, such as {@code shop_password}. */
+  public String name() {
+    return Objects.requireNonNullElse(spec.name(), "");
+  }
+
+  /** Leaves the content out. */
+  @Override
+  public String toString() {
+    return "StackPayload[" + name() + "]";
+  }
+}

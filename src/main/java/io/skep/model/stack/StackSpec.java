@@ -1,0 +1,29 @@
+package io.skep.model.stack;
+
+import io.skep.model.spec.NetworkRequest;
+import java.util.List;
+
+/**
+ * The objects of a stack, with the full names and the labels that {@code docker stack deploy} gives
+ * them. External objects are not listed; services refer to them by name.
+ */
+public record StackSpec(
+    String name,
+    List<StackService> services,
+    List<NetworkRequest> networks,
+    List<StackPayload> secrets,
+    List<StackPayload> configs) {
+  /** The label that names the stack of an object. */
+  public static final String NAMESPACE = "com.docker.stack.namespace";
+
+  /** The label of a service that has its image as the file names it. */
+  public static final String IMAGE = "com.docker.stack.image";
+
+  /** Copies its lists. */
+  public StackSpec {
+    services = List.copyOf(services);
+    networks = List.copyOf(networks);
+    secrets = List.copyOf(secrets);
+    configs = List.copyOf(configs);
+  }
+}
