@@ -4,6 +4,7 @@ import io.skep.entity.CommandResult;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
@@ -14,6 +15,7 @@ import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.task.TaskCommand;
 import io.skep.model.ConfigId;
+import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
@@ -73,6 +75,9 @@ public interface Commands {
    * stored yet; 0 if there is none.
    */
   long acknowledged(SubscriptionId id);
+
+  /** Sends a command to a deployment. Refuses its start while the stack has another under way. */
+  CompletionStage<CommandResult> deployment(DeploymentId id, DeploymentCommand command, Meta meta);
 
   /**
    * Sends a command to an API request that has an idempotency key.

@@ -9,6 +9,7 @@ import io.skep.entity.access.EntryDecider;
 import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.config.ConfigDecider;
+import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.network.NetworkDecider;
 import io.skep.entity.node.NodeDecider;
 import io.skep.entity.refusal.CommandRefused;
@@ -58,6 +59,7 @@ final class EntityActors {
                   view ->
                       Optional.ofNullable(
                           view.shared().subscriptions().get(new SubscriptionId(id)))));
+      case DEPLOYMENT -> EventSourcedEntity.create(pid, new DeploymentDecider(id));
       case REQUEST -> EventSourcedEntity.create(pid, new RequestDecider());
       case REFUSAL -> EventSourcedEntity.create(pid, new SingleEventDecider<CommandRefused>());
       case ACCESS -> EventSourcedEntity.create(pid, new PolicyDecider());

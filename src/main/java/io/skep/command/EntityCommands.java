@@ -1,6 +1,7 @@
 package io.skep.command;
 
 import io.skep.command.admission.AdmissionRule;
+import io.skep.command.admission.DeploymentRules;
 import io.skep.command.admission.FormatRules;
 import io.skep.command.admission.ManagerRules;
 import io.skep.command.admission.NetworkRules;
@@ -14,6 +15,7 @@ import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.cluster.ClusterRejection;
+import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.ObserveContainer;
@@ -29,6 +31,7 @@ import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.subscription.SubscriptionCommand.Acknowledge;
 import io.skep.entity.task.TaskCommand;
 import io.skep.model.ConfigId;
+import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
@@ -238,6 +241,13 @@ public final class EntityCommands implements Commands {
   @Override
   public long acknowledged(SubscriptionId id) {
     return acknowledgements.highest(id);
+  }
+
+  @Override
+  public CompletionStage<CommandResult> deployment(
+      DeploymentId id, DeploymentCommand command, Meta meta) {
+    return jointly(
+        DeploymentRules.of(id, command), EntityKind.DEPLOYMENT, id.value(), command, meta);
   }
 
   private SwarmView view() {

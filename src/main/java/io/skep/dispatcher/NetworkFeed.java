@@ -121,7 +121,17 @@ public final class NetworkFeed {
           parts.add(id, service(before, service), service(after, service), parts.services::add);
         }
         case TASK -> tasks.add(new TaskId(id));
-        case SWARM, SECRET, CONFIG, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> {
+        case SWARM,
+            SECRET,
+            CONFIG,
+            SUBSCRIPTION,
+            DEPLOYMENT,
+            REQUEST,
+            REFUSAL,
+            ACCESS,
+            EXEC,
+            HISTORY,
+            TERM -> {
           // Says nothing about networks.
         }
       }

@@ -4,6 +4,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.refusal.CommandRefused;
@@ -148,6 +149,13 @@ final class EventManifests {
               entry(SubscriptionEvent.RedeliveryStarted.class, "redelivery-started", 1),
               entry(SubscriptionEvent.RedeliveryFinished.class, "redelivery-finished", 1),
               entry(SubscriptionEvent.SubscriptionRemoved.class, "subscription-removed", 1));
+      case DEPLOYMENT ->
+          Stream.of(
+              entry(DeploymentEvent.DeploymentStarted.class, "deployment-started", 1),
+              entry(DeploymentEvent.StepFinished.class, "step-finished", 1),
+              entry(DeploymentEvent.DeploymentFailed.class, "deployment-failed", 1),
+              entry(DeploymentEvent.DeploymentAbandoned.class, "deployment-abandoned", 1),
+              entry(DeploymentEvent.DeploymentEnded.class, "deployment-ended", 1));
       case REQUEST ->
           Stream.of(
               entry(RequestEvent.RequestBegun.class, "request-begun", 1),

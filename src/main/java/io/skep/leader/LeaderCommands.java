@@ -5,6 +5,7 @@ import io.skep.entity.CommandResult;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
@@ -15,6 +16,7 @@ import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.task.TaskCommand;
 import io.skep.model.ConfigId;
+import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
@@ -104,6 +106,12 @@ public final class LeaderCommands implements Commands {
   public CompletionStage<CommandResult> subscription(
       SubscriptionId id, SubscriptionCommand command, Meta meta) {
     return lead(commands -> commands.subscription(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> deployment(
+      DeploymentId id, DeploymentCommand command, Meta meta) {
+    return lead(commands -> commands.deployment(id, command, meta));
   }
 
   @Override

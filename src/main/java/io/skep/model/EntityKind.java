@@ -29,6 +29,8 @@ public enum EntityKind {
   NETWORK("network"),
   /** A subscription to events. */
   SUBSCRIPTION("subscription"),
+  /** One change of a whole stack. */
+  DEPLOYMENT("deployment"),
   /** A request with an {@code Idempotency-Key}. */
   REQUEST("request"),
   /** A command that was refused. */

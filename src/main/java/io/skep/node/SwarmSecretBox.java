@@ -3,6 +3,7 @@ package io.skep.node;
 import io.skep.ca.PayloadKeys;
 import io.skep.ca.SecretCipher;
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentEnded;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.subscription.SubscriptionEvent;
 import io.skep.model.EmptiedEvent;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,12 +70,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
 
   /** Destroys the keys of objects removed by these events, on a separate thread. */
   public void follow(List<LoggedEvent> events) {
-    List<String> gone =
-        events.stream()
-            .filter(SwarmSecretBox::isGone)
-            .map(LoggedEvent::persistenceId)
-            .distinct()
-            .toList();
+    List<String> gone = events.stream().flatMap(SwarmSecretBox::gone).distinct().toList();
     if (!gone.isEmpty()) {
       left.addAndGet(gone.size());
       synchronized (condemned) {
@@ -81,6 +78,13 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
       }
       shredder.execute(this::shred);
     }
+  }
+
+  private static Stream<String> gone(LoggedEvent logged) {
+    if (logged.recorded().event() instanceof DeploymentEnded ended) {
+      return ended.discarded().stream();
+    }
+    return isGone(logged) ? Stream.of(logged.persistenceId()) : Stream.empty();
   }
 
   /**

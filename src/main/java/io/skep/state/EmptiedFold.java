@@ -1,18 +1,21 @@
 package io.skep.state;
 
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.ConfigId;
+import io.skep.model.DeploymentId;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import java.util.List;
 import org.pcollections.PMap;
 
 /**
@@ -53,6 +56,9 @@ final class EmptiedFold {
       case NetworkEvent event ->
           !(event instanceof NetworkEvent.NetworkCreated)
               && !shared.networks().containsKey(new NetworkId(id));
+      case DeploymentEvent event ->
+          !(event instanceof DeploymentEvent.DeploymentStarted)
+              && shared.deployments().get(new DeploymentId(id)).isEmpty();
       default -> false;
     };
   }
@@ -77,6 +83,8 @@ final class EmptiedFold {
               logged.index(),
               shared.withNetworks(
                   shared.networks().minus(new NetworkId(id)), names(shared, logged)));
+      case DEPLOYMENT ->
+          shared.deployments().without(List.of(new DeploymentId(id))).in(before, logged);
       case SWARM, NODE, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           view.at(logged.index());
     };

@@ -6,6 +6,7 @@ import io.skep.entity.cluster.Cluster;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeDecider;
@@ -58,13 +59,17 @@ final class Fold {
     return switch (logged.kind()) {
       case SWARM -> cluster(view, logged.index(), (ClusterEvent) event, meta);
       case NODE -> numbered(node(view, logged, (NodeEvent) event, meta), logged);
-      case SERVICE -> addressed(service(view, logged, (ServiceEvent) event, meta), logged);
+      case SERVICE ->
+          Deployments.follow(
+              addressed(service(view, logged, (ServiceEvent) event, meta), logged), logged);
       case TASK -> addressed(view, task(view, logged, (TaskEvent) event, meta), logged);
       case SECRET -> SharedFold.secret(view, logged, (SecretEvent) event, meta);
       case CONFIG -> SharedFold.config(view, logged, (ConfigEvent) event, meta);
       case NETWORK -> SharedFold.network(view, logged, (NetworkEvent) event, meta);
       case SUBSCRIPTION -> SharedFold.subscription(view, logged, (SubscriptionEvent) event, meta);
-      case HISTORY -> horizon(view, logged.index(), (HistoryRemoved) event);
+      case DEPLOYMENT ->
+          view.shared().deployments().with(logged, (DeploymentEvent) event).in(view, logged);
+      case HISTORY -> horizon(view, logged, (HistoryRemoved) event);
       case ACCESS ->
           view.withPolicy(
               logged.index(), new PolicyDecider().apply(view.policy(), (AccessEvent) event, meta));
@@ -72,8 +77,13 @@ final class Fold {
     };
   }
 
-  private static SwarmView horizon(SwarmView v, long index, HistoryRemoved event) {
-    return v.withHorizon(index, new Horizon(event.index(), event.time(), event.events(), false));
+  private static SwarmView horizon(SwarmView v, LoggedEvent logged, HistoryRemoved event) {
+    return v.shared()
+        .deployments()
+        .after(event.index())
+        .in(v, logged)
+        .withHorizon(
+            logged.index(), new Horizon(event.index(), event.time(), event.events(), false));
   }
 
   private static SwarmView cluster(SwarmView v, long index, ClusterEvent event, Meta meta) {

@@ -78,13 +78,16 @@ public final class ReadableViews {
                     all.networks(),
                     (id, it) -> sight.reads(Kind.NETWORK, it.value().spec().labels())),
                 all.names());
-    return left.withSubscriptions(
-        HashTreePMap.empty(),
-        only(
-            all.names(),
-            (name, id) ->
-                name.kind() != EntityKind.SUBSCRIPTION
-                    && left.nameOf(name.kind(), id).isPresent()));
+    Deployments deployments = all.deployments();
+    return left.withDeployments(
+            deployments.without(deployments.newest(each -> !sight.sees(each.topic()))))
+        .withSubscriptions(
+            HashTreePMap.empty(),
+            only(
+                all.names(),
+                (name, id) ->
+                    name.kind() != EntityKind.SUBSCRIPTION
+                        && left.nameOf(name.kind(), id).isPresent()));
   }
 
   /** Returns the view in which an existing service has another spec, and no previous one. */

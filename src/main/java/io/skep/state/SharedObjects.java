@@ -4,6 +4,7 @@ import io.skep.entity.network.Network;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.subscription.Subscription;
 import io.skep.model.ConfigId;
+import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.SecretId;
@@ -27,7 +28,8 @@ public record SharedObjects(
     AddressAllocations addresses,
     NodeNumbers nodeNumbers,
     PMap<SubscriptionId, Versioned<Subscription>> subscriptions,
-    DataHomes homes) {
+    DataHomes homes,
+    Deployments deployments) {
   /** No objects. */
   static final SharedObjects NONE =
       new SharedObjects(
@@ -38,7 +40,8 @@ public record SharedObjects(
           AddressAllocations.NONE,
           NodeNumbers.NONE,
           HashTreePMap.empty(),
-          DataHomes.NONE);
+          DataHomes.NONE,
+          Deployments.NONE);
 
   /**
    * Returns the id of the object with this kind (secret, config, network, subscription) and exact
@@ -60,6 +63,7 @@ public record SharedObjects(
       case SUBSCRIPTION ->
           Optional.ofNullable(subscriptions.get(new SubscriptionId(id)))
               .map(each -> each.value().name());
+      case DEPLOYMENT -> deployments.get(new DeploymentId(id)).map(each -> each.spec().stack());
       case SWARM, NODE, SERVICE, TASK, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
     };
@@ -76,39 +80,76 @@ public record SharedObjects(
   SharedObjects withSecrets(
       PMap<SecretId, Versioned<SealedPayload>> next, PMap<ObjectName, String> nextNames) {
     return new SharedObjects(
-        next, configs, networks, nextNames, addresses, nodeNumbers, subscriptions, homes);
+        next,
+        configs,
+        networks,
+        nextNames,
+        addresses,
+        nodeNumbers,
+        subscriptions,
+        homes,
+        deployments);
   }
 
   SharedObjects withConfigs(
       PMap<ConfigId, Versioned<SealedPayload>> next, PMap<ObjectName, String> nextNames) {
     return new SharedObjects(
-        secrets, next, networks, nextNames, addresses, nodeNumbers, subscriptions, homes);
+        secrets,
+        next,
+        networks,
+        nextNames,
+        addresses,
+        nodeNumbers,
+        subscriptions,
+        homes,
+        deployments);
   }
 
   SharedObjects withNetworks(
       PMap<NetworkId, Versioned<Network>> next, PMap<ObjectName, String> nextNames) {
     return new SharedObjects(
-        secrets, configs, next, nextNames, addresses, nodeNumbers, subscriptions, homes);
+        secrets,
+        configs,
+        next,
+        nextNames,
+        addresses,
+        nodeNumbers,
+        subscriptions,
+        homes,
+        deployments);
   }
 
   SharedObjects withAddresses(AddressAllocations next) {
     return new SharedObjects(
-        secrets, configs, networks, names, next, nodeNumbers, subscriptions, homes);
+        secrets, configs, networks, names, next, nodeNumbers, subscriptions, homes, deployments);
   }
 
   SharedObjects withNodeNumbers(NodeNumbers next) {
     return new SharedObjects(
-        secrets, configs, networks, names, addresses, next, subscriptions, homes);
+        secrets, configs, networks, names, addresses, next, subscriptions, homes, deployments);
   }
 
   SharedObjects withSubscriptions(
       PMap<SubscriptionId, Versioned<Subscription>> next, PMap<ObjectName, String> nextNames) {
     return new SharedObjects(
-        secrets, configs, networks, nextNames, addresses, nodeNumbers, next, homes);
+        secrets, configs, networks, nextNames, addresses, nodeNumbers, next, homes, deployments);
   }
 
   SharedObjects withHomes(DataHomes next) {
     return new SharedObjects(
-        secrets, configs, networks, names, addresses, nodeNumbers, subscriptions, next);
+        secrets,
+        configs,
+        networks,
+        names,
+        addresses,
+        nodeNumbers,
+        subscriptions,
+        next,
+        deployments);
+  }
+
+  SharedObjects withDeployments(Deployments next) {
+    return new SharedObjects(
+        secrets, configs, networks, names, addresses, nodeNumbers, subscriptions, homes, next);
   }
 }

@@ -6,6 +6,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.ConfigId;
+import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
@@ -144,6 +145,7 @@ public record SwarmView(
       case SECRET -> !shared.secrets().containsKey(new SecretId(id));
       case CONFIG -> !shared.configs().containsKey(new ConfigId(id));
       case NETWORK -> !shared.networks().containsKey(new NetworkId(id));
+      case DEPLOYMENT -> !shared.deployments().underWay().containsKey(new DeploymentId(id));
       case REQUEST -> true;
       case SWARM, NODE, SUBSCRIPTION, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
     };

@@ -1,5 +1,6 @@
 package io.skep.whatif;
 
+import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
@@ -36,8 +37,10 @@ record Input(LoggedEvent event, Automatic.@Nullable Kind automation) {
           case SWARM, NODE, SECRET, CONFIG, NETWORK -> true;
           case SERVICE ->
               !(event.recorded().event() instanceof ServiceEvent.UpdateStatusChanged)
-                  && !event.recorded().meta().principal().kind().equals("system");
-          case TASK, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
+                  && (!event.recorded().meta().principal().kind().equals("system")
+                      || DeploymentCause.of(event.recorded().meta().cause()).isPresent());
+          case TASK, SUBSCRIPTION, DEPLOYMENT, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+              false;
         };
     return outside ? Optional.of(new Input(event, null)) : Optional.empty();
   }

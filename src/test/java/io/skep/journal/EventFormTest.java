@@ -13,6 +13,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.refusal.CommandRefused;
@@ -65,6 +66,7 @@ final class EventFormTest {
                 NodeEvent.class,
                 ServiceEvent.class,
                 TaskEvent.class,
+                DeploymentEvent.class,
                 RequestEvent.class,
                 SecretEvent.class,
                 ConfigEvent.class,

@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import io.skep.command.Commands;
 import io.skep.command.admission.AdmissionRule;
+import io.skep.command.admission.DeploymentRules;
 import io.skep.command.admission.ManagerRules;
 import io.skep.command.admission.NetworkRules;
 import io.skep.command.admission.PayloadUseRules;
@@ -19,6 +20,8 @@ import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigDecider;
+import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkDecider;
 import io.skep.entity.node.Node;
@@ -40,6 +43,7 @@ import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskDecider;
 import io.skep.model.ConfigId;
 import io.skep.model.Decision;
+import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
@@ -147,6 +151,14 @@ public class InMemoryCommands implements Commands {
   @Override
   public long acknowledged(SubscriptionId id) {
     return 0;
+  }
+
+  @Override
+  public CompletionStage<CommandResult> deployment(
+      DeploymentId id, DeploymentCommand command, Meta meta) {
+    return judged(
+        DeploymentRules.of(id, command),
+        () -> decide("deployment|" + id, new DeploymentDecider(id.value()), command, meta));
   }
 
   /** Returns a quorum in which all managers respond. */

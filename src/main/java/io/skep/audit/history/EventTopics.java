@@ -5,6 +5,8 @@ import io.skep.access.Topic;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.access.Policy;
+import io.skep.entity.deployment.DeploymentDecider;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.request.RequestServed;
@@ -67,8 +69,23 @@ final class EventTopics {
       case ACCESS -> ofPolicy(body);
       case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
       case TERM -> Topic.of(Kind.NODE, null);
+      case DEPLOYMENT -> ofDeployment(event);
       case SUBSCRIPTION -> Topic.ANYTHING;
     };
+  }
+
+  private Topic ofDeployment(LoggedEvent event) {
+    return entities
+        .apply(event.persistenceId())
+        .between(1, 1)
+        .findFirst()
+        .map(first -> LoggedEvents.of(first).recorded())
+        .map(
+            first ->
+                first.event() instanceof DeploymentStarted started
+                    ? new DeploymentDecider(event.id()).apply(null, started, first.meta()).topic()
+                    : Topic.ANYTHING)
+        .orElse(Topic.ANYTHING);
   }
 
   /** These name the networks or plain containers of anybody. */
@@ -81,7 +98,7 @@ final class EventTopics {
 
   private static Kind kind(LoggedEvent event) {
     return switch (event.kind()) {
-      case SERVICE, TASK -> Kind.SERVICE;
+      case SERVICE, TASK, DEPLOYMENT -> Kind.SERVICE;
       case NODE -> Kind.NODE;
       case NETWORK -> Kind.NETWORK;
       case SECRET -> Kind.SECRET;

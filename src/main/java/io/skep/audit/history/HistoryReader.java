@@ -80,7 +80,7 @@ public final class HistoryReader {
   private static boolean isOfState(StoredEvent event) {
     return switch (EntityKind.of(event.persistenceId())) {
       case SWARM, NODE, SERVICE, TASK, SECRET, CONFIG, NETWORK -> true;
-      case SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
+      case SUBSCRIPTION, DEPLOYMENT, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
     };
   }
 

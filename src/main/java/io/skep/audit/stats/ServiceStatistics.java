@@ -111,6 +111,7 @@ public final class ServiceStatistics {
           CONFIG,
           NETWORK,
           SUBSCRIPTION,
+          DEPLOYMENT,
           REQUEST,
           REFUSAL,
           ACCESS,

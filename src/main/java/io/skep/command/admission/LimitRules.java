@@ -173,7 +173,7 @@ public final class LimitRules {
       case SUBSCRIPTION ->
           Optional.ofNullable(shared.subscriptions().get(new SubscriptionId(id)))
               .map(entry -> entry.value().spec());
-      case TASK, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> Optional.empty();
+      case TASK, DEPLOYMENT, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> Optional.empty();
     };
   }
 

@@ -1,0 +1,41 @@
+package io.skep.command.admission;
+
+import io.skep.entity.cluster.ClusterRejection;
+import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
+import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.deployment.DeploymentRejection;
+import io.skep.model.DeploymentId;
+import io.skep.model.Rejection;
+import io.skep.state.SwarmView;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks that a stack has one deployment at a time. */
+public final class DeploymentRules {
+  private DeploymentRules() {}
+
+  /** Returns the rule for a command to a deployment. */
+  public static AdmissionRule of(DeploymentId id, DeploymentCommand command) {
+    if (!(command instanceof StartDeployment start)) {
+      return AdmissionRule.NONE;
+    }
+    String stack = start.started().spec().stack();
+    return new AdmissionRule(
+        Map.of("the stack " + stack, id.value()),
+        view ->
+            view.shared().deployments().all().containsKey(id)
+                ? Optional.empty()
+                : againstStart(view, stack));
+  }
+
+  /** Returns why no deployment of a stack can start now. */
+  public static Optional<Rejection> againstStart(SwarmView view, String stack) {
+    return view.cluster() != null && view.format() < DeploymentEvent.FORMAT
+        ? Optional.of(new ClusterRejection.UpgradeUnfinished())
+        : view.shared()
+            .deployments()
+            .underWay(stack)
+            .map(other -> new DeploymentRejection.StackBusy(stack, other));
+  }
+}

@@ -1,0 +1,114 @@
+package io.skep.entity.deployment;
+
+import io.skep.entity.Decider;
+import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
+import io.skep.entity.deployment.DeploymentCommand.EndDeployment;
+import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
+import io.skep.entity.deployment.DeploymentCommand.FinishStep;
+import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentAbandoned;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentEnded;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
+import io.skep.entity.deployment.DeploymentEvent.StepFinished;
+import io.skep.model.Decision;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.ObjectRejection.NotFound;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The decider of a deployment. It fails at most once, and never goes forward after that. */
+public record DeploymentDecider(String id)
+    implements Decider<DeploymentCommand, DeploymentEvent, Deployment> {
+  @Override
+  public Decision<DeploymentEvent> decide(@Nullable Deployment state, DeploymentCommand command) {
+    if (state == null) {
+      return command instanceof StartDeployment start
+          ? Decision.accept(start.started())
+          : Decision.refuse(new NotFound(EntityKind.DEPLOYMENT, id));
+    }
+    if (state.state().hasEnded()) {
+      return command instanceof CancelDeployment
+          ? Decision.refuse(new DeploymentRejection.AlreadyEnded(id, state.state()))
+          : Decision.nothing();
+    }
+    return switch (command) {
+      case StartDeployment _ -> Decision.nothing();
+      case CancelDeployment cancel -> cancel(state, cancel);
+      case FailDeployment fail -> onlyIf(!state.goesBack(), fail.failure());
+      case FinishStep(StepFinished step) ->
+          onlyIf(
+              step.back() == state.goesBack()
+                  && state.finished(step.object(), step.back()).isEmpty(),
+              step);
+      case EndDeployment end ->
+          onlyIf(
+              end.back() == state.goesBack(), new DeploymentEnded(outcome(state), end.discarded()));
+    };
+  }
+
+  private static Decision<DeploymentEvent> onlyIf(boolean isDue, DeploymentEvent event) {
+    return isDue ? Decision.accept(event) : Decision.nothing();
+  }
+
+  private static Decision<DeploymentEvent> cancel(Deployment state, CancelDeployment cancel) {
+    List<DeploymentEvent> events = new ArrayList<>();
+    if (!cancel.rollback() && !state.abandoned()) {
+      events.add(new DeploymentAbandoned()); // First, so that no rollback begins in between.
+    }
+    if (!state.goesBack()) {
+      events.add(new DeploymentFailed(cancel.reason(), null));
+    }
+    return new Decision.Accepted<>(events);
+  }
+
+  private static DeploymentState outcome(Deployment state) {
+    if (!state.goesBack()) {
+      return DeploymentState.SUCCEEDED;
+    }
+    return state.stopsShort()
+            || state.finished().stream().anyMatch(step -> step.back() && step.problem() != null)
+        ? DeploymentState.FAILED
+        : DeploymentState.ROLLED_BACK;
+  }
+
+  @Override
+  public Deployment apply(@Nullable Deployment state, DeploymentEvent event, Meta meta) {
+    if (event instanceof DeploymentStarted it) {
+      return new Deployment(
+          it.spec(),
+          it.labels(),
+          it.changes(),
+          meta,
+          meta.time(),
+          DeploymentState.RUNNING,
+          List.of(),
+          null,
+          false);
+    }
+    if (state == null) {
+      throw new IllegalStateException("deployment " + id + ": starts with " + event);
+    }
+    DeploymentState next =
+        switch (event) {
+          case DeploymentFailed _ -> DeploymentState.ROLLING_BACK;
+          case DeploymentEnded ended -> ended.outcome();
+          case DeploymentStarted _, StepFinished _, DeploymentAbandoned _ -> state.state();
+        };
+    return new Deployment(
+        state.spec(),
+        state.labels(),
+        next.hasEnded() ? state.changes().outline() : state.changes(),
+        state.origin(),
+        meta.time(),
+        next,
+        event instanceof StepFinished step
+            ? Stream.concat(state.finished().stream(), Stream.of(step)).toList()
+            : state.finished(),
+        event instanceof DeploymentFailed failed ? failed : state.failure(),
+        state.abandoned() || event instanceof DeploymentAbandoned);
+  }
+}

@@ -1,0 +1,74 @@
+package io.skep.entity.deployment;
+
+import io.skep.model.Sealed;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.stack.Dependency;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a deployment does to one service.
+ *
+ * @param from the service when the step was planned; null if it creates or keeps the service
+ * @param to null if it removes or keeps the service
+ * @param successor the id under which a removed service comes back; null for other actions
+ */
+public record ServiceStep(
+    ServiceId id,
+    String name,
+    Action action,
+    @Nullable Version from,
+    @Nullable Version to,
+    List<Dependency> dependencies,
+    @Nullable ServiceId successor) {
+  /** What happens to the service. */
+  public enum Action {
+    CREATE,
+    UPDATE,
+    /** Rolls back: there are no canaries, and a job does not run. */
+    REVERT,
+    REMOVE,
+    /** Nothing, but others may wait for it. */
+    KEEP;
+
+    /** Returns the name in lower case. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * A spec with its registry credentials.
+   *
+   * @param revision the one that had this spec; 0 if none had
+   */
+  public record Version(ServiceSpec spec, @Nullable Sealed registryAuth, long revision) {}
+
+  /** Copies the list. */
+  public ServiceStep {
+    dependencies = List.copyOf(dependencies);
+  }
+
+  /** Whether it changes the service. */
+  public boolean changes() {
+    return action != Action.KEEP;
+  }
+
+  /** Returns the specs before and after it, as far as it has them. */
+  public Stream<ServiceSpec> specs() {
+    return Stream.concat(Stream.ofNullable(from), Stream.ofNullable(to)).map(Version::spec);
+  }
+
+  /** Whether it waits for the service with this name. */
+  public boolean follows(String service) {
+    return dependencies.stream().anyMatch(each -> each.service().equals(service));
+  }
+
+  /** Returns the step without specs. */
+  public ServiceStep outline() {
+    return new ServiceStep(id, name, action, null, null, List.of(), null);
+  }
+}

@@ -1,0 +1,138 @@
+package io.skep.state;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.deployment.DeploymentDecider;
+import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.model.DeploymentId;
+import io.skep.model.Meta;
+import io.skep.model.ServiceId;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/**
+ * The deployments that are under way, and the latest that have ended.
+ *
+ * @param underWay for each of those, what it has done to services. That follows from the causes of
+ *     their events, so no failover can come between a change and the note that it was made.
+ */
+public record Deployments(
+    PMap<DeploymentId, Versioned<Deployment>> all,
+    PMap<DeploymentId, PMap<String, Applied>> underWay) {
+  static final Deployments NONE = new Deployments(HashTreePMap.empty(), HashTreePMap.empty());
+
+  private static final int KEPT_OF_A_STACK = 20;
+  private static final int KEPT = 1_000;
+
+  /**
+   * A change of a service.
+   *
+   * @param revision the one that it has made; 0 for a removal
+   */
+  public record Applied(long revision, Instant time) {}
+
+  public Optional<Deployment> get(DeploymentId id) {
+    return Optional.ofNullable(all.get(id)).map(Versioned::value);
+  }
+
+  /** Returns the deployment that a stack has under way. */
+  public Optional<DeploymentId> underWay(String stack) {
+    return underWay.keySet().stream()
+        .filter(id -> get(id).orElseThrow().spec().stack().equals(stack))
+        .findFirst();
+  }
+
+  /** Returns the ids of those that are wanted, the newest first. */
+  public List<DeploymentId> newest(Predicate<Deployment> wanted) {
+    return all.entrySet().stream()
+        .filter(each -> wanted.test(each.getValue().value()))
+        .sorted(Comparator.comparingLong(each -> -each.getValue().index()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns what a deployment under way has done to a service, on the way there or back. */
+  public Optional<Applied> applied(DeploymentCause cause, ServiceId service) {
+    return Optional.ofNullable(underWay.get(cause.id())).map(done -> done.get(key(cause, service)));
+  }
+
+  /** Whether one of them has failed because of this service. */
+  public boolean blames(ServiceId service) {
+    return all.values().stream()
+        .flatMap(each -> Stream.ofNullable(each.value().failure()))
+        .anyMatch(failure -> service.equals(failure.service()));
+  }
+
+  private static String key(DeploymentCause cause, ServiceId service) {
+    return (cause.back() ? "-" : "+") + service;
+  }
+
+  /** Applies an event of a deployment. */
+  Deployments with(LoggedEvent logged, DeploymentEvent event) {
+    DeploymentId id = new DeploymentId(logged.id());
+    Versioned<Deployment> before = all.get(id);
+    Deployment after =
+        new DeploymentDecider(id.value())
+            .apply(get(id).orElse(null), event, logged.recorded().meta());
+    if (before == null) {
+      return new Deployments(
+          all.plus(id, Versioned.created(after, logged.index())),
+          underWay.plus(id, HashTreePMap.empty()));
+    }
+    var next = all.plus(id, before.with(after, logged.index(), event instanceof DeploymentFailed));
+    return after.state().hasEnded()
+        ? new Deployments(next, underWay.minus(id))
+            .keeping(KEPT_OF_A_STACK, each -> each.spec().stack().equals(after.spec().stack()))
+            .keeping(KEPT, _ -> true)
+        : new Deployments(next, underWay);
+  }
+
+  private Deployments keeping(int most, Predicate<Deployment> among) {
+    return without(newest(among.and(each -> each.state().hasEnded())).stream().skip(most).toList());
+  }
+
+  Deployments without(List<DeploymentId> ids) {
+    return new Deployments(all.minusAll(ids), underWay.minusAll(ids));
+  }
+
+  /** Drops those whose events the retention removes. */
+  Deployments after(long horizon) {
+    return without(
+        all.entrySet().stream()
+            .filter(
+                each -> each.getValue().index() <= horizon && !underWay.containsKey(each.getKey()))
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+
+  /** Notes the event of a service, which the view has, if a deployment has caused it. */
+  static SwarmView follow(SwarmView view, LoggedEvent logged) {
+    Deployments known = view.shared().deployments();
+    Meta meta = logged.recorded().meta();
+    DeploymentCause cause = DeploymentCause.of(meta.cause()).orElse(null);
+    PMap<String, Applied> done = cause == null ? null : known.underWay.get(cause.id());
+    if (cause == null || done == null) {
+      return view;
+    }
+    ServiceId service = new ServiceId(logged.id());
+    Applied applied =
+        new Applied(
+            view.service(service).map(each -> each.value().revision()).orElse(0L), meta.time());
+    return new Deployments(
+            known.all, known.underWay.plus(cause.id(), done.plus(key(cause, service), applied)))
+        .in(view, logged);
+  }
+
+  /** Returns the view after an event that has led to these. */
+  SwarmView in(SwarmView view, LoggedEvent logged) {
+    return view.withShared(logged.index(), view.shared().withDeployments(this));
+  }
+}
