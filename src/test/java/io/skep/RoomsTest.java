@@ -34,6 +34,7 @@ final class RoomsTest {
           "scheduler",
           "orchestrator",
           "automation",
+          "deploy.*",
           "whatif",
           "migration.*",
           "diagnosis.verdict",

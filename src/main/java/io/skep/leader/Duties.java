@@ -15,6 +15,7 @@ import io.skep.automation.runtime.DigestSource;
 import io.skep.automation.runtime.ImageTrackerActor;
 import io.skep.automation.runtime.LoadSource;
 import io.skep.command.RefusalLimit;
+import io.skep.deploy.DeploymentPlanner;
 import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
@@ -98,6 +99,7 @@ public final class Duties {
     all.add(Duty.listening("metrics", term.view(), outside.metrics()));
     outside.traces().ifPresent(traces -> all.add(Duty.listening("traces", term.view(), traces)));
     all.addAll(orchestration(term, manager.monitoring(), manager.agents()));
+    all.add(plans("deployments", term, new DeploymentPlanner(term.limits())));
     all.add(plans("schedules", term, new CronPlanner(term.limits())));
     outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
     outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));

@@ -33,6 +33,7 @@ final class JobPlan {
   JobPlan(ServiceContext service) {
     this.service = service;
     this.restartSupervisor = new RestartSupervisor(service);
+    this.waits = service.service().rests();
   }
 
   /** Plans; returns whether this iteration may begin. */
@@ -148,9 +149,10 @@ final class JobPlan {
 
   private void retire(SlotTask task) {
     boolean scheduled = Schedule.isAsked(service.service().spec());
+    boolean stays = scheduled || service.service().rests();
     service
         .draft()
-        .desire(task, scheduled ? TaskState.SHUTDOWN : TaskState.REMOVE, service.desiredIndex());
+        .desire(task, stays ? TaskState.SHUTDOWN : TaskState.REMOVE, service.desiredIndex());
     if (scheduled || task.task().serviceLabels().containsKey(Schedule.LABEL)) {
       waits |= !service.hasStopped(task);
     }

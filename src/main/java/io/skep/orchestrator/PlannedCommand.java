@@ -1,9 +1,11 @@
 package io.skep.orchestrator;
 
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.TaskCommand;
 import io.skep.model.Cause;
+import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 
@@ -46,4 +48,24 @@ public sealed interface PlannedCommand {
 
   /** A command to the cluster object. */
   record ToCluster(ClusterCommand command, long cause) implements PlannedCommand {}
+
+  /**
+   * A command of a deployment.
+   *
+   * @param origin the request that has started the deployment
+   */
+  record OfDeployment(DeploymentCause source, Meta origin, DeploymentOrder order, long cause)
+      implements PlannedCommand {
+    /**
+     * Returns its metadata, given the planner's own. What a user has asked for bears their name.
+     */
+    public Meta meta(Meta own) {
+      if (order instanceof DeploymentOrder.ToItself) {
+        return own;
+      }
+      return source.back()
+          ? new Meta(own.time(), own.principal(), source.cause())
+          : new Meta(own.time(), origin.principal(), source.cause(), origin.approved());
+    }
+  }
 }

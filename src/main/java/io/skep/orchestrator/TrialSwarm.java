@@ -60,7 +60,7 @@ public final class TrialSwarm {
   }
 
   /**
-   * Carries out a command of a plan; those to the cluster object are ignored.
+   * Carries out a command of a plan; those to the cluster object and of deployments are ignored.
    *
    * @param planner the name of the component that has planned it
    */
@@ -69,7 +69,7 @@ public final class TrialSwarm {
     switch (command) {
       case PlannedCommand.ToTask to -> tell(to.id(), to.command(), meta);
       case PlannedCommand.ToService to -> tell(to.id(), to.command(), meta);
-      case PlannedCommand.ToCluster other -> {}
+      case PlannedCommand.ToCluster _, PlannedCommand.OfDeployment _ -> {}
     }
   }
 

@@ -20,6 +20,7 @@ import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
+import io.skep.orchestrator.runtime.PlannedCommands;
 import io.skep.scheduler.Placements;
 import io.skep.scheduler.Scheduler;
 import io.skep.state.LiveView;
@@ -89,11 +90,7 @@ final class GoldenManagers {
       wake = earlier(wake, plan.wakeAt());
       for (PlannedCommand plannedCommand : plan.orders()) {
         Meta meta = meta(Principal.system(planner.name()), plannedCommand.cause());
-        switch (plannedCommand) {
-          case PlannedCommand.ToTask to -> commands.task(to.id(), to.command(), meta);
-          case PlannedCommand.ToService to -> commands.service(to.id(), to.command(), meta);
-          case PlannedCommand.ToCluster to -> commands.cluster(to.command(), meta);
-        }
+        PlannedCommands.send(commands, plannedCommand, meta);
       }
     }
     return wake;

@@ -7,6 +7,7 @@ import io.skep.model.Principal;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
+import io.skep.orchestrator.runtime.PlannedCommands;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -131,13 +132,7 @@ final class Concern<K> {
     Meta meta =
         new Meta(clock.instant(), Principal.system(planner.name()), plannedCommand.recordedCause());
     CommandResult commandResult =
-        (switch (plannedCommand) {
-              case PlannedCommand.ToTask to -> commands.task(to.id(), to.command(), meta);
-              case PlannedCommand.ToService to -> commands.service(to.id(), to.command(), meta);
-              case PlannedCommand.ToCluster to -> commands.cluster(to.command(), meta);
-            })
-            .toCompletableFuture()
-            .join();
+        PlannedCommands.send(commands, plannedCommand, meta).toCompletableFuture().join();
     flight.changed |= commandResult instanceof CommandResult.Done done && done.changed();
     if (flight.orders.isEmpty()) {
       inFlight.remove(key);

@@ -18,6 +18,7 @@ import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
+import io.skep.orchestrator.runtime.PlannedCommands;
 import io.skep.scheduler.Placements;
 import io.skep.scheduler.Scheduler;
 import io.skep.state.LiveView;
@@ -108,12 +109,7 @@ final class SimulatedManagers {
               clock.instant(),
               Principal.system(planner.name()),
               Cause.event(plannedCommand.cause()));
-      note(
-          switch (plannedCommand) {
-            case PlannedCommand.ToTask to -> commands.task(to.id(), to.command(), meta);
-            case PlannedCommand.ToService to -> commands.service(to.id(), to.command(), meta);
-            case PlannedCommand.ToCluster to -> commands.cluster(to.command(), meta);
-          });
+      note(PlannedCommands.send(commands, plannedCommand, meta));
       if (orders.isEmpty()) {
         inFlight.remove(key);
         dirty.add(key);

@@ -54,6 +54,14 @@ final class ServiceJudge {
   }
 
   ServiceHealth judge() {
+    if (service.rests()) {
+      HealthVerdict rests =
+          new HealthVerdict(
+              State.IDLE,
+              "taken-back",
+              "a deployment was taken back, and the job has not run since");
+      return new ServiceHealth(rests, 0, 0, 0, time.next());
+    }
     List<SlotHistory> slots =
         SlotHistory.of(view, id, global, task -> !job || task.revision() == service.revision())
             .stream()

@@ -47,6 +47,9 @@ public record Service(
 
   /** Returns the rollback config during a rollback, else the update config; null if not set. */
   public @Nullable UpdateConfig rolloutConfig() {
+    if (spec.rollbackConfig() == null && isTakenBack()) {
+      return spec.updateConfig(); // The way back must lose no more requests than the way there.
+    }
     return isIn(UpdateState.ROLLBACK_STARTED) || isIn(UpdateState.ROLLBACK_PAUSED)
         ? spec.rollbackConfig()
         : spec.updateConfig();
@@ -61,6 +64,17 @@ public record Service(
   /** Whether an update or rollback is paused. */
   public boolean hasPaused() {
     return isIn(UpdateState.PAUSED) || isIn(UpdateState.ROLLBACK_PAUSED);
+  }
+
+  /**
+   * Whether it is a job that has got its spec back from a deployment, and must not run for that.
+   */
+  public boolean rests() {
+    return spec.runsToCompletion() && isTakenBack();
+  }
+
+  private boolean isTakenBack() {
+    return updateStatus != null && UpdateStatus.TAKEN_BACK.equals(updateStatus.message());
   }
 
   boolean hasRolledBack() {

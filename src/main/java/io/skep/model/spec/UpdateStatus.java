@@ -15,6 +15,9 @@ public record UpdateStatus(
     @Nullable Instant startedAt,
     @Nullable Instant completedAt,
     @Nullable String message) {
+  /** The message of a rollback by which a deployment is taken back. */
+  public static final String TAKEN_BACK = "deployment taken back";
+
   /** Creates a status. */
   public UpdateStatus(
       UpdateState state,

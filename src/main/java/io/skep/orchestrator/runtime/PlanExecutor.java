@@ -297,11 +297,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   private CompletionStage<CommandResult> give(PlannedCommand plannedCommand) {
     Meta meta =
         new Meta(clock.instant(), Principal.system(planner.name()), plannedCommand.recordedCause());
-    return switch (plannedCommand) {
-      case PlannedCommand.ToTask to -> commands.task(to.id(), to.command(), meta);
-      case PlannedCommand.ToService to -> commands.service(to.id(), to.command(), meta);
-      case PlannedCommand.ToCluster to -> commands.cluster(to.command(), meta);
-    };
+    return PlannedCommands.send(commands, plannedCommand, meta);
   }
 
   private static boolean note(PlannedCommand plannedCommand, CommandResult commandResult) {

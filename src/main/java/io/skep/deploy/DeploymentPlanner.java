@@ -1,0 +1,61 @@
+package io.skep.deploy;
+
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.model.TaskId;
+import io.skep.model.limit.Limits;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.Planner;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Plans for each deployment that is under way. */
+public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> {
+  @Override
+  public String name() {
+    return "deployer";
+  }
+
+  @Override
+  public Plan plan(SwarmView view, DeploymentId id, Instant now) {
+    return all(view).contains(id)
+        ? new RolloutPlan(Rollout.of(view, id, now, limits)).plan()
+        : new Plan(List.of(), null);
+  }
+
+  @Override
+  public Set<DeploymentId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+    if (all(after).isEmpty() || event.kind() != EntityKind.TASK) {
+      return all(after);
+    }
+    TaskId task = new TaskId(event.id());
+    String service =
+        after
+            .task(task)
+            .or(() -> before.task(task))
+            .map(each -> each.value().serviceName())
+            .orElse("");
+    return all(after).stream()
+        .filter(
+            id ->
+                after
+                    .shared()
+                    .deployments()
+                    .get(id)
+                    .orElseThrow()
+                    .changes()
+                    .service(service)
+                    .isPresent())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  @Override
+  public Set<DeploymentId> all(SwarmView view) {
+    return view.shared().deployments().underWay().keySet();
+  }
+}

@@ -1,0 +1,107 @@
+package io.skep.deploy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.audit.undo.ServiceUndo;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Action;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.deployment.StackChanges.PayloadStep;
+import io.skep.entity.service.Service;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.model.stack.Dependency;
+import io.skep.state.Endpoints;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The changes that take others back. A service goes back before those that it depends on. */
+public final class Reversal {
+  private Reversal() {}
+
+  /**
+   * Reverses changes.
+   *
+   * @param wasMade whether a step was carried out
+   * @param culprit a service that waits for no other, as they may need it; null for none
+   */
+  public static StackChanges of(
+      StackChanges changes, Predicate<ServiceStep> wasMade, @Nullable ServiceId culprit) {
+    List<ServiceStep> services = new ArrayList<>();
+    for (ServiceStep step : changes.services().reversed()) {
+      Action action = wasMade.test(step) ? opposite(step.action()) : Action.KEEP;
+      List<Dependency> dependencies =
+          changes.services().stream()
+              .filter(other -> !step.id().equals(culprit) && action != Action.CREATE)
+              .filter(
+                  other ->
+                      other.follows(step.name())
+                          || (action == Action.REVERT && comesBackFirst(other)))
+              .map(other -> new Dependency(other.name(), Dependency.Condition.STARTED, false))
+              .toList();
+      services.add(
+          action == Action.KEEP
+              ? new ServiceStep(step.id(), step.name(), action, null, null, dependencies, null)
+              : new ServiceStep(
+                  Objects.requireNonNullElse(step.successor(), step.id()),
+                  step.name(),
+                  action,
+                  step.to(),
+                  step.from(),
+                  dependencies,
+                  null));
+    }
+    List<PayloadStep> labels =
+        changes.payloads().stream()
+            .flatMap(
+                step ->
+                    Stream.ofNullable(step.from())
+                        .map(from -> new PayloadStep(step.object(), step.to(), from, null)))
+            .toList();
+    return new StackChanges(List.of(), labels, services, changes.created());
+  }
+
+  /**
+   * Nothing says who needed a removed service. One with ports may have to wait for them, though.
+   */
+  private static boolean comesBackFirst(ServiceStep step) {
+    return step.action() == Action.REMOVE
+        && step.specs().allMatch(spec -> Endpoints.ports(spec).isEmpty());
+  }
+
+  private static Action opposite(Action action) {
+    return switch (action) {
+      case CREATE -> Action.REMOVE;
+      case REMOVE -> Action.CREATE;
+      case UPDATE, REVERT -> Action.REVERT;
+      case KEEP -> Action.KEEP;
+    };
+  }
+
+  /**
+   * Returns what a step that reverts makes of a service. Later changes stay, also of credentials,
+   * but none are sent to another registry than their own.
+   */
+  public static Version target(ServiceStep step, Service present) {
+    Version from = requireNonNull(step.from());
+    Version to = requireNonNull(step.to());
+    ServiceSpec spec = ServiceUndo.of(present.spec(), to.spec(), from.spec()).spec();
+    boolean areRenewed =
+        !Objects.equals(present.registryAuth(), from.registryAuth())
+            && sameRegistry(spec, present.spec());
+    return new Version(
+        spec,
+        areRenewed || !sameRegistry(spec, to.spec()) ? present.registryAuth() : to.registryAuth(),
+        to.revision());
+  }
+
+  private static boolean sameRegistry(ServiceSpec one, ServiceSpec other) {
+    return ImageName.registry(one.image()).equals(ImageName.registry(other.image()));
+  }
+}

@@ -1,0 +1,281 @@
+package io.skep.deploy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.diagnosis.verdict.JobRun;
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Action;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.service.ServiceCommand.CreateService;
+import io.skep.entity.service.ServiceCommand.RemoveService;
+import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceDecider;
+import io.skep.model.Decision;
+import io.skep.model.DeploymentId;
+import io.skep.model.limit.Limits;
+import io.skep.model.spec.RebalanceLabel;
+import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.model.stack.Dependency;
+import io.skep.state.Deployments;
+import io.skep.state.Deployments.Applied;
+import io.skep.state.Endpoints;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the services of a deployment under way stand in one view.
+ *
+ * @param changes its own, or those that take them back if it has failed
+ */
+public record Rollout(
+    SwarmView view,
+    DeploymentCause source,
+    Deployment deployment,
+    StackChanges changes,
+    Instant now,
+    Limits limits) {
+  /** Looks at a deployment that is under way. */
+  public static Rollout of(SwarmView view, DeploymentId id, Instant now, Limits limits) {
+    Deployments all = view.shared().deployments();
+    Deployment deployment = all.get(id).orElseThrow();
+    DeploymentFailed failure = deployment.failure();
+    StackChanges changes =
+        failure == null
+            ? deployment.changes()
+            : Reversal.of(
+                deployment.changes(),
+                step -> all.applied(new DeploymentCause(id, false), step.id()).isPresent(),
+                failure.service());
+    return new Rollout(
+        view, new DeploymentCause(id, failure != null), deployment, changes, now, limits);
+  }
+
+  Optional<Service> service(ServiceStep step) {
+    return view.service(step.id()).map(Versioned::value);
+  }
+
+  /** Whether the deployment is done with an object, in its present direction. */
+  boolean isFinished(String object) {
+    return deployment.finished(object, source.back()).isPresent();
+  }
+
+  /** Whether the step changes its service, or one that does needs the service to be well. */
+  public boolean matters(ServiceStep step) {
+    return step.changes() || isAwaited(step);
+  }
+
+  private boolean isAwaited(ServiceStep step) {
+    return changes.services().stream()
+        .filter(ServiceStep::changes)
+        .flatMap(other -> other.dependencies().stream())
+        .anyMatch(
+            each ->
+                each.service().equals(step.name())
+                    && each.condition() != Dependency.Condition.STARTED);
+  }
+
+  boolean isApplied(ServiceStep step) {
+    return applied(step).isPresent();
+  }
+
+  private Optional<Applied> applied(ServiceStep step) {
+    return view.shared().deployments().applied(source, step.id());
+  }
+
+  /** Returns the command of a step; empty if it was sent, or if there is nothing to change. */
+  Optional<ServiceCommand> command(ServiceStep step) {
+    if (isApplied(step) || isFinished(step.name())) {
+      return Optional.empty();
+    }
+    return switch (step.action()) {
+      case KEEP -> Optional.empty();
+      case CREATE -> {
+        Version to = requireNonNull(step.to());
+        yield Optional.of(
+            new CreateService(to.spec().withoutLabel(RebalanceLabel.LABEL), to.registryAuth()));
+      }
+      case REMOVE -> service(step).map(_ -> new RemoveService());
+      case UPDATE -> service(step).flatMap(present -> update(step, present));
+      case REVERT -> service(step).flatMap(present -> revert(step, present));
+    };
+  }
+
+  private static Optional<ServiceCommand> update(ServiceStep step, Service present) {
+    Version to = requireNonNull(step.to());
+    ServiceCommand update = new UpdateService(to.spec(), present.revision(), to.registryAuth());
+    return Optional.of(update)
+        .filter(
+            _ ->
+                !new ServiceDecider(step.id().value())
+                    .decide(present, update)
+                    .equals(Decision.nothing()));
+  }
+
+  private Optional<ServiceCommand> revert(ServiceStep step, Service present) {
+    Version to = Reversal.target(step, present);
+    boolean isJob = present.spec().runsToCompletion();
+    boolean isThere =
+        to.spec().equals(present.spec())
+            && Objects.equals(to.registryAuth(), present.registryAuth())
+            && !(isJob && !JobRun.of(view, step.id(), now).state().equals("completed"));
+    UpdateStatus status =
+        new UpdateStatus(
+            isJob ? UpdateState.ROLLBACK_COMPLETED : UpdateState.ROLLBACK_STARTED,
+            now,
+            isJob ? now : null,
+            UpdateStatus.TAKEN_BACK);
+    return isThere || to.revision() == present.revision()
+        ? Optional.empty()
+        : Optional.of(
+            new RevertService(
+                to.spec(), to.revision(), present.revision(), status, to.registryAuth()));
+  }
+
+  /** Returns how the service of a step is doing; empty if its turn has not come. */
+  public Optional<Readiness> readiness(ServiceStep step) {
+    if (command(step).isPresent() || (!step.changes() && !dependenciesOf(step).isEmpty())) {
+      return Optional.empty();
+    }
+    Service service = service(step).orElse(null);
+    if (service == null) {
+      return Optional.of(
+          step.action() == Action.REMOVE ? plainly(Readiness.State.READY, "removed") : removed());
+    }
+    return Optional.of(
+        Schedule.isAsked(service.spec()) && !isAwaited(step)
+            ? plainly(Readiness.State.READY, "scheduled")
+            : watch(step).readiness());
+  }
+
+  /** Returns what has gone wrong with a changed service since it was ready. */
+  Optional<Readiness> relapse(ServiceStep step) {
+    if (step.to() == null || step.specs().anyMatch(ServiceSpec::runsToCompletion)) {
+      return Optional.empty();
+    }
+    return service(step).isEmpty() ? Optional.of(removed()) : watch(step).relapse();
+  }
+
+  private Readiness removed() {
+    return plainly(Readiness.State.FAILED, "it was removed meanwhile");
+  }
+
+  /** Returns a verdict that no event of the service explains. */
+  Readiness plainly(Readiness.State state, String detail) {
+    return new Readiness(state, detail, lastTurn(), null);
+  }
+
+  /** Returns the event that has set the deployment's direction. */
+  long lastTurn() {
+    return requireNonNull(view.shared().deployments().all().get(source.id())).desiredIndex();
+  }
+
+  private ServiceWatch watch(ServiceStep step) {
+    return new ServiceWatch(
+        this,
+        step.id(),
+        applied(step)
+            .orElseGet(
+                () -> new Applied(service(step).orElseThrow().revision(), deployment.updatedAt())));
+  }
+
+  /**
+   * Returns the services for which a step must wait. A removal comes last, unless another service
+   * waits for nothing but its port.
+   */
+  public List<String> awaited(ServiceStep step) {
+    if (step.action() != Action.REMOVE) {
+      return Stream.concat(dependenciesOf(step).stream(), portHolders(step)).distinct().toList();
+    }
+    List<ServiceStep> others =
+        changes.services().stream()
+            .filter(
+                other ->
+                    other.action() != Action.REMOVE && matters(other) && !isFinished(other.name()))
+            .toList();
+    boolean isInTheWay =
+        others.stream()
+            .anyMatch(
+                other ->
+                    portHolders(other).anyMatch(step.name()::equals)
+                        && dependenciesOf(other).isEmpty());
+    boolean mustStop = source.back() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
+    return isInTheWay || mustStop ? List.of() : others.stream().map(ServiceStep::name).toList();
+  }
+
+  /** Returns the unmet dependencies, also those behind services that stay as they are. */
+  private List<String> dependenciesOf(ServiceStep step) {
+    Set<String> unmet = new LinkedHashSet<>();
+    Set<Dependency> seen = new HashSet<>();
+    Deque<Dependency> open = new ArrayDeque<>(step.dependencies());
+    while (!open.isEmpty()) {
+      Dependency next = open.removeFirst();
+      ServiceStep other = changes.service(next.service()).orElse(null);
+      if (other == null || !seen.add(next)) {
+        continue;
+      }
+      open.addAll(other.dependencies());
+      if (!isFinished(other.name()) && !meets(other, next.condition())) {
+        unmet.add(other.name());
+      }
+    }
+    return List.copyOf(unmet);
+  }
+
+  /**
+   * Whether a service that is not ready is far enough. One that ran before must finish its update.
+   */
+  private boolean meets(ServiceStep step, Dependency.Condition condition) {
+    boolean startSuffices = condition == Dependency.Condition.STARTED;
+    return switch (step.action()) {
+      case REMOVE -> true;
+      case KEEP -> startSuffices || !isAwaited(step);
+      case CREATE -> startSuffices && service(step).isPresent() && watch(step).hasStarted();
+      case UPDATE, REVERT -> false;
+    };
+  }
+
+  /** Returns the services that still have to give up a port of this step. */
+  private Stream<String> portHolders(ServiceStep step) {
+    Set<String> wanted = ports(step.to());
+    return changes.services().stream()
+        .filter(other -> !wanted.isEmpty() && other.changes())
+        .filter(
+            other -> {
+              Set<String> freed = ports(other.from());
+              freed.removeAll(ports(other.to()));
+              return !Collections.disjoint(freed, wanted) && command(other).isPresent();
+            })
+        .map(ServiceStep::name);
+  }
+
+  private static Set<String> ports(@Nullable Version version) {
+    return Stream.ofNullable(version)
+        .flatMap(each -> Endpoints.ports(each.spec()).stream())
+        .filter(port -> port.publishedPort() != 0)
+        .map(port -> port.publishedPort() + "/" + port.protocol())
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+}

@@ -1,0 +1,176 @@
+package io.skep.deploy;
+
+import io.skep.audit.undo.ServiceUndo;
+import io.skep.deploy.Readiness.State;
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.deployment.DeploymentCommand.EndDeployment;
+import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
+import io.skep.entity.deployment.DeploymentCommand.FinishStep;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.DeploymentEvent.StepFinished;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Action;
+import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.PlannedCommand;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Plans the next commands of a deployment. The way back has the same rules as the way there, except
+ * that it notes a failure and goes on.
+ */
+final class RolloutPlan {
+  /** How long a new service that has failed stays, so that the leader can fetch its last output. */
+  private static final Duration FOR_OUTPUT = Duration.ofSeconds(3);
+
+  private final Rollout rollout;
+  private final Deployment deployment;
+  private final boolean back;
+  private final List<PlannedCommand> orders = new ArrayList<>();
+  private final List<Instant> wakes = new ArrayList<>();
+
+  private record Watched(ServiceStep step, Readiness readiness) {}
+
+  RolloutPlan(Rollout rollout) {
+    this.rollout = rollout;
+    this.deployment = rollout.deployment();
+    this.back = deployment.goesBack();
+  }
+
+  Plan plan() {
+    SwarmView view = rollout.view();
+    if (deployment.stopsShort()
+        || (noneOf(SharedSteps.first(view, rollout.changes(), rollout::isFinished))
+            && services()
+            && noneOf(SharedSteps.last(view, rollout.changes(), rollout::isFinished)))) {
+      note(
+          new EndDeployment(back, SharedSteps.discarded(view, deployment.changes())),
+          rollout.lastTurn());
+    }
+    return new Plan(orders, wakes.stream().min(Instant::compareTo).orElse(null));
+  }
+
+  /** Plans these commands; returns whether there are none. */
+  private boolean noneOf(List<DeploymentOrder> due) {
+    due.forEach(order -> add(order, rollout.lastTurn()));
+    return due.isEmpty();
+  }
+
+  /** Plans for the services; returns whether the deployment is done with all of them. */
+  private boolean services() {
+    List<Watched> watched = new ArrayList<>();
+    List<ServiceStep> waiting = new ArrayList<>();
+    for (ServiceStep step : rollout.changes().services()) {
+      if (rollout.isFinished(step.name())) {
+        (back ? Optional.<Readiness>empty() : rollout.relapse(step))
+            .ifPresent(found -> watched.add(new Watched(step, found)));
+      } else if (rollout.matters(step)) {
+        rollout
+            .readiness(step)
+            .or(() -> interference(step))
+            .ifPresentOrElse(
+                found -> watched.add(new Watched(step, found)), () -> waiting.add(step));
+      }
+    }
+    List<ServiceStep> due =
+        waiting.stream().filter(step -> rollout.awaited(step).isEmpty()).toList();
+    boolean helpMayCome =
+        !due.isEmpty()
+            || first(watched, State.STARTING).or(() -> first(watched, State.READY)).isPresent();
+    Optional<Watched> failed =
+        first(watched, State.FAILED)
+            .or(() -> helpMayCome ? Optional.empty() : first(watched, State.CRASHING));
+    if (failed.isPresent()) {
+      fail(failed.get().step(), failed.get().readiness());
+    } else if (watched.isEmpty() && due.isEmpty() && !waiting.isEmpty()) {
+      deadlock(waiting);
+    } else {
+      watched.forEach(this::follow);
+      due.forEach(this::send);
+    }
+    return watched.isEmpty() && waiting.isEmpty();
+  }
+
+  private static Optional<Watched> first(List<Watched> all, State state) {
+    return all.stream().filter(each -> each.readiness().state() == state).findFirst();
+  }
+
+  /** A step must not overwrite what its author has not seen, and whose rights were not checked. */
+  private Optional<Readiness> interference(ServiceStep step) {
+    ServiceStep.Version from = step.from();
+    return back || from == null
+        ? Optional.empty()
+        : rollout
+            .service(step)
+            .filter(present -> !ServiceUndo.isUntouched(present.spec(), from.spec()))
+            .map(
+                _ ->
+                    new Readiness(
+                        State.FAILED,
+                        "another request has changed it since the deployment began",
+                        rollout.view().service(step.id()).orElseThrow().desiredIndex(),
+                        null));
+  }
+
+  private void deadlock(List<ServiceStep> waiting) {
+    ServiceStep step =
+        waiting.stream()
+            .filter(each -> each.action() != Action.REMOVE)
+            .findFirst()
+            .orElse(waiting.getFirst());
+    fail(
+        step,
+        rollout.plainly(
+            State.FAILED,
+            "it waits for %s, and published ports or depends_on make a circle; free the port in a deployment of its own"
+                .formatted(String.join(", ", rollout.awaited(step)))));
+  }
+
+  private void fail(ServiceStep step, Readiness why) {
+    note(
+        back
+            ? new FinishStep(new StepFinished(step.name(), true, why.detail()))
+            : new FailDeployment(
+                new DeploymentFailed(step.name() + ": " + why.detail(), step.id())),
+        why.cause());
+  }
+
+  private void follow(Watched each) {
+    Readiness readiness = each.readiness();
+    if (readiness.state() == State.READY) {
+      note(new FinishStep(new StepFinished(each.step().name(), back, null)), readiness.cause());
+    }
+    Optional.ofNullable(readiness.wakeAt()).ifPresent(wakes::add);
+  }
+
+  private void send(ServiceStep step) {
+    DeploymentFailed failure = deployment.failure();
+    Instant fetched = deployment.updatedAt().plus(FOR_OUTPUT);
+    if (failure != null
+        && step.action() == Action.REMOVE
+        && step.id().equals(failure.service())
+        && rollout.now().isBefore(fetched)) {
+      wakes.add(fetched);
+    } else {
+      add(
+          new DeploymentOrder.ToService(
+              step.id(), step.name(), rollout.command(step).orElseThrow()),
+          rollout.lastTurn());
+    }
+  }
+
+  private void note(DeploymentCommand command, long cause) {
+    add(new DeploymentOrder.ToItself(command), cause);
+  }
+
+  private void add(DeploymentOrder order, long cause) {
+    orders.add(
+        new PlannedCommand.OfDeployment(rollout.source(), deployment.origin(), order, cause));
+  }
+}

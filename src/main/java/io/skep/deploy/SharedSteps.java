@@ -1,0 +1,94 @@
+package io.skep.deploy;
+
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.deployment.StackChanges.PayloadStep;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.entity.network.NetworkCommand.CreateNetwork;
+import io.skep.entity.network.NetworkCommand.RemoveNetwork;
+import io.skep.entity.payload.PayloadCommand;
+import io.skep.entity.payload.PayloadCommand.CreatePayload;
+import io.skep.entity.payload.PayloadCommand.RemovePayload;
+import io.skep.entity.payload.PayloadCommand.UpdatePayload;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.model.ConfigId;
+import io.skep.model.EntityKind;
+import io.skep.model.SealedBytes;
+import io.skep.model.SecretId;
+import io.skep.orchestrator.DeploymentOrder;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The commands that a deployment still owes to networks, secrets and configs. */
+public final class SharedSteps {
+  private SharedSteps() {}
+
+  /** Returns those that come before the services. */
+  public static List<DeploymentOrder> first(
+      SwarmView view, StackChanges changes, Predicate<String> isGivenUp) {
+    return Stream.concat(
+            changes.networks().stream()
+                .filter(each -> !exists(view, each.object()))
+                .map(
+                    each ->
+                        new DeploymentOrder.ToNetwork(
+                            each.object(), new CreateNetwork(each.spec()))),
+            changes.payloads().stream()
+                .filter(step -> !isGivenUp.test(step.object().words()))
+                .<DeploymentOrder>flatMap(
+                    step ->
+                        command(view, step)
+                            .map(command -> new DeploymentOrder.ToPayload(step.object(), command))
+                            .stream()))
+        .toList();
+  }
+
+  private static Optional<PayloadCommand> command(SwarmView view, PayloadStep step) {
+    SealedBytes content = step.content();
+    if (content != null) {
+      return exists(view, step.object())
+          ? Optional.empty()
+          : Optional.of(new CreatePayload(step.to(), content));
+    }
+    return payload(view, step.object())
+        .filter(held -> held.spec().equals(step.from()))
+        .map(held -> new UpdatePayload(step.to(), held.revision()));
+  }
+
+  /** Returns those that come after the services. */
+  static List<DeploymentOrder> last(
+      SwarmView view, StackChanges changes, Predicate<String> isGivenUp) {
+    return changes.removals().stream()
+        .filter(object -> exists(view, object) && !isGivenUp.test(object.words()))
+        .<DeploymentOrder>map(
+            object ->
+                object.kind() == EntityKind.NETWORK
+                    ? new DeploymentOrder.ToNetwork(object, new RemoveNetwork())
+                    : new DeploymentOrder.ToPayload(object, new RemovePayload()))
+        .toList();
+  }
+
+  /** See {@link io.skep.entity.deployment.DeploymentEvent.DeploymentEnded#discarded}. */
+  static List<String> discarded(SwarmView view, StackChanges changes) {
+    return changes.created().stream()
+        .filter(object -> object.kind() != EntityKind.NETWORK && !exists(view, object))
+        .map(SharedObject::persistenceId)
+        .toList();
+  }
+
+  private static boolean exists(SwarmView view, SharedObject object) {
+    return !view.isGone(object.persistenceId());
+  }
+
+  /** Returns the secret or config, if it is one and exists. */
+  public static Optional<SealedPayload> payload(SwarmView view, SharedObject object) {
+    return Optional.ofNullable(
+            object.kind() == EntityKind.SECRET
+                ? view.shared().secrets().get(new SecretId(object.id()))
+                : view.shared().configs().get(new ConfigId(object.id())))
+        .map(Versioned::value);
+  }
+}

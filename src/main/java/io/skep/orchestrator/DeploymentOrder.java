@@ -1,0 +1,60 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
+import io.skep.entity.deployment.DeploymentCommand.FinishStep;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.DeploymentEvent.StepFinished;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.network.NetworkCommand;
+import io.skep.entity.network.NetworkCommand.RemoveNetwork;
+import io.skep.entity.payload.PayloadCommand;
+import io.skep.entity.payload.PayloadCommand.RemovePayload;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.model.ObjectRejection;
+import io.skep.model.Rejection;
+import io.skep.model.ServiceId;
+import java.util.Optional;
+
+/** A command that a deployment sends, to itself or to an object of its stack. */
+public sealed interface DeploymentOrder {
+  /** Records its progress. */
+  record ToItself(DeploymentCommand command) implements DeploymentOrder {}
+
+  /** Changes a service. */
+  record ToService(ServiceId id, String name, ServiceCommand command) implements DeploymentOrder {}
+
+  /** Changes a network. */
+  record ToNetwork(StackChanges.SharedObject object, NetworkCommand command)
+      implements DeploymentOrder {}
+
+  /** Changes a secret or config. */
+  record ToPayload(StackChanges.SharedObject object, PayloadCommand command)
+      implements DeploymentOrder {}
+
+  /**
+   * Returns what the deployment must record if this is refused; empty if it only has to plan again.
+   * A refusal fails it, unless it is rolling back or only cleaning up.
+   */
+  default Optional<DeploymentCommand> refused(Rejection why, boolean back) {
+    if (why instanceof ObjectRejection.OutOfSequence) {
+      return Optional.empty();
+    }
+    return switch (this) {
+      case ToItself _ -> Optional.empty();
+      case ToService to -> refused(to.name(), why, back, false);
+      case ToNetwork to ->
+          refused(to.object().words(), why, back, to.command() instanceof RemoveNetwork);
+      case ToPayload to ->
+          refused(to.object().words(), why, back, to.command() instanceof RemovePayload);
+    };
+  }
+
+  private static Optional<DeploymentCommand> refused(
+      String object, Rejection why, boolean back, boolean cleansUp) {
+    return Optional.of(
+        back || cleansUp
+            ? new FinishStep(new StepFinished(object, back, why.message()))
+            : new FailDeployment(new DeploymentFailed(object + ": " + why.message(), null)));
+  }
+}
