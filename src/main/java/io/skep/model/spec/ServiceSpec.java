@@ -3,7 +3,9 @@ package io.skep.model.spec;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Immutable;
 import io.skep.model.json.DockerJson;
+import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.SecretReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,6 +100,12 @@ public record ServiceSpec(
   public ServiceSpec withPayloadIds(
       BinaryOperator<String> ofSecret, BinaryOperator<String> ofConfig) {
     return withContainer(container -> container.withPayloadIds(ofSecret, ofConfig));
+  }
+
+  /** See {@link ContainerSpec#withPayloads}. */
+  public ServiceSpec withPayloads(
+      UnaryOperator<SecretReference> ofSecret, UnaryOperator<ConfigReference> ofConfig) {
+    return withContainer(container -> container.withPayloads(ofSecret, ofConfig));
   }
 
   private ServiceSpec withContainer(UnaryOperator<ContainerSpec> change) {

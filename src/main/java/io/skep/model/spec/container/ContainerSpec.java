@@ -7,6 +7,7 @@ import io.skep.model.json.OmitZero;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The spec of a task's container. */
@@ -198,6 +199,12 @@ public record ContainerSpec(
    */
   public ContainerSpec withPayloadIds(
       BinaryOperator<String> ofSecret, BinaryOperator<String> ofConfig) {
+    return withPayloads(each -> each.withId(ofSecret), each -> each.withId(ofConfig));
+  }
+
+  /** Returns this spec with other references to secrets and configs. */
+  public ContainerSpec withPayloads(
+      UnaryOperator<SecretReference> ofSecret, UnaryOperator<ConfigReference> ofConfig) {
     return new ContainerSpec(
         image,
         labels,
@@ -219,8 +226,8 @@ public record ContainerSpec(
         healthcheck,
         hosts,
         dnsConfig,
-        secrets == null ? null : secrets.stream().map(each -> each.withId(ofSecret)).toList(),
-        configs == null ? null : configs.stream().map(each -> each.withId(ofConfig)).toList(),
+        secrets == null ? null : secrets.stream().map(ofSecret).toList(),
+        configs == null ? null : configs.stream().map(ofConfig).toList(),
         isolation,
         sysctls,
         capabilityAdd,

@@ -1,0 +1,231 @@
+package io.skep.deploy;
+
+import io.skep.command.admission.LimitRules;
+import io.skep.entity.deployment.DeploymentCommand;
+import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
+import io.skep.entity.deployment.DeploymentCommand.FinishStep;
+import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
+import io.skep.entity.deployment.DeploymentEvent.StepFinished;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.ServiceCommand.RemoveService;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.Rejection;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.TrialSwarm;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Predicts a whole deployment: runs its planner on a copy of the view, with a {@link Forecast} for
+ * each service that it changes. So what the swarm would refuse on the way is known beforehand.
+ */
+public final class DeploymentForecast {
+  private static final DeploymentId TRIAL = new DeploymentId("trial");
+
+  private final DeploymentStarted started;
+  private final Meta origin;
+  private final Effort effort;
+  private final Map<String, List<Forecast.Move>> moves = new HashMap<>();
+  private final Map<String, List<Task>> unplaced = new TreeMap<>();
+  private final List<String> refusals = new ArrayList<>();
+  private SwarmView view;
+  private Instant now;
+  private long tasks;
+
+  /**
+   * The result.
+   *
+   * @param moves what happens to the tasks, by the name of their service
+   * @param unplaced the tasks that would find no node, likewise
+   * @param refusals why the deployment must not start; empty if it may
+   * @param whole whether it was predicted to its end
+   */
+  public record Outcome(
+      Map<String, List<Forecast.Move>> moves,
+      Map<String, List<Task>> unplaced,
+      List<String> refusals,
+      boolean whole) {}
+
+  private DeploymentForecast(
+      SwarmView view, DeploymentStarted started, Meta origin, Effort effort) {
+    this.view = view;
+    this.started = started;
+    this.origin = origin;
+    this.effort = effort;
+    this.now = origin.time();
+  }
+
+  /** Predicts a deployment that this request would start. */
+  public static Outcome of(SwarmView view, DeploymentStarted started, Meta origin, Effort effort) {
+    DeploymentForecast forecast = new DeploymentForecast(view, started, origin, effort);
+    boolean whole = forecast.begin() && forecast.run();
+    if (!started.spec().allowPending()) {
+      forecast.unplaced.forEach(
+          (service, waiting) ->
+              forecast.refusals.add(
+                  "%s: %d of its tasks would find no node: %s; --allow-pending deploys without them"
+                      .formatted(service, waiting.size(), waiting.getFirst().status().err())));
+    }
+    return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, whole);
+  }
+
+  private boolean begin() {
+    Map<ServiceId, ServiceSpec> specs = new LinkedHashMap<>();
+    for (ServiceStep step : started.changes().services()) {
+      Optional.ofNullable(step.to())
+          .ifPresent(to -> specs.put(step.id(), AutomatedSpecs.bounded(to.spec())));
+    }
+    LimitRules.against(effort.limits(), view, specs).ifPresent(why -> refusals.add(why.message()));
+    // It goes past tasks without a node, so that it finds them all.
+    DeploymentStarted lenient =
+        new DeploymentStarted(
+            started.spec().allowingPending(), started.labels(), started.changes());
+    send(new DeploymentOrder.ToItself(new StartDeployment(lenient)), origin)
+        .ifPresent(why -> refusals.add(why.message()));
+    return refusals.isEmpty();
+  }
+
+  private boolean run() {
+    DeploymentPlanner planner = new DeploymentPlanner(effort.limits());
+    while (effort.goesOn().getAsBoolean() && settle() && refusals.isEmpty()) {
+      Plan plan = planner.plan(view, TRIAL, now);
+      Instant wake = plan.wakeAt();
+      if (!plan.orders().isEmpty()) {
+        plan.orders().forEach(order -> carryOut((PlannedCommand.OfDeployment) order));
+      } else if (wake == null) {
+        return !planner.all(view).contains(TRIAL);
+      } else {
+        now = wake;
+      }
+    }
+    return false;
+  }
+
+  private void carryOut(PlannedCommand.OfDeployment planned) {
+    Meta own = new Meta(now, origin.principal(), planned.recordedCause());
+    switch (planned.order()) {
+      case DeploymentOrder.ToItself(DeploymentCommand command) -> note(command, own);
+      case DeploymentOrder order ->
+          send(order, planned.meta(own))
+              .flatMap(why -> order.refused(why, false))
+              .ifPresent(command -> note(command, own));
+    }
+    if (planned.order() instanceof DeploymentOrder.ToService to
+        && to.command() instanceof RemoveService) {
+      dropTasks(to, own);
+    }
+  }
+
+  private void note(DeploymentCommand command, Meta meta) {
+    if (command instanceof FailDeployment fail) {
+      refusals.add(fail.failure().reason());
+      return;
+    }
+    if (command instanceof FinishStep(StepFinished step)) {
+      List<Task> waiting =
+          view.serviceNamed(step.object()).stream()
+              .flatMap(this::tasksOf)
+              .filter(ServiceWatch::lacksNode)
+              .toList();
+      if (!waiting.isEmpty()) {
+        unplaced.put(step.object(), waiting);
+      }
+    }
+    var _ = send(new DeploymentOrder.ToItself(command), meta);
+  }
+
+  private Optional<Rejection> send(DeploymentOrder order, Meta meta) {
+    TrialOrders.Tried tried = TrialOrders.of(view, TRIAL, order, meta);
+    view = tried.view();
+    return Optional.ofNullable(tried.refusal());
+  }
+
+  private Stream<Task> tasksOf(ServiceId id) {
+    return view.tasksOf(id).stream().sorted().map(task -> view.task(task).orElseThrow().value());
+  }
+
+  private void dropTasks(DeploymentOrder.ToService removal, Meta meta) {
+    TrialSwarm swarm = new TrialSwarm(view, (before, after, event) -> {});
+    for (TaskId id : new TreeSet<>(view.tasksOf(removal.id()))) {
+      Task task = view.task(id).orElseThrow().value();
+      if (task.isRunnable()) {
+        movesOf(removal.name())
+            .add(
+                new Forecast.Move(
+                    Forecast.Move.Kind.STOP,
+                    id,
+                    task.slot(),
+                    task.nodeId(),
+                    Duration.ZERO,
+                    List.of()));
+      }
+      swarm.append(EntityKind.TASK.persistenceId(id.value()), new TaskEvent.TaskRemoved(), meta);
+    }
+    view = swarm.view();
+  }
+
+  private List<Forecast.Move> movesOf(String service) {
+    return moves.computeIfAbsent(service, _ -> new ArrayList<>());
+  }
+
+  /**
+   * Lets the services that the deployment watches come to rest; returns false if that takes too
+   * long. One may make room for another, so it goes round until none moves.
+   */
+  private boolean settle() {
+    Rollout rollout = Rollout.of(view, TRIAL, now, effort.limits());
+    List<ServiceStep> watched =
+        rollout.changes().services().stream()
+            .filter(
+                step ->
+                    !rollout.isFinished(step.name())
+                        && rollout.matters(step)
+                        && rollout.service(step).isPresent()
+                        && rollout.command(step).isEmpty())
+            .toList();
+    for (boolean hasMoved = true; hasMoved; ) {
+      hasMoved = false;
+      for (ServiceStep step : watched) {
+        Forecast.Outcome outcome =
+            Forecast.of(
+                view,
+                step.id(),
+                List.of(),
+                new Meta(now, origin.principal(), origin.cause()),
+                () -> new TaskId("trial%010d".formatted(++tasks)),
+                effort);
+        movesOf(step.name()).addAll(outcome.moves());
+        hasMoved |= !outcome.moves().isEmpty();
+        view = outcome.end();
+        now = now.plus(outcome.length());
+        if (!outcome.whole()) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+}

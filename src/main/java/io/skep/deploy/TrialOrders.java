@@ -1,0 +1,100 @@
+package io.skep.deploy;
+
+import io.skep.command.admission.AdmissionRule;
+import io.skep.command.admission.DeploymentRules;
+import io.skep.command.admission.NetworkRules;
+import io.skep.command.admission.PayloadUseRules;
+import io.skep.command.admission.ServiceRules;
+import io.skep.entity.config.ConfigDecider;
+import io.skep.entity.deployment.DeploymentDecider;
+import io.skep.entity.network.Network;
+import io.skep.entity.network.NetworkDecider;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.secret.SecretDecider;
+import io.skep.entity.service.ServiceDecider;
+import io.skep.model.ConfigId;
+import io.skep.model.Decision;
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.NetworkId;
+import io.skep.model.Rejection;
+import io.skep.model.SecretId;
+import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.TrialSwarm;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import org.jspecify.annotations.Nullable;
+
+/** Decides on the commands of a deployment in a copy of the view, by the swarm's own rules. */
+public final class TrialOrders {
+  private TrialOrders() {}
+
+  /**
+   * What a command has led to.
+   *
+   * @param refusal null if it was carried out
+   */
+  public record Tried(SwarmView view, @Nullable Rejection refusal) {}
+
+  /** Tries a command of this deployment. */
+  public static Tried of(SwarmView view, DeploymentId id, DeploymentOrder order, Meta meta) {
+    return switch (order) {
+      case DeploymentOrder.ToItself to ->
+          tried(
+              view,
+              EntityKind.DEPLOYMENT.persistenceId(id.value()),
+              DeploymentRules.of(id, to.command()),
+              new DeploymentDecider(id.value())
+                  .decide(view.shared().deployments().get(id).orElse(null), to.command()),
+              meta);
+      case DeploymentOrder.ToService to ->
+          tried(
+              view,
+              EntityKind.SERVICE.persistenceId(to.id().value()),
+              ServiceRules.of(view, to.id(), to.command()),
+              new ServiceDecider(to.id().value())
+                  .decide(view.service(to.id()).map(Versioned::value).orElse(null), to.command()),
+              meta);
+      case DeploymentOrder.ToNetwork to -> {
+        NetworkId network = new NetworkId(to.object().id());
+        Versioned<Network> held = view.shared().networks().get(network);
+        yield tried(
+            view,
+            to.object().persistenceId(),
+            NetworkRules.of(view, network, to.command()),
+            new NetworkDecider(network.value())
+                .decide(held == null ? null : held.value(), to.command()),
+            meta);
+      }
+      case DeploymentOrder.ToPayload(var object, var command) -> {
+        SealedPayload held = SharedSteps.payload(view, object).orElse(null);
+        yield object.kind() == EntityKind.SECRET
+            ? tried(
+                view,
+                object.persistenceId(),
+                PayloadUseRules.of(new SecretId(object.id()), command),
+                new SecretDecider(object.id()).decide(held, command),
+                meta)
+            : tried(
+                view,
+                object.persistenceId(),
+                PayloadUseRules.of(new ConfigId(object.id()), command),
+                new ConfigDecider(object.id()).decide(held, command),
+                meta);
+      }
+    };
+  }
+
+  private static <E> Tried tried(
+      SwarmView view, String persistenceId, AdmissionRule rule, Decision<E> decision, Meta meta) {
+    return switch (rule.against(view).map(Decision::<E>refuse).orElse(decision)) {
+      case Decision.Refused<E> refused -> new Tried(view, refused.why());
+      case Decision.Accepted<E> accepted -> {
+        TrialSwarm swarm = new TrialSwarm(view, (before, after, event) -> {});
+        accepted.events().forEach(event -> swarm.append(persistenceId, event, meta));
+        yield new Tried(swarm.view(), null);
+      }
+    };
+  }
+}

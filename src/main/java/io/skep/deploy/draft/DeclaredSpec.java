@@ -1,0 +1,106 @@
+package io.skep.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.model.EntityKind;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ConfigReference;
+import io.skep.model.spec.container.ImageName;
+import io.skep.model.spec.container.SecretReference;
+import io.skep.model.spec.node.Platform;
+import io.skep.model.stack.StackSpec;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Completes the spec of a service from a Compose file, as {@code docker stack deploy} does. */
+final class DeclaredSpec {
+  private static final Placement ANYWHERE = new Placement(null, null, 0, null);
+
+  private DeclaredSpec() {}
+
+  /** Returns the image as the file names it. */
+  static String image(ServiceSpec spec) {
+    return spec.label(StackSpec.IMAGE).orElse(spec.image());
+  }
+
+  /**
+   * Adds what no file says: the digest and the platforms of the image, and the count of forced
+   * updates. Without an answer from the registry, an image that keeps its name keeps the rest too.
+   */
+  static ServiceSpec completed(
+      ServiceSpec declared, @Nullable ServiceSpec present, StackOptions options) {
+    String image = image(declared);
+    StackOptions.Resolved resolved = options.images().get(image);
+    ServiceSpec spec =
+        present == null
+            ? declared
+            : declared.withTaskTemplate(
+                task(declared).withForceUpdate(task(present).forceUpdate()));
+    String name = ImageName.familiar(image);
+    if (present != null
+        && (ImageName.familiar(present.image()) + "@").startsWith(name + "@")
+        && (resolved == null || options.keepDigests())) {
+      return withPlatforms(spec.withImage(present.image()), placement(present).platforms());
+    }
+    return resolved == null
+        ? spec.withImage(name)
+        : withPlatforms(
+            spec.withImage(name.contains("@") ? name : name + "@" + resolved.digest()),
+            resolved.platforms());
+  }
+
+  private static ServiceSpec withPlatforms(ServiceSpec spec, @Nullable List<Platform> platforms) {
+    Placement was = placement(spec);
+    return platforms == null || platforms.isEmpty() || was.platforms() != null
+        ? spec
+        : spec.withTaskTemplate(
+            task(spec)
+                .withPlacement(
+                    new Placement(
+                        was.constraints(), was.preferences(), was.maxReplicas(), platforms)));
+  }
+
+  private static Placement placement(ServiceSpec spec) {
+    return Objects.requireNonNullElse(task(spec).placement(), ANYWHERE);
+  }
+
+  static TaskSpec task(ServiceSpec spec) {
+    return requireNonNull(spec.taskTemplate());
+  }
+
+  /**
+   * Lets the spec refer to secrets and configs by id.
+   *
+   * @param missing is told the kind and name of each one that does not exist
+   */
+  static ServiceSpec linked(
+      ServiceSpec spec,
+      BiFunction<EntityKind, String, Optional<SharedObject>> objects,
+      Consumer<String> missing) {
+    BiFunction<EntityKind, String, SharedObject> find =
+        (kind, name) ->
+            objects
+                .apply(kind, name)
+                .orElseGet(
+                    () -> {
+                      missing.accept(kind + " " + name);
+                      return new SharedObject(kind, "", name);
+                    });
+    return spec.withPayloads(
+        secret -> {
+          SharedObject found = find.apply(EntityKind.SECRET, String.valueOf(secret.secretName()));
+          return new SecretReference(secret.file(), found.id(), found.name());
+        },
+        config -> {
+          SharedObject found = find.apply(EntityKind.CONFIG, String.valueOf(config.configName()));
+          return new ConfigReference(config.file(), config.runtime(), found.id(), found.name());
+        });
+  }
+}

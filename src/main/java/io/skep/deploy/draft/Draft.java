@@ -1,0 +1,87 @@
+package io.skep.deploy.draft;
+
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.model.Immutable;
+import io.skep.model.spec.Autoscaling;
+import io.skep.model.stack.StackSpec;
+import io.skep.state.SwarmView;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A deployment that has not started.
+ *
+ * @param view the swarm, with the networks, secrets and configs that the deployment would create
+ * @param compared the secrets and configs whose content was compared with that of the stack
+ * @param problems why it cannot start; the changes then lack the objects concerned
+ */
+public record Draft(
+    DeploymentSpec spec,
+    StackChanges changes,
+    SwarmView view,
+    List<SharedObject> compared,
+    List<String> warnings,
+    List<String> problems) {
+  private static final int FINGERPRINT_BYTES = 16;
+
+  /** Returns the event that starts it. */
+  public DeploymentStarted started() {
+    Map<String, String> common =
+        changes.services().stream()
+            .flatMap(
+                step ->
+                    Stream.concat(
+                        step.specs(),
+                        view.service(step.id()).map(each -> each.value().spec()).stream()))
+            .<Map<String, String>>map(each -> new TreeMap<>(Immutable.sortedOrEmpty(each.labels())))
+            .reduce(
+                (one, other) -> {
+                  one.entrySet().retainAll(other.entrySet());
+                  return one;
+                })
+            .orElse(Map.of(StackSpec.NAMESPACE, spec.stack()));
+    return new DeploymentStarted(spec, common, changes);
+  }
+
+  /**
+   * Identifies what it would do, so that what is carried out is what was shown, allowed and
+   * approved. It does not depend on the ids of new objects, on contents, or on scalings.
+   */
+  public String fingerprint() {
+    List<String> lines = new ArrayList<>(problems);
+    changes.networks().forEach(each -> lines.add(each.toString()));
+    changes.payloads().forEach(each -> lines.add(each.toString()));
+    changes.removals().forEach(each -> lines.add(each.toString()));
+    for (ServiceStep step : changes.services()) {
+      lines.add(step.action() + " " + step.name() + " " + step.dependencies());
+      step.specs()
+          .forEach(
+              each ->
+                  lines.add((Autoscaling.isAsked(each) ? each.withMode(null) : each).toString()));
+    }
+    String text = String.join("\n", lines);
+    for (SharedObject object : changes.created()) {
+      text = text.replace(object.id(), object.words());
+    }
+    try {
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)),
+              0,
+              FINGERPRINT_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package io.skep.deploy.draft;
+
+import io.skep.command.admission.PayloadUseRules;
+import io.skep.entity.deployment.StackChanges.PayloadStep;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.entity.payload.PayloadCommand.RemovePayload;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.model.ConfigId;
+import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
+import io.skep.model.SecretBox;
+import io.skep.model.SecretId;
+import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.validation.PayloadSpecs;
+import io.skep.model.stack.StackPayload;
+import io.skep.model.stack.StackSpec;
+import io.skep.state.ObjectName;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds or plans the object for each secret or config of a stack. Contents never change, so another
+ * content is another object: {@code NAME}, then {@code NAME.v2} and so on. A digest in the name
+ * would let its readers guess a secret.
+ */
+final class PayloadVersions {
+  /** The label of a later version, with the name of the first. */
+  static final String VERSION_OF = "io.skep.version-of";
+
+  /** How many versions a pruning leaves, for rollbacks. */
+  private static final int KEPT = 5;
+
+  private static final int LONGEST_NAME = 64;
+  private static final Pattern NUMBER = Pattern.compile(".*\\.v([0-9]{1,9})");
+
+  final List<PayloadStep> steps = new ArrayList<>();
+  final List<SharedObject> compared = new ArrayList<>();
+  final List<SharedObject> outdated = new ArrayList<>();
+
+  private final Map<ObjectName, SharedObject> chosen = new HashMap<>();
+  private final Set<String> taken = new HashSet<>();
+  private final SwarmView view;
+  private final String stack;
+  private final SecretBox box;
+  private final Supplier<String> ids;
+
+  private record Version(SharedObject object, SealedPayload held) {}
+
+  PayloadVersions(SwarmView view, StackSpec stack, SecretBox box, Supplier<String> ids) {
+    this.view = view;
+    this.stack = stack.name();
+    this.box = box;
+    this.ids = ids;
+    Stream.concat(stack.secrets().stream(), stack.configs().stream())
+        .forEach(each -> taken.add(each.name()));
+  }
+
+  /** Adds a secret or config of the stack; returns its fault, if it has one. */
+  Optional<SpecFault> add(EntityKind kind, StackPayload payload) {
+    byte[] content = Base64.getDecoder().decode(payload.base64());
+    Optional<SpecFault> fault =
+        kind == EntityKind.SECRET
+            ? PayloadSpecs.secret(payload.spec(), content.length)
+            : PayloadSpecs.config(payload.spec(), content.length);
+    if (fault.isEmpty() && !chosen.containsKey(new ObjectName(kind, payload.name()))) {
+      List<Version> versions = versions(kind, payload.name());
+      versions.forEach(each -> compared.add(each.object()));
+      SharedObject object =
+          versions.stream()
+              .filter(each -> has(each, payload.spec(), content))
+              .findFirst()
+              .map(same -> reused(same, payload))
+              .orElseGet(() -> created(kind, payload, content, versions));
+      chosen.put(new ObjectName(kind, payload.name()), object);
+      versions.stream()
+          .filter(each -> isOwn(each.held()) && !each.object().equals(object))
+          .skip(KEPT - 1)
+          .map(Version::object)
+          .filter(each -> isUnused(view, each))
+          .forEach(outdated::add);
+    }
+    return fault;
+  }
+
+  /** Returns the object for a name in the stack's files: one of its own, or an external one. */
+  Optional<SharedObject> named(EntityKind kind, String name) {
+    return Optional.ofNullable(chosen.get(new ObjectName(kind, name)))
+        .or(() -> view.shared().named(kind, name).map(id -> new SharedObject(kind, id, name)));
+  }
+
+  /** Returns the versions that exist, the newest first. */
+  private List<Version> versions(EntityKind kind, String name) {
+    Map<?, Versioned<SealedPayload>> all =
+        kind == EntityKind.SECRET ? view.shared().secrets() : view.shared().configs();
+    return all.entrySet().stream()
+        .sorted(Comparator.comparingLong(each -> -each.getValue().createdIndex()))
+        .map(
+            each ->
+                new Version(
+                    new SharedObject(
+                        kind, each.getKey().toString(), each.getValue().value().name()),
+                    each.getValue().value()))
+        .filter(
+            each ->
+                each.held().name().equals(name)
+                    || (isOwn(each.held())
+                        && name.equals(labels(each.held().spec()).get(VERSION_OF))))
+        .toList();
+  }
+
+  private boolean isOwn(SealedPayload held) {
+    return stack.equals(labels(held.spec()).get(StackSpec.NAMESPACE));
+  }
+
+  private static Map<String, String> labels(PayloadSpec spec) {
+    return Immutable.sortedOrEmpty(spec.labels());
+  }
+
+  private boolean has(Version version, PayloadSpec spec, byte[] content) {
+    return Objects.equals(version.held().spec().templating(), spec.templating())
+        && box.payload(version.object().persistenceId(), version.held().sealed())
+            .filter(held -> MessageDigest.isEqual(held, content))
+            .isPresent();
+  }
+
+  private static boolean isUnused(SwarmView view, SharedObject object) {
+    return (object.kind() == EntityKind.SECRET
+            ? PayloadUseRules.of(new SecretId(object.id()), new RemovePayload())
+            : PayloadUseRules.of(new ConfigId(object.id()), new RemovePayload()))
+        .against(view)
+        .isEmpty();
+  }
+
+  private SharedObject reused(Version version, StackPayload payload) {
+    PayloadSpec wanted = spec(payload, version.object().name());
+    if (isOwn(version.held()) && !wanted.equals(version.held().spec())) {
+      steps.add(new PayloadStep(version.object(), version.held().spec(), wanted, null));
+    }
+    return version.object();
+  }
+
+  private SharedObject created(
+      EntityKind kind, StackPayload payload, byte[] content, List<Version> versions) {
+    SharedObject object =
+        new SharedObject(
+            kind,
+            ids.get(),
+            versions.isEmpty()
+                ? payload.name()
+                : nextName(kind, payload.name(), versions.getFirst().object().name()));
+    steps.add(
+        new PayloadStep(
+            object,
+            null,
+            spec(payload, object.name()),
+            box.sealPayload(object.persistenceId(), content)));
+    return object;
+  }
+
+  private String nextName(EntityKind kind, String first, String last) {
+    Matcher numbered = NUMBER.matcher(last);
+    for (long number =
+            !last.equals(first) && numbered.matches() ? Long.parseLong(numbered.group(1)) + 1 : 2;
+        ;
+        number++) {
+      String suffix = ".v" + number;
+      String name =
+          first.substring(0, Math.min(first.length(), LONGEST_NAME - suffix.length())) + suffix;
+      if (view.shared().named(kind, name).isEmpty() && taken.add(name)) {
+        return name;
+      }
+    }
+  }
+
+  private static PayloadSpec spec(StackPayload payload, String name) {
+    Map<String, String> labels = new TreeMap<>(labels(payload.spec()));
+    if (!name.equals(payload.name())) {
+      labels.put(VERSION_OF, payload.name());
+    }
+    return new PayloadSpec(name, labels, payload.spec().driver(), payload.spec().templating());
+  }
+}

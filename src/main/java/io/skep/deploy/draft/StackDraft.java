@@ -1,0 +1,295 @@
+package io.skep.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.deploy.SharedSteps;
+import io.skep.deploy.TrialOrders;
+import io.skep.diagnosis.verdict.JobRun;
+import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Action;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.deployment.StackChanges.NewNetwork;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.NetworkId;
+import io.skep.model.Sealed;
+import io.skep.model.SecretBox;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.NetworkRequest;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.Schedule;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.validation.NetworkSpecs;
+import io.skep.model.stack.Dependency;
+import io.skep.model.stack.StackPayload;
+import io.skep.model.stack.StackService;
+import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.DeploymentOrder;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the changes that give a stack what its files declare. For one use. */
+public final class StackDraft {
+  private final StackSpec stack;
+  private final StackOptions options;
+  private final Tools tools;
+  private final PayloadVersions payloads;
+  private final List<NewNetwork> networks = new ArrayList<>();
+  private final Map<String, ServiceStep> steps = new LinkedHashMap<>();
+  private final Set<String> visited = new HashSet<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
+  private SwarmView view;
+
+  /**
+   * What a draft needs of the manager.
+   *
+   * @param meta that of the request
+   */
+  public record Tools(SecretBox box, Supplier<String> ids, SpecCheck check, Meta meta) {}
+
+  private StackDraft(SwarmView view, StackSpec stack, StackOptions options, Tools tools) {
+    this.view = view;
+    this.stack = stack;
+    this.options = options;
+    this.tools = tools;
+    this.payloads = new PayloadVersions(view, stack, tools.box(), tools.ids());
+  }
+
+  /** Compares the stack with the swarm. Each service comes after those that it depends on. */
+  public static Draft of(
+      SwarmView view, DeploymentSpec spec, StackSpec stack, StackOptions options, Tools tools) {
+    return new StackDraft(view, stack, options, tools).draft(spec);
+  }
+
+  private Draft draft(DeploymentSpec spec) {
+    stack.networks().forEach(this::network);
+    stack.secrets().forEach(each -> payload(EntityKind.SECRET, each));
+    stack.configs().forEach(each -> payload(EntityKind.CONFIG, each));
+    for (DeploymentOrder order : SharedSteps.first(view, changes(List.of()), _ -> false)) {
+      TrialOrders.Tried tried =
+          TrialOrders.of(view, new DeploymentId("draft"), order, tools.meta());
+      view = tried.view();
+      if (Optional.ofNullable(tried.refusal())
+              .flatMap(why -> order.refused(why, false))
+              .orElse(null)
+          instanceof FailDeployment fail) {
+        problems.add(fail.failure().reason());
+      }
+    }
+    if (problems.isEmpty()) {
+      stack.services().stream()
+          .sorted(Comparator.comparing(StackService::name))
+          .forEach(this::visit);
+      new TreeMap<>(view.serviceNames()).forEach(this::orphan);
+    }
+    boolean changesServices = steps.values().stream().anyMatch(step -> !isRepetition(step));
+    List<ServiceStep> services =
+        steps.values().stream()
+            .map(
+                step ->
+                    isRepetition(step) && !(changesServices && isPlainJob(step))
+                        ? new ServiceStep(
+                            step.id(),
+                            step.name(),
+                            Action.KEEP,
+                            null,
+                            null,
+                            step.dependencies(),
+                            null)
+                        : step)
+            .toList();
+    services.forEach(step -> warnings.addAll(LeftVolumes.warnings(view, step)));
+    return new Draft(spec, changes(services), view, payloads.compared, warnings, problems);
+  }
+
+  private StackChanges changes(List<ServiceStep> services) {
+    return new StackChanges(
+        networks, payloads.steps, services, options.prune() ? payloads.outdated : List.of());
+  }
+
+  private void network(NetworkRequest request) {
+    NetworkSpec spec = request.spec();
+    String name = String.valueOf(spec.name());
+    Optional<String> existing = view.shared().named(EntityKind.NETWORK, name);
+    if (existing.isPresent()) {
+      if (!requireNonNull(view.shared().networks().get(new NetworkId(existing.get())))
+          .value()
+          .spec()
+          .equals(spec)) {
+        warnings.add("network " + name + " exists with other settings, and stays as it is");
+      }
+    } else if (!request.spans()) {
+      problems.add(
+          "network %s: driver %s (expected: overlay, or an external network of the swarm)"
+              .formatted(name, spec.driver()));
+    } else {
+      NetworkSpecs.invalid(spec)
+          .ifPresentOrElse(
+              fault -> problems.add("network " + name + ": " + fault.message()),
+              () ->
+                  networks.add(
+                      new NewNetwork(
+                          new SharedObject(EntityKind.NETWORK, tools.ids().get(), name), spec)));
+    }
+  }
+
+  private void payload(EntityKind kind, StackPayload payload) {
+    payloads
+        .add(kind, payload)
+        .ifPresent(fault -> problems.add(kind + " " + payload.name() + ": " + fault.message()));
+  }
+
+  private void visit(StackService service) {
+    if (visited.add(service.name())) {
+      for (Dependency dependency : service.dependencies()) {
+        stack.services().stream()
+            .filter(other -> other.name().equals(dependency.service()))
+            .forEach(this::visit);
+      }
+      step(service).ifPresent(step -> steps.put(step.name(), step));
+    }
+  }
+
+  private Optional<ServiceStep> step(StackService service) {
+    int known = problems.size();
+    Consumer<String> problem = words -> problems.add(service.name() + ": " + words);
+    ServiceId id = view.serviceNamed(service.name()).orElse(null);
+    Service present = id == null ? null : view.service(id).orElseThrow().value();
+    if (present != null && !isOfStack(present)) {
+      problem.accept("a service outside of the stack has this name");
+      return Optional.empty();
+    }
+    ServiceSpec sent =
+        DeclaredSpec.linked(
+            DeclaredSpec.completed(
+                service.spec(), present == null ? null : present.spec(), options),
+            payloads::named,
+            missing ->
+                problem.accept(
+                    missing + " not found (expected: an existing one, as it is external)"));
+    if (problems.size() > known) {
+      return Optional.empty();
+    }
+    Sealed auth = credentials(service.spec(), present);
+    return tools
+        .check()
+        .checked(view, sent, id, problem)
+        .map(
+            spec ->
+                id == null || present == null
+                    ? new ServiceStep(
+                        new ServiceId(tools.ids().get()),
+                        service.name(),
+                        Action.CREATE,
+                        null,
+                        new Version(spec, auth, 0),
+                        service.dependencies(),
+                        null)
+                    : new ServiceStep(
+                        id,
+                        service.name(),
+                        Action.UPDATE,
+                        version(present),
+                        new Version(restarted(service, present, spec), auth, 0),
+                        service.dependencies(),
+                        null));
+  }
+
+  /**
+   * Forces an update if {@code depends_on} asks for a restart with a service that gets new tasks.
+   */
+  private ServiceSpec restarted(StackService service, Service present, ServiceSpec spec) {
+    TaskSpec task = DeclaredSpec.task(spec);
+    boolean isDue =
+        service.dependencies().stream()
+            .filter(Dependency::restart)
+            .flatMap(each -> Stream.ofNullable(steps.get(each.service())))
+            .anyMatch(other -> other.specs().map(DeclaredSpec::task).distinct().count() > 1);
+    return isDue && task.equals(present.spec().taskTemplate())
+        ? spec.withTaskTemplate(task.withForceUpdate(task.forceUpdate() + 1))
+        : spec;
+  }
+
+  /** Each encryption has another result, which would pass for new credentials. */
+  private @Nullable Sealed credentials(ServiceSpec declared, @Nullable Service present) {
+    String sent = options.registryAuth().getOrDefault(DeclaredSpec.image(declared), "");
+    Sealed kept = present == null ? null : present.registryAuth();
+    return sent.isEmpty() || (kept != null && tools.box().open(kept).equals(sent))
+        ? kept
+        : tools.box().seal(sent);
+  }
+
+  static Version version(Service service) {
+    return new Version(service.spec(), service.registryAuth(), service.revision());
+  }
+
+  private boolean isOfStack(Service service) {
+    return service.spec().label(StackSpec.NAMESPACE).filter(stack.name()::equals).isPresent();
+  }
+
+  private void orphan(String name, ServiceId id) {
+    Service service = view.service(id).orElseThrow().value();
+    if (!isOfStack(service) || visited.contains(name)) {
+      return;
+    }
+    if (options.prune()) {
+      steps.put(
+          name,
+          new ServiceStep(
+              id,
+              name,
+              Action.REMOVE,
+              version(service),
+              null,
+              List.of(),
+              new ServiceId(tools.ids().get())));
+    } else {
+      warnings.add(name + " is not in the files, and stays; --prune removes it");
+    }
+  }
+
+  /**
+   * Whether the service has all that the step asks for, and no failure that calls for another try.
+   */
+  private boolean isRepetition(ServiceStep step) {
+    Version to = step.to();
+    Service present = view.service(step.id()).map(Versioned::value).orElse(null);
+    return to != null
+        && present != null
+        && AutomatedSpecs.updated(present, new UpdateService(to.spec(), present.revision(), null))
+            .equals(present.spec())
+        && Objects.equals(to.registryAuth(), present.registryAuth())
+        && !present.hasPaused()
+        && !(isPlainJob(step)
+            && !JobRun.of(view, step.id(), tools.meta().time()).state().equals("completed"));
+  }
+
+  /** A job without a schedule runs with each deployment that changes a service. */
+  private static boolean isPlainJob(ServiceStep step) {
+    return step.specs().allMatch(spec -> spec.runsToCompletion() && !Schedule.isAsked(spec));
+  }
+}

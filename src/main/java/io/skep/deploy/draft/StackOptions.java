@@ -1,0 +1,28 @@
+package io.skep.deploy.draft;
+
+import io.skep.model.spec.node.Platform;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a client says about a stack besides its Compose file. Images are named as in that file.
+ *
+ * @param prune whether services that the stack no longer has are removed, and old contents
+ * @param images what their registries say about images
+ * @param keepDigests whether a service keeps its digest as long as the name of its image stays
+ * @param registryAuth the credentials for images; a service without any keeps its own
+ */
+public record StackOptions(
+    boolean prune,
+    Map<String, Resolved> images,
+    boolean keepDigests,
+    Map<String, String> registryAuth) {
+  /** What a tag stands for. */
+  public record Resolved(String digest, List<Platform> platforms) {}
+
+  /** Leaves the credentials out. */
+  @Override
+  public String toString() {
+    return "StackOptions[" + images + "]";
+  }
+}

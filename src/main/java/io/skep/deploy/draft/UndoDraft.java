@@ -1,0 +1,178 @@
+package io.skep.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.audit.undo.ServiceUndo;
+import io.skep.deploy.Reversal;
+import io.skep.deploy.SharedSteps;
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Action;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.entity.service.Service;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.state.Endpoints;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Finds the changes that take back a deployment which has ended. Whatever else has changed since is
+ * kept; a later change of the same field is a problem.
+ */
+public final class UndoDraft {
+  private final SwarmView view;
+  private final Supplier<String> ids;
+  private final List<String> warnings = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
+
+  private UndoDraft(SwarmView view, Supplier<String> ids) {
+    this.view = view;
+    this.ids = ids;
+  }
+
+  /** Compares the reverse of these changes with the swarm. */
+  public static Draft of(
+      SwarmView view, DeploymentSpec spec, StackChanges made, Supplier<String> ids) {
+    UndoDraft undo = new UndoDraft(view, ids);
+    StackChanges reverse = Reversal.of(made, _ -> true, null);
+    List<ServiceStep> services = reverse.services().stream().map(undo::step).toList();
+    services.forEach(step -> undo.warnings.addAll(LeftVolumes.warnings(view, step)));
+    StackChanges changes =
+        new StackChanges(
+            List.of(),
+            reverse.payloads().stream()
+                .filter(
+                    step ->
+                        SharedSteps.payload(view, step.object())
+                            .filter(held -> held.spec().equals(step.from()))
+                            .isPresent())
+                .toList(),
+            services,
+            reverse.removals().stream().filter(undo::mustGo).toList());
+    return new Draft(spec, changes, view, List.of(), undo.warnings, undo.problems);
+  }
+
+  /** Later versions of a secret or config stay, so that the undo can be undone in turn. */
+  private boolean mustGo(SharedObject object) {
+    return !view.isGone(object.persistenceId())
+        && SharedSteps.payload(view, object)
+            .map(held -> held.spec().labels())
+            .filter(labels -> labels.containsKey(PayloadVersions.VERSION_OF))
+            .isEmpty();
+  }
+
+  /** Goes by the name, as a service that was pruned and brought back has another id. */
+  private ServiceStep step(ServiceStep step) {
+    ServiceId id = view.serviceNamed(step.name()).orElse(step.id());
+    Service present = view.service(id).map(Versioned::value).orElse(null);
+    Optional<ServiceStep> due =
+        switch (step.action()) {
+          case KEEP -> Optional.empty();
+          case CREATE -> present == null ? creation(step) : Optional.empty();
+          case REMOVE -> present == null ? Optional.empty() : removal(step, id, present);
+          case UPDATE, REVERT ->
+              present == null
+                  ? problem(step, "it was removed since")
+                  : reversion(step, id, present);
+        };
+    return due.filter(this::hasAllItNeeds)
+        .orElseGet(
+            () ->
+                new ServiceStep(
+                    id, step.name(), Action.KEEP, null, null, step.dependencies(), null));
+  }
+
+  private Optional<ServiceStep> creation(ServiceStep step) {
+    return Optional.of(
+        new ServiceStep(
+            new ServiceId(ids.get()),
+            step.name(),
+            Action.CREATE,
+            null,
+            step.to(),
+            step.dependencies(),
+            null));
+  }
+
+  private Optional<ServiceStep> removal(ServiceStep step, ServiceId id, Service present) {
+    return ServiceUndo.isUntouched(present.spec(), requireNonNull(step.from()).spec())
+        ? Optional.of(
+            new ServiceStep(
+                id,
+                step.name(),
+                Action.REMOVE,
+                StackDraft.version(present),
+                null,
+                step.dependencies(),
+                new ServiceId(ids.get())))
+        : problem(step, "it was changed since; undo that first");
+  }
+
+  private Optional<ServiceStep> reversion(ServiceStep step, ServiceId id, Service present) {
+    List<String> conflicts =
+        ServiceUndo.of(
+                present.spec(),
+                requireNonNull(step.to()).spec(),
+                requireNonNull(step.from()).spec())
+            .conflicts();
+    if (!conflicts.isEmpty()) {
+      return problem(
+          step, "it has another " + String.join(", ", conflicts) + " since; undo that first");
+    }
+    Version target = Reversal.target(step, present);
+    if (target.spec().equals(present.spec())) {
+      return Optional.empty();
+    }
+    // A namesake has no revision to return to.
+    Action action = id.equals(step.id()) && target.revision() > 0 ? Action.REVERT : Action.UPDATE;
+    return Optional.of(
+        new ServiceStep(
+            id,
+            step.name(),
+            action,
+            StackDraft.version(present),
+            target,
+            step.dependencies(),
+            null));
+  }
+
+  private boolean hasAllItNeeds(ServiceStep step) {
+    Version to = step.to();
+    if (to == null) {
+      return true;
+    }
+    List<String> gone = new ArrayList<>();
+    Function<EntityKind, BinaryOperator<String>> look =
+        kind ->
+            (id, name) -> {
+              if (view.isGone(kind.persistenceId(id))) {
+                gone.add(kind + " " + name);
+              }
+              return id;
+            };
+    var _ = to.spec().withPayloadIds(look.apply(EntityKind.SECRET), look.apply(EntityKind.CONFIG));
+    Endpoints.networks(to.spec()).stream()
+        .filter(each -> Endpoints.idOf(each.target(), view.shared()) == null)
+        .forEach(each -> gone.add("network " + each.target()));
+    gone.forEach(
+        each ->
+            problem(
+                step,
+                "it needs the " + each + ", which was removed; deploy the earlier files instead"));
+    return gone.isEmpty();
+  }
+
+  private Optional<ServiceStep> problem(ServiceStep step, String words) {
+    problems.add(step.name() + ": " + words);
+    return Optional.empty();
+  }
+}
