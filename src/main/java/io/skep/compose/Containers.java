@@ -1,0 +1,109 @@
+package io.skep.compose;
+
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.DnsConfig;
+import io.skep.model.spec.container.Healthcheck;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.Ulimit;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the keys of a service that describe its containers. */
+final class Containers {
+  private Containers() {}
+
+  static ContainerSpec read(Project project, Value service, List<Mount> mounts) {
+    Map<String, String> labels = project.labels(service);
+    Devices.addTo(labels, service);
+    List<String> added = Security.capabilities(service.get("cap_add"));
+    List<String> dropped =
+        Security.capabilities(service.get("cap_drop")).stream()
+            .filter(name -> !added.contains(name))
+            .toList();
+    List<String> entrypoint = service.get("entrypoint").texts();
+    List<String> command = service.get("command").texts();
+    // A spec cannot have an empty entrypoint, but the command can take its place.
+    boolean cleared = service.get("entrypoint").isList() && entrypoint.isEmpty();
+    if (cleared && project.format() == FileFormat.COMPOSE && !command.isEmpty()) {
+      entrypoint = command;
+      command = List.of();
+    } else if (cleared) {
+      service.get("entrypoint").ignore("the image's entrypoint stays unless another is named");
+    }
+    Value score = service.get("oom_score_adj");
+    return new ContainerSpec(
+        service.get("image").text(),
+        labels,
+        Omitted.ifEmpty(entrypoint),
+        Omitted.ifEmpty(command),
+        service.get("hostname").textOrNull(),
+        Omitted.ifEmpty(environment(service.get("environment"))),
+        service.get("working_dir").textOrNull(),
+        service.get("user").textOrNull(),
+        Omitted.ifEmpty(service.get("group_add").texts()),
+        Security.privileges(project, service),
+        service.get("init").ifSet(Value::flag),
+        service.get("stop_signal").textOrNull(),
+        service.get("tty").flag(),
+        service.get("stdin_open").flag(),
+        service.get("read_only").flag(),
+        Omitted.ifEmpty(mounts),
+        service.get("stop_grace_period").ifSet(Value::nanos),
+        service.get("healthcheck").ifSet(Containers::healthcheck),
+        Omitted.ifEmpty(service.get("extra_hosts").items().stream().map(Containers::host).toList()),
+        dns(service),
+        Omitted.ifEmpty(Payloads.secretsOf(project, service)),
+        Omitted.ifEmpty(Payloads.configsOf(project, service)),
+        service.get("isolation").textOrNull(),
+        Omitted.ifEmpty(service.get("sysctls").mapping()),
+        Omitted.ifEmpty(added),
+        Omitted.ifEmpty(dropped),
+        Omitted.ifEmpty(service.get("ulimits").entries().stream().map(Containers::ulimit).toList()),
+        project.honours(score) ? score.number(-1000, 1000) : 0);
+  }
+
+  private static List<String> environment(Value variables) {
+    return variables.entries().stream()
+        .map(each -> each.isSet() ? each.key() + "=" + each.text() : each.key())
+        .sorted()
+        .toList();
+  }
+
+  private static Healthcheck healthcheck(Value check) {
+    Healthcheck read =
+        new Healthcheck(
+            Omitted.ifEmpty(check.get("test").texts()),
+            check.get("interval").nanos(),
+            check.get("timeout").nanos(),
+            check.get("start_period").nanos(),
+            check.get("start_interval").nanos(),
+            check.get("retries").count());
+    return check.get("disable").flag() ? new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0) : read;
+  }
+
+  private static String host(Value entry) {
+    String[] parts = entry.text().split("[=:]", 2);
+    if (parts.length < 2) {
+      entry.refuse("NAME=ADDRESS");
+      return "";
+    }
+    return parts[1].replaceAll("^\\[(.+)]$", "$1") + " " + parts[0];
+  }
+
+  private static @Nullable DnsConfig dns(Value service) {
+    DnsConfig dns =
+        new DnsConfig(
+            Omitted.ifEmpty(service.get("dns").texts()),
+            Omitted.ifEmpty(service.get("dns_search").texts()),
+            Omitted.ifEmpty(service.get("dns_opt").texts()));
+    return dns.equals(new DnsConfig(null, null, null)) ? null : dns;
+  }
+
+  private static Ulimit ulimit(Value limit) {
+    Value hard = limit.isMapping() ? limit.get("hard") : limit;
+    Value soft = limit.isMapping() ? limit.get("soft") : limit;
+    return new Ulimit(
+        limit.key(), hard.number(-1, Long.MAX_VALUE), soft.number(-1, Long.MAX_VALUE));
+  }
+}

@@ -1,0 +1,148 @@
+package io.skep.compose;
+
+import io.skep.model.stack.Dependency;
+import io.skep.model.stack.Dependency.Condition;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Converts {@code depends_on} into a graph without cycles. */
+final class Dependencies {
+  private static final int MOST = 10_000;
+
+  private final Project project;
+  private final Value services;
+  private final Map<String, Map<String, Dependency>> graph = new HashMap<>();
+  private final Set<String> awaited = new HashSet<>();
+
+  private record Edge(
+      String from,
+      String to,
+      Condition condition,
+      boolean restart,
+      boolean required,
+      Value origin) {
+    /** Whether the short form can say it, which {@code docker stack deploy} does not check. */
+    boolean isShort() {
+      return condition == Condition.STARTED && !restart;
+    }
+  }
+
+  Dependencies(Project project) {
+    this.project = project;
+    this.services = project.model().get("services");
+    List<Edge> edges = services.entries().stream().flatMap(Dependencies::edges).toList();
+    if (edges.size() > MOST) {
+      services.refuse(edges.size() + " entries in depends_on", "at most " + MOST);
+    } else {
+      // Those that may be dropped come last, so that it is one of them that closes a cycle.
+      edges.stream().sorted(Comparator.comparing(Edge::isShort)).forEach(this::add);
+    }
+  }
+
+  List<Dependency> of(Value service) {
+    return List.copyOf(graph.getOrDefault(service.key(), Map.of()).values());
+  }
+
+  /** Whether another service waits for this one to complete. */
+  boolean mustComplete(Value service) {
+    return awaited.contains(service.key());
+  }
+
+  private static Stream<Edge> edges(Value service) {
+    Value all = service.get("depends_on");
+    return all.isList()
+        ? all.items().stream()
+            .map(item -> new Edge(service.key(), item.text(), Condition.STARTED, false, true, item))
+        : all.entries().stream().map(entry -> edge(service, entry));
+  }
+
+  private static Edge edge(Value service, Value entry) {
+    String word =
+        entry
+            .get("condition")
+            .oneOf("service_started", "service_healthy", "service_completed_successfully");
+    Condition condition =
+        switch (word) {
+          case "service_healthy" -> Condition.HEALTHY;
+          case "service_completed_successfully" -> Condition.COMPLETED;
+          case null, default -> Condition.STARTED;
+        };
+    // Compose turns a link into a dependency that restarts, which its author has not asked for.
+    boolean restart =
+        entry.get("restart").flag()
+            && !(condition == Condition.STARTED && service.lists("links", entry.key()));
+    Value required = entry.get("required");
+    return new Edge(
+        service.key(),
+        entry.key(),
+        condition,
+        restart,
+        !required.isSet() || required.flag(),
+        entry);
+  }
+
+  private void add(Edge edge) {
+    if (!services.has(edge.to())) {
+      if (edge.required()) {
+        reject(
+            edge,
+            "there is no service " + edge.to(),
+            "a service of the stack, in an enabled profile");
+      }
+      return;
+    }
+    List<String> back = way(edge.to(), edge.from());
+    if (!back.isEmpty()) {
+      reject(
+          edge,
+          "it closes the cycle " + edge.from() + " -> " + String.join(" -> ", back),
+          "no cycle");
+      return;
+    }
+    graph
+        .computeIfAbsent(edge.from(), _ -> new TreeMap<>())
+        .put(
+            edge.to(), new Dependency(project.scoped(edge.to()), edge.condition(), edge.restart()));
+    if (edge.condition() == Condition.COMPLETED) {
+      awaited.add(edge.to());
+    }
+    if (!edge.required()) {
+      edge.origin().get("required").ignore("the service is part of the stack, so it must succeed");
+    }
+  }
+
+  private static void reject(Edge edge, String fault, String expected) {
+    if (edge.isShort()) {
+      edge.origin().ignore(fault);
+    } else {
+      edge.origin().refuse(fault, expected);
+    }
+  }
+
+  /** Returns the shortest chain of dependencies, with both ends; empty if there is none. */
+  private List<String> way(String from, String to) {
+    Map<String, String> previous = new HashMap<>();
+    Deque<String> open = new ArrayDeque<>(List.of(from));
+    while (!open.isEmpty()) {
+      String at = open.remove();
+      if (at.equals(to)) {
+        return Stream.iterate(at, Objects::nonNull, previous::get).toList().reversed();
+      }
+      for (String next : graph.getOrDefault(at, Map.of()).keySet()) {
+        if (previous.putIfAbsent(next, at) == null) {
+          open.add(next);
+        }
+      }
+    }
+    return List.of();
+  }
+}

@@ -1,0 +1,43 @@
+package io.skep.compose;
+
+import io.skep.model.display.PlainText;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The warnings and problems of one model. */
+final class Findings {
+  private static final int MOST = 500;
+
+  private final Set<String> warnings = new LinkedHashSet<>();
+  private final Map<String, String> problems = new LinkedHashMap<>();
+
+  void warn(String path, String text) {
+    warnings.add(path + ": " + text);
+  }
+
+  /** Keeps the first problem of a key, since further ones follow from it. */
+  void refuse(String path, String text) {
+    problems.putIfAbsent(path, path + ": " + text);
+  }
+
+  List<String> warnings() {
+    return lines(warnings);
+  }
+
+  void throwIfRefused() {
+    if (!problems.isEmpty()) {
+      throw new ComposeRefused(lines(problems.values()));
+    }
+  }
+
+  private static List<String> lines(Collection<String> all) {
+    Stream<String> rest =
+        all.size() > MOST ? Stream.of("and " + (all.size() - MOST) + " more") : Stream.empty();
+    return Stream.concat(all.stream().limit(MOST).map(PlainText::line), rest).toList();
+  }
+}

@@ -1,0 +1,157 @@
+package io.skep.compose;
+
+import io.skep.model.spec.container.BindOptions;
+import io.skep.model.spec.container.ClusterOptions;
+import io.skep.model.spec.container.ImageOptions;
+import io.skep.model.spec.container.LogDriver;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.container.TmpfsOptions;
+import io.skep.model.spec.container.VolumeOptions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Converts {@code volumes}, {@code tmpfs} and {@code shm_size}. */
+final class Mounts {
+  private static final String SHARED_MEMORY = "/dev/shm";
+  private static final long WRITABLE_BY_ALL = 01777;
+
+  private final Project project;
+  private final Set<String> used = new HashSet<>();
+
+  Mounts(Project project) {
+    this.project = project;
+  }
+
+  List<Mount> read(Value service) {
+    List<Mount> mounts = new ArrayList<>();
+    service.get("volumes").items().forEach(volume -> mounts.add(mount(volume)));
+    if (project.honours(service.get("tmpfs"))) {
+      service.get("tmpfs").items().forEach(item -> addUnlessMounted(mounts, tmpfs(item), item));
+    }
+    Value size = service.get("shm_size");
+    if (size.bytes() > 0) {
+      addUnlessMounted(
+          mounts,
+          tmpfs(SHARED_MEMORY, false, new TmpfsOptions(size.bytes(), WRITABLE_BY_ALL, null)),
+          size);
+    }
+    return mounts;
+  }
+
+  /** A volume comes into being only by being mounted. */
+  void skipUnused() {
+    project.model().get("volumes").entries().stream()
+        .filter(volume -> !used.contains(volume.key()))
+        .forEach(Value::skip);
+  }
+
+  private static void addUnlessMounted(List<Mount> mounts, Mount mount, Value origin) {
+    if (mounts.stream().anyMatch(other -> Objects.equals(other.target(), mount.target()))) {
+      origin.ignore("the service has another mount at " + mount.target());
+    } else {
+      mounts.add(mount);
+    }
+  }
+
+  private Mount mount(Value volume) {
+    String type =
+        Objects.requireNonNullElse(
+            volume.get("type").oneOf("volume", "bind", "tmpfs", "image", "npipe", "cluster"),
+            "volume");
+    String source = volume.get("source").textOrNull();
+    for (String other : List.of("volume", "bind", "tmpfs", "image", "cluster")) {
+      if (!other.equals(type) && !volume.get(other).isBlank()) {
+        volume.get(other).ignore("the mount has the type " + type);
+      }
+    }
+    Value options = volume.get(type);
+    VolumeOptions volumeOptions = null;
+    if (source != null && type.matches("volume|cluster") && !source.startsWith("group:")) {
+      Value declared = project.declared("volumes", source, volume.get("source"));
+      if (type.equals("volume")) {
+        used.add(source);
+        volumeOptions = volumeOptions(options, declared);
+      }
+      source = project.name(declared);
+    } else if (type.equals("volume") && !options.isBlank()) {
+      options.ignore("the volume has no name");
+    } else if (type.matches("bind|image")) {
+      volume.get("source").required("what to mount");
+    }
+    return new Mount(
+        type,
+        source,
+        volume.get("target").required("a path in the container"),
+        volume.get("read_only").flag(),
+        volume.get("consistency").textOrNull(),
+        type.equals("bind") ? bindOptions(options) : null,
+        volumeOptions,
+        type.equals("image") && options.isSet()
+            ? new ImageOptions(options.get("subpath").textOrNull())
+            : null,
+        type.equals("tmpfs") && options.isSet()
+            ? new TmpfsOptions(options.get("size").bytes(), options.get("mode").mode(), null)
+            : null,
+        type.equals("cluster") ? new ClusterOptions() : null);
+  }
+
+  private VolumeOptions volumeOptions(Value options, Value declared) {
+    Map<String, String> labels = options.get("labels").mapping();
+    labels.putAll(project.labels(declared));
+    LogDriver driver =
+        new LogDriver(
+            declared.get("driver").textOrNull(),
+            Omitted.ifEmpty(declared.get("driver_opts").mapping()));
+    boolean external = declared.get("external").flag();
+    return new VolumeOptions(
+        options.get("nocopy").flag(),
+        external ? null : labels,
+        options.get("subpath").textOrNull(),
+        external || driver.equals(new LogDriver(null, null)) ? null : driver);
+  }
+
+  private static @Nullable BindOptions bindOptions(Value bind) {
+    if (bind.get("create_host_path").flag()) {
+      bind.get("create_host_path").ignore("the path must exist on the node");
+    }
+    String propagation = bind.get("propagation").textOrNull();
+    String recursive = bind.get("recursive").oneOf("enabled", "disabled", "writable", "readonly");
+    return propagation == null && recursive == null
+        ? null
+        : new BindOptions(
+            propagation,
+            "disabled".equals(recursive),
+            false,
+            "writable".equals(recursive),
+            "readonly".equals(recursive));
+  }
+
+  private static Mount tmpfs(Value item) {
+    String[] parts = item.required("a path in the container").split(":", 2);
+    List<String> options = parts.length > 1 ? List.of(parts[1].split(",")) : List.of();
+    long size = 0;
+    long mode = 0;
+    for (String option : options) {
+      if (option.startsWith("size=")) {
+        size = item.bytes(option.substring("size=".length()));
+      } else if (option.startsWith("mode=")) {
+        mode = item.mode(option.substring("mode=".length()));
+      } else if (!option.matches("|r[ow]|exec|noexec|nosuid|nodev")) {
+        item.warn(option + " is ignored: a task's tmpfs has only size, mode, ro and exec");
+      }
+    }
+    return tmpfs(
+        parts[0],
+        options.contains("ro"),
+        new TmpfsOptions(size, mode, options.contains("exec") ? List.of(List.of("exec")) : null));
+  }
+
+  private static Mount tmpfs(String target, boolean readOnly, TmpfsOptions options) {
+    return new Mount("tmpfs", null, target, readOnly, null, null, null, null, options, null);
+  }
+}

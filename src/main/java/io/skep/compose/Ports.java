@@ -1,0 +1,150 @@
+package io.skep.compose;
+
+import io.skep.model.address.PublishLabels;
+import io.skep.model.address.PublishScope;
+import io.skep.model.spec.PortConfig;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Converts the ports of a stack's services, and their addresses into service labels. */
+final class Ports {
+  private static final int LAST = 65_535;
+  private static final int MOST = 3 * LAST;
+  private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:-(\\d{1,5}))?");
+  private static final Set<String> ANYWHERE = Set.of("0.0.0.0", "::");
+
+  private int count;
+
+  /** Returns the ports of a service, and adds the labels for their addresses. */
+  List<PortConfig> read(Value list, Map<String, String> labels) {
+    PublishLabels own = PublishLabels.of(labels);
+    Map<PortConfig, Set<String>> addresses = new LinkedHashMap<>();
+    for (Value item : list.items()) {
+      Set<String> address = address(item.get("host_ip"));
+      for (PortConfig port : expand(item)) {
+        boolean labelled = !own.scope(port).equals(PublishScope.ANY);
+        if (labelled) {
+          item.get("host_ip").ignore("a label " + PublishLabels.ADDRESS + " takes precedence");
+        }
+        addresses.computeIfAbsent(port, _ -> new TreeSet<>()).addAll(labelled ? Set.of() : address);
+      }
+    }
+    labels.putAll(labels(list, addresses));
+    return addresses.keySet().stream()
+        .sorted(Comparator.comparingLong(PortConfig::publishedPort))
+        .toList();
+  }
+
+  private List<PortConfig> expand(Value item) {
+    item.get("target").required("a port of the container");
+    long target = item.get("target").number(1, LAST);
+    String name = item.get("name").textOrNull();
+    String protocol =
+        Objects.requireNonNullElse(item.get("protocol").oneOf("tcp", "udp", "sctp"), "tcp");
+    String mode = Objects.requireNonNullElse(item.get("mode").oneOf("ingress", "host"), "ingress");
+    Value published = item.get("published");
+    Matcher range = RANGE.matcher(published.textOr("0"));
+    int first = range.matches() ? Integer.parseInt(range.group(1)) : -1;
+    int last = first < 0 || range.group(2) == null ? first : Integer.parseInt(range.group(2));
+    if (first < 0 || last < first || last > LAST) {
+      published.refuse("a port up to " + LAST + ", or a range such as 8000-8009");
+      return List.of();
+    }
+    if (count + last - first >= MOST) {
+      published.refuse("at most " + MOST + " ports in a stack");
+      return List.of();
+    }
+    count += last - first + 1;
+    return IntStream.rangeClosed(first, last)
+        .mapToObj(port -> new PortConfig(name, protocol, target, port, mode))
+        .toList();
+  }
+
+  private static Set<String> address(Value address) {
+    if (address.text().isEmpty()) {
+      return ANYWHERE;
+    }
+    String text = address.text().replaceAll("^\\[(.+)]$", "$1");
+    if (PublishLabels.of(Map.of(PublishLabels.ADDRESS, text))
+        .limits()
+        .getFirst()
+        .scope()
+        .equals(PublishScope.NONE)) {
+      address.refuse("an IP address such as 127.0.0.1");
+    }
+    return Set.of(text);
+  }
+
+  private static Map<String, String> labels(Value list, Map<PortConfig, Set<String>> addresses) {
+    String anywhere = text(ANYWHERE);
+    Set<String> ofPicked = new TreeSet<>();
+    Map<String, TreeMap<Long, String>> byProtocol = new TreeMap<>();
+    addresses.forEach(
+        (port, wanted) -> {
+          if (wanted.size() > 1 && "ingress".equals(port.publishMode()) && wanted.remove("::1")) {
+            list.warn("::1 is ignored: only ports in host mode can have this address");
+          }
+          if (wanted.isEmpty()) {
+            return;
+          }
+          String text = text(wanted);
+          if (port.publishedPort() == 0) {
+            ofPicked.add(text);
+          } else if (!byProtocol
+              .computeIfAbsent(port.protocol(), _ -> new TreeMap<>())
+              .computeIfAbsent(port.publishedPort(), _ -> text)
+              .equals(text)) {
+            list.refuse(
+                "port " + port.publishedPort() + " twice", "the same target on all addresses");
+          }
+        });
+    if (ofPicked.size() > 1) {
+      list.refuse(
+          String.join(" and ", ofPicked), "one address for all ports that name no published port");
+    }
+    // Only the label for all ports covers those that the swarm picks.
+    String general = ofPicked.stream().findFirst().orElse(anywhere);
+    Map<String, String> labels = new TreeMap<>();
+    byProtocol.forEach((protocol, ports) -> addRanges(labels, protocol, ports));
+    labels.values().removeIf(general::equals);
+    if (!general.equals(anywhere)) {
+      labels.put(PublishLabels.ADDRESS, general);
+    }
+    return labels;
+  }
+
+  private static void addRanges(
+      Map<String, String> labels, String protocol, SortedMap<Long, String> ports) {
+    ports.forEach(
+        (first, address) -> {
+          if (!address.equals(ports.get(first - 1))) {
+            long last = first;
+            while (address.equals(ports.get(last + 1))) {
+              last++;
+            }
+            labels.put(
+                PublishLabels.ADDRESS
+                    + "."
+                    + first
+                    + (last > first ? "-" + last : "")
+                    + "/"
+                    + protocol,
+                address);
+          }
+        });
+  }
+
+  private static String text(Set<String> addresses) {
+    return String.join(",", new TreeSet<>(addresses.containsAll(ANYWHERE) ? ANYWHERE : addresses));
+  }
+}

@@ -1,0 +1,94 @@
+package io.skep.compose;
+
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.PlacementPreference;
+import io.skep.model.spec.ResourceLimits;
+import io.skep.model.spec.ResourceRequirements;
+import io.skep.model.spec.SpreadOver;
+import io.skep.model.spec.node.DiscreteResource;
+import io.skep.model.spec.node.GenericResource;
+import io.skep.model.spec.node.Platform;
+import io.skep.model.spec.node.Resources;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Converts what a service asks of its nodes. */
+final class Scheduling {
+  private static final long MOST_CPUS = 1_000_000;
+  private static final long DEFAULT_PERIOD_MICROS = 100_000;
+
+  private Scheduling() {}
+
+  static ResourceRequirements resources(Value service) {
+    Value resources = service.get("deploy").get("resources");
+    return new ResourceRequirements(
+        limits(service, resources.get("limits")),
+        reservations(service, resources.get("reservations")),
+        null,
+        null);
+  }
+
+  private static @Nullable ResourceLimits limits(Value service, Value limits) {
+    Function<Value, Long> processes = value -> value.number(-1, Long.MAX_VALUE);
+    long cpus = nanoCpus(limits.get("cpus").or(service.get("cpus"), Scheduling::nanoCpus));
+    long quota = service.get("cpu_quota").number(-1, Integer.MAX_VALUE);
+    long period = service.get("cpu_period").number(0, Integer.MAX_VALUE);
+    if (quota <= 0) {
+      service.get("cpu_period").ignore("there is no cpu_quota");
+    } else if (cpus > 0) {
+      service.get("cpu_quota").refuse("either cpu_quota or cpus");
+    } else {
+      cpus = quota * 1_000_000_000L / (period == 0 ? DEFAULT_PERIOD_MICROS : period);
+    }
+    ResourceLimits read =
+        new ResourceLimits(
+            cpus,
+            limits.get("memory").or(service.get("mem_limit"), Value::bytes).bytes(),
+            processes.apply(limits.get("pids").or(service.get("pids_limit"), processes)));
+    return limits.isSet() || !read.equals(new ResourceLimits(0, 0, 0)) ? read : null;
+  }
+
+  private static @Nullable Resources reservations(Value service, Value reserved) {
+    Value memory = reserved.get("memory").or(service.get("mem_reservation"), Value::bytes);
+    List<GenericResource> generic =
+        reserved.get("generic_resources").items().stream()
+            .map(item -> item.get("discrete_resource_spec"))
+            .map(
+                each ->
+                    new DiscreteResource(each.get("kind").textOrNull(), each.get("value").count()))
+            .map(each -> new GenericResource(null, each))
+            .toList();
+    return reserved.isSet() || memory.isSet()
+        ? new Resources(nanoCpus(reserved.get("cpus")), memory.bytes(), Omitted.ifEmpty(generic))
+        : null;
+  }
+
+  private static long nanoCpus(Value cpus) {
+    return cpus.decimal(MOST_CPUS).movePointRight(9).longValue();
+  }
+
+  static Placement placement(Value service) {
+    Value placement = service.get("deploy").get("placement");
+    List<PlacementPreference> preferences =
+        placement.get("preferences").items().stream()
+            .map(item -> new PlacementPreference(new SpreadOver(item.get("spread").text())))
+            .toList();
+    return new Placement(
+        Omitted.ifEmpty(placement.get("constraints").texts()),
+        Omitted.ifEmpty(preferences),
+        placement.get("max_replicas_per_node").count(),
+        service.get("platform").ifSet(Scheduling::platforms));
+  }
+
+  private static List<Platform> platforms(Value platform) {
+    String[] parts = platform.text().split("/", 3);
+    if (parts.length > 1) {
+      return List.of(new Platform(parts[1], parts[0]));
+    }
+    return List.of(
+        parts[0].matches("linux|windows")
+            ? new Platform(null, parts[0])
+            : new Platform(parts[0], null));
+  }
+}

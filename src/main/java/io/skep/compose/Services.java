@@ -1,0 +1,150 @@
+package io.skep.compose;
+
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.Global;
+import io.skep.model.spec.GlobalJob;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.ReplicatedJob;
+import io.skep.model.spec.RestartPolicy;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.container.LogDriver;
+import io.skep.model.stack.StackService;
+import io.skep.model.stack.StackSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the services of a model. */
+final class Services {
+  private final Project project;
+  private final Networks networks;
+  private final Mounts mounts;
+  private final Ports ports = new Ports();
+
+  Services(Project project, Networks networks) {
+    this.project = project;
+    this.networks = networks;
+    this.mounts = new Mounts(project);
+  }
+
+  List<StackService> read() {
+    Value services = project.model().get("services");
+    if (services.entries().isEmpty()) {
+      services.refuse("none", "at least one service, without a profile or in an enabled one");
+    }
+    Dependencies dependencies = new Dependencies(project);
+    List<StackService> read =
+        services.entries().stream()
+            .map(
+                each ->
+                    new StackService(
+                        spec(each, dependencies.mustComplete(each)), dependencies.of(each)))
+            .toList();
+    mounts.skipUnused();
+    return read;
+  }
+
+  private ServiceSpec spec(Value service, boolean mustComplete) {
+    // Compose has applied these, and still prints them.
+    service.get("profiles").skip();
+    service.get("label_file").skip();
+    Value deploy = service.get("deploy");
+    Map<String, String> labels = project.labels(deploy);
+    labels.put(StackSpec.IMAGE, service.get("image").required("an image that the nodes can pull"));
+    List<PortConfig> published = ports.read(service.get("ports"), labels);
+    TaskSpec task =
+        new TaskSpec(
+            Containers.read(project, service, mounts.read(service)),
+            null,
+            null,
+            Scheduling.resources(service),
+            restartPolicy(service, mustComplete),
+            Scheduling.placement(service),
+            networks.attachments(service),
+            service.get("logging").ifSet(Services::logDriver),
+            0,
+            null);
+    return new ServiceSpec(
+        project.scoped(service.key()),
+        labels,
+        task,
+        mode(service, mustComplete),
+        deploy.get("update_config").ifSet(Services::updateConfig),
+        deploy.get("rollback_config").ifSet(Services::updateConfig),
+        null,
+        new EndpointSpec(
+            deploy.get("endpoint_mode").oneOf("vip", "dnsrr"), Omitted.ifEmpty(published)));
+  }
+
+  private static LogDriver logDriver(Value logging) {
+    return new LogDriver(
+        logging.get("driver").textOrNull(), Omitted.ifEmpty(logging.get("options").mapping()));
+  }
+
+  private static ServiceMode mode(Value service, boolean mustComplete) {
+    Value named = service.get("deploy").get("mode");
+    Value replicas = service.get("deploy").get("replicas").or(service.get("scale"), Value::count);
+    String mode =
+        Objects.requireNonNullElse(
+            named.oneOf("replicated", "global", "replicated-job", "global-job"),
+            mustComplete ? "replicated-job" : "replicated");
+    if (mustComplete && !mode.endsWith("-job")) {
+      named.refuse("replicated-job or global-job, since another service waits for it to complete");
+    }
+    if (mode.startsWith("global") && replicas.isSet()) {
+      replicas.refuse("no number of replicas in the mode " + mode);
+    }
+    Long count = replicas.ifSet(Value::count);
+    return switch (mode) {
+      case "global" -> new ServiceMode(null, new Global(), null, null);
+      case "global-job" -> new ServiceMode(null, null, null, new GlobalJob());
+      case "replicated-job" -> new ServiceMode(null, null, new ReplicatedJob(count, count), null);
+      default -> new ServiceMode(new Replicated(count), null, null, null);
+    };
+  }
+
+  private static UpdateConfig updateConfig(Value config) {
+    return new UpdateConfig(
+        config.get("parallelism").isSet() ? config.get("parallelism").count() : 1,
+        config.get("delay").nanos(),
+        config.get("failure_action").oneOf("pause", "continue", "rollback"),
+        config.get("monitor").nanos(),
+        config.get("max_failure_ratio").decimal(1).doubleValue(),
+        Objects.requireNonNullElse(config.get("order").oneOf("stop-first", "start-first"), ""));
+  }
+
+  private @Nullable RestartPolicy restartPolicy(Value service, boolean mustComplete) {
+    Value policy = service.get("deploy").get("restart_policy");
+    Value restart = service.get("restart");
+    if (policy.isSet()) {
+      restart.ignore("deploy.restart_policy takes precedence");
+      return new RestartPolicy(
+          policy.get("condition").oneOf("none", "on-failure", "any"),
+          policy.get("delay").ifSet(Value::nanos),
+          policy.get("max_attempts").ifSet(Value::count),
+          policy.get("window").ifSet(Value::nanos));
+    }
+    RestartPolicy never = new RestartPolicy("none", null, null, null);
+    return switch (restart.text()) {
+      case "", "no" -> mustComplete || project.honours(restart) ? never : null;
+      case "always", "unless-stopped" -> {
+        if (mustComplete) {
+          restart.ignore("another service waits for this one to complete");
+        }
+        yield mustComplete ? never : new RestartPolicy("any", null, null, null);
+      }
+      case "on-failure" -> new RestartPolicy("on-failure", null, 0L, null);
+      case String text when text.matches("on-failure:\\d{1,9}") ->
+          new RestartPolicy("on-failure", null, Long.valueOf(text.split(":", 2)[1]), null);
+      default -> {
+        restart.refuse("no, always, unless-stopped, on-failure or on-failure:COUNT");
+        yield null;
+      }
+    };
+  }
+}

@@ -1,0 +1,281 @@
+package io.skep.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.spec.GoDuration;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A place in the model. It notes which keys below it were asked for, so that the others can be
+ * named. A value of the wrong type is reported, and then reads as an absent one.
+ */
+final class Value {
+  private static final int SHOWN = 80;
+  private static final Pattern DECIMAL =
+      Pattern.compile("(\\d{1,19}(\\.\\d{0,19})?|\\.\\d{1,19})([eE]-?\\d)?");
+  private static final Pattern SIZE =
+      Pattern.compile("(\\d{1,19}(?:\\.\\d{0,19})?|\\.\\d{1,19}) ?(?:([kmgtp])i?)?b?");
+
+  private final JsonNode json;
+  private final String key;
+  private final String path;
+  private final Findings findings;
+  private final Map<String, Value> asked = new LinkedHashMap<>();
+  private boolean settled;
+
+  Value(JsonNode model, Findings findings) {
+    this(model, "", "", findings);
+  }
+
+  private Value(JsonNode json, String key, String path, Findings findings) {
+    this.json = json;
+    this.key = key;
+    this.path = path;
+    this.findings = findings;
+  }
+
+  String key() {
+    return literal(key);
+  }
+
+  /** Whether there is a value other than null. */
+  boolean isSet() {
+    return !json.isMissingNode() && !json.isNull();
+  }
+
+  boolean isMapping() {
+    return json.isObject();
+  }
+
+  boolean isList() {
+    return json.isArray();
+  }
+
+  boolean has(String name) {
+    return json.has(name);
+  }
+
+  /** Whether a list of NAME or NAME:ALIAS has a name. The list does not count as asked for. */
+  boolean lists(String list, String name) {
+    return json.path(list)
+        .valueStream()
+        .anyMatch(item -> item.asText().split(":", 2)[0].equals(name));
+  }
+
+  Value get(String name) {
+    expect(isMapping(), "a mapping, as docker compose config prints it");
+    return asked.computeIfAbsent(
+        name,
+        _ -> new Value(json.path(name), name, path.isEmpty() ? name : path + "." + name, findings));
+  }
+
+  /** Returns the values of a mapping, sorted by key. */
+  List<Value> entries() {
+    expect(isMapping(), "a mapping, as docker compose config prints it");
+    return json.propertyStream().map(Map.Entry::getKey).sorted().map(this::get).toList();
+  }
+
+  List<Value> items() {
+    if (!expect(isList(), "a list, as docker compose config prints it")) {
+      return List.of();
+    }
+    return IntStream.range(0, json.size())
+        .mapToObj(
+            i ->
+                asked.computeIfAbsent(
+                    "[" + i + "]", index -> new Value(json.path(i), index, path + index, findings)))
+        .toList();
+  }
+
+  /** Returns this value, or else another key's that means the same. */
+  Value or(Value synonym, Function<Value, Long> meaning) {
+    if (isSet() && synonym.isSet() && !meaning.apply(this).equals(meaning.apply(synonym))) {
+      synonym.refuse("the same as " + path + ", or only one of the two");
+    }
+    return isSet() ? this : synonym;
+  }
+
+  <T> @Nullable T ifSet(Function<Value, T> reader) {
+    return isSet() ? reader.apply(this) : null;
+  }
+
+  /** Returns the text; empty if there is none. */
+  String text() {
+    return expect(json.isValueNode(), "a string") ? literal(json.asText()) : "";
+  }
+
+  String textOr(String otherwise) {
+    return text().isEmpty() ? otherwise : text();
+  }
+
+  @Nullable String textOrNull() {
+    return text().isEmpty() ? null : text();
+  }
+
+  String required(String expected) {
+    if (text().isEmpty()) {
+      refuse(expected);
+    }
+    return text();
+  }
+
+  @Nullable String oneOf(String... words) {
+    if (!text().isEmpty() && !List.of(words).contains(text().toLowerCase(Locale.ROOT))) {
+      refuse("one of " + String.join(", ", words));
+    }
+    return text().isEmpty() ? null : text().toLowerCase(Locale.ROOT);
+  }
+
+  List<String> texts() {
+    return items().stream().map(Value::text).toList();
+  }
+
+  Map<String, String> mapping() {
+    Map<String, String> mapping = new TreeMap<>();
+    entries().forEach(entry -> mapping.put(entry.key(), entry.text()));
+    return mapping;
+  }
+
+  boolean flag() {
+    return expect(json.asText().matches("true|false"), "true or false") && json.asBoolean();
+  }
+
+  long count() {
+    return number(0, Long.MAX_VALUE);
+  }
+
+  long number(long least, long most) {
+    String expected =
+        "a whole number from " + least + (most == Long.MAX_VALUE ? " on" : " to " + most);
+    try {
+      long number = isSet() ? Long.parseLong(json.asText()) : 0;
+      return expect(number >= least && number <= most, expected) ? number : 0;
+    } catch (NumberFormatException e) {
+      refuse(expected);
+      return 0;
+    }
+  }
+
+  BigDecimal decimal(long most) {
+    String text = json.asText();
+    boolean sound =
+        DECIMAL.matcher(text).matches() && new BigDecimal(text).doubleValue() <= (double) most;
+    return expect(sound, "a number from 0 to " + most) ? new BigDecimal(text) : BigDecimal.ZERO;
+  }
+
+  long nanos() {
+    Optional<Duration> duration =
+        GoDuration.parse(json.asText().equals("0") ? "0s" : json.asText());
+    expect(duration.isPresent(), "a duration such as 30s or 1m30s");
+    return duration.orElse(Duration.ZERO).toNanos();
+  }
+
+  long bytes() {
+    return bytes(json.asText());
+  }
+
+  /** Reads a size within this value. As in Docker, every unit is a power of 1,024. */
+  long bytes(String text) {
+    Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+    if (!expect(size.matches(), "a size such as 64m or 1g")) {
+      return 0;
+    }
+    int power = size.group(2) == null ? 0 : "kmgtp".indexOf(size.group(2)) + 1;
+    double bytes = Math.scalb(Double.parseDouble(size.group(1)), 10 * power);
+    return expect(bytes < 0x1p63, "a size below 8 EiB") ? (long) bytes : 0;
+  }
+
+  /** Reads permissions, which the tools print as a number or as octal text. */
+  long mode() {
+    return json.isTextual() ? mode(json.asText()) : number(0, 0xffff_ffffL);
+  }
+
+  long mode(String octal) {
+    return expect(octal.matches("(0o)?[0-7]{1,10}"), "an octal mode such as 0440")
+        ? Long.parseLong(octal.replace("o", ""), 8)
+        : 0;
+  }
+
+  void refuse(String expected) {
+    refuse(shown(), expected);
+  }
+
+  void refuse(String found, String expected) {
+    skip();
+    findings.refuse(path, found + " (expected: " + expected + ")");
+  }
+
+  void warn(String text) {
+    findings.warn(path, text);
+  }
+
+  /** Warns that this value has no effect, if there is one. */
+  void ignore(String reason) {
+    skip();
+    if (isSet()) {
+      warn((isMapping() ? "" : shown() + " is ") + "ignored: " + reason);
+    }
+  }
+
+  /** Keeps the keys below this value from being reported. */
+  void skip() {
+    settled = true;
+  }
+
+  /** Whether the value asks for nothing: null, false or empty. */
+  boolean isBlank() {
+    return json.isContainerNode() ? json.isEmpty() : !isSet() || json.asText().matches("|false");
+  }
+
+  /** Visits each key that nobody asked for, with the keys that were asked for beside it. */
+  void forEachUnread(BiConsumer<Value, Set<String>> visitor) {
+    if (settled) {
+      return;
+    }
+    asked.values().forEach(value -> value.forEachUnread(visitor));
+    Set<String> known = new TreeSet<>(asked.keySet());
+    json.propertyStream()
+        .map(Map.Entry::getKey)
+        .filter(name -> !known.contains(name) && !name.startsWith("x-"))
+        .forEach(name -> visitor.accept(get(name), known));
+  }
+
+  private boolean expect(boolean sound, String expected) {
+    if (isSet() && !sound && !settled) {
+      refuse(expected);
+    }
+    return isSet() && sound;
+  }
+
+  /** Refusals are recorded, so they show nothing of the keys in which passwords are usual. */
+  private String shown() {
+    if (!isSet()) {
+      return "missing";
+    }
+    boolean nested = isMapping() || json.valueStream().anyMatch(JsonNode::isContainerNode);
+    if (nested || path.matches("(?s).*\\.(environment|content|command|entrypoint|test)\\b.*")) {
+      return isMapping() ? "a mapping" : isList() ? "a list" : "a single value";
+    }
+    String text = json.toString();
+    return text.length() > SHOWN ? text.substring(0, SHOWN) + "..." : text;
+  }
+
+  /** Compose doubles each dollar sign of its output, so that it can be read again. */
+  private static String literal(String text) {
+    return text.replace("$$", "$");
+  }
+}
