@@ -1,0 +1,107 @@
+package io.skep.cli.compose;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The files that the options name, or else those that Compose would choose.
+ *
+ * @param directory what relative paths in the files refer to
+ */
+record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
+  static final Path STANDARD_INPUT = Path.of("-");
+
+  private static final List<String> NAMES =
+      List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
+
+  static ChosenFiles of(Shell shell, List<String> compose, List<String> env, Consumer<String> warn)
+      throws IOException {
+    List<Path> named =
+        paths(shell, env.isEmpty() ? List.of(shell.variable("COMPOSE_ENV_FILES").split(",")) : env);
+    if (compose.contains("") || env.contains("")) {
+      throw new IOException("a file name is empty (expected: a path such as compose.yaml)");
+    }
+    List<Path> files =
+        compose.isEmpty()
+            ? defaults(shell, orDotEnv(shell, named, shell.directory()), warn)
+            : paths(shell, compose);
+    Path first = files.getFirst();
+    boolean piped =
+        first.equals(STANDARD_INPUT)
+            || first.startsWith("/dev/stdin")
+            || !Files.isRegularFile(first);
+    Path directory = piped ? shell.directory() : Objects.requireNonNull(first.getParent());
+    if (compose.isEmpty()) {
+      named = orDotEnv(shell, named, shell.directory());
+    }
+    return new ChosenFiles(directory, files, orDotEnv(shell, named, directory));
+  }
+
+  private static List<Path> paths(Shell shell, List<String> names) {
+    return names.stream()
+        .filter(name -> !name.isEmpty())
+        .map(name -> name.equals("-") ? STANDARD_INPUT : shell.resolve(name))
+        .toList();
+  }
+
+  private static List<Path> orDotEnv(Shell shell, List<Path> named, Path directory) {
+    Path file = directory.resolve(".env");
+    boolean disabled = shell.variable("COMPOSE_DISABLE_ENV_FILE").matches("(?i)1|true");
+    return named.isEmpty() && !disabled && Files.exists(file) && !Files.isDirectory(file)
+        ? List.of(file)
+        : named;
+  }
+
+  private static List<Path> defaults(Shell shell, List<Path> env, Consumer<String> warn)
+      throws IOException {
+    Map<String, String> variables = new HashMap<>();
+    for (Path file : env) {
+      if (Files.isRegularFile(file)) {
+        variables.putAll(EnvText.plainValues(EnvText.read(file)));
+      }
+    }
+    variables.putAll(shell.variables());
+    String separator =
+        Pattern.quote(variables.getOrDefault("COMPOSE_PATH_SEPARATOR", File.pathSeparator));
+    List<Path> listed =
+        paths(shell, List.of(variables.getOrDefault("COMPOSE_FILE", "").split(separator)));
+    if (!listed.isEmpty()) {
+      return listed;
+    }
+    for (Path directory = shell.directory(); directory != null; directory = directory.getParent()) {
+      Optional<Path> main = first(directory, "");
+      if (main.isPresent()) {
+        List<Path> files =
+            Stream.concat(main.stream(), first(directory, ".override").stream()).toList();
+        if (files.size() > 1 || !directory.equals(shell.directory())) {
+          warn.accept(
+              "reading "
+                  + files.stream().map(Path::toString).collect(Collectors.joining(" and "))
+                  + "; choose other files with -c");
+        }
+        return files;
+      }
+    }
+    throw new IOException(
+        "no Compose file in %s or above (expected: -c FILE, or one of %s)"
+            .formatted(shell.directory(), String.join(", ", NAMES)));
+  }
+
+  private static Optional<Path> first(Path directory, String infix) {
+    return NAMES.stream()
+        .map(name -> directory.resolve(name.replace(".", infix + ".")))
+        .filter(Files::isRegularFile)
+        .findFirst();
+  }
+}

@@ -1,0 +1,74 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.CommandFailed;
+import io.skep.model.display.PlainText;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import picocli.CommandLine.Option;
+
+/** The options of a command that reads Compose files. */
+public final class ComposeOptions {
+  @Option(
+      names = {"-c", "--compose-file"},
+      paramLabel = "FILE",
+      split = ",",
+      description =
+          "A Compose file, or - for standard input. Later files override earlier ones."
+              + " Default: compose.yaml or docker-compose.yml, with its override file.")
+  private List<String> files = new ArrayList<>();
+
+  @Option(
+      names = "--env-file",
+      paramLabel = "FILE",
+      description = "A file with variables. Default: .env beside the first Compose file.")
+  private List<String> envFiles = new ArrayList<>();
+
+  @Option(
+      names = "--profile",
+      paramLabel = "NAME",
+      description = "Include the services of this profile.")
+  private List<String> profiles = new ArrayList<>();
+
+  @Option(
+      names = "--with-registry-auth",
+      description = "Send your registry logins, so that the nodes can pull private images.")
+  private boolean withRegistryAuth;
+
+  /**
+   * Returns the model as {@code compose}, the contents of {@code secrets} and {@code configs} by
+   * key, and, if asked for, {@code registryAuth} by image.
+   *
+   * @param warn gets single lines without control characters
+   * @throws CommandFailed if the files cannot be read, or no tool for that is installed
+   */
+  public ObjectNode read(String stack, Consumer<String> warn) {
+    return read(stack, warn, Shell.current());
+  }
+
+  ObjectNode read(String stack, Consumer<String> warn, Shell shell) {
+    Set<String> warnings = new LinkedHashSet<>();
+    try (Sources sources = new Sources()) {
+      try {
+        sources.load(ChosenFiles.of(shell, files, envFiles, warnings::add), shell);
+        ObjectNode body = new ComposeReader(shell, sources, warnings::add).read(stack, profiles);
+        if (withRegistryAuth) {
+          body.set(
+              "registryAuth", new RegistryLogins(shell, warnings::add).of(body.path("compose")));
+        }
+        return body;
+      } catch (IOException | InvalidPathException e) {
+        throw new CommandFailed(PlainText.line(sources.original(String.valueOf(e.getMessage()))));
+      } finally {
+        warnings.forEach(warning -> warn.accept(PlainText.line(sources.original(warning))));
+      }
+    } catch (IOException e) {
+      throw new CommandFailed("cannot use the temporary directory: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.compose.FileFormat;
+import io.skep.model.display.PlainText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Chooses between the tools. They merge, interpolate and order differently, so the reading of
+ * {@code docker stack config} counts wherever it takes the files, and Compose reads all others.
+ */
+final class ComposeReader {
+  /** Variables that would change how the Docker CLI itself runs. */
+  private static final Pattern OF_THE_PROGRAM =
+      Pattern.compile(
+          "(LD|DYLD)_.*|GCONV_PATH|BASH_ENV|DOCKER_(CONFIG|CERT_PATH|TLS|TLS_VERIFY|CLI_.*)");
+
+  private final Shell shell;
+  private final Sources sources;
+  private final Consumer<String> warn;
+  private final Optional<ComposeTool> compose;
+
+  ComposeReader(Shell shell, Sources sources, Consumer<String> warn) throws IOException {
+    this.shell = shell;
+    this.sources = sources;
+    this.warn = warn;
+    this.compose = ComposeTool.find(shell, sources);
+  }
+
+  ObjectNode read(String stack, List<String> named) throws IOException {
+    Map<String, String> variables =
+        compose.isPresent() ? compose.get().variables(stack) : plainVariables();
+    variables.keySet().removeAll(shell.variables().keySet());
+    String listed = variables.getOrDefault("COMPOSE_PROFILES", shell.variable("COMPOSE_PROFILES"));
+    List<String> profiles =
+        named.isEmpty()
+            ? Stream.of(listed.split(","))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList()
+            : named;
+    ObjectNode model =
+        (ObjectNode) YamlTree.withTexts(model(stack, profiles, variables), sources::original);
+    model.put("name", stack);
+    if (!sources.survey().declaredFormat().isEmpty()) {
+      model.put(FileFormat.KEY, sources.survey().declaredFormat());
+    }
+    Set<String> known = new HashSet<>(Set.of("*"));
+    model
+        .path("services")
+        .forEach(service -> service.path("profiles").forEach(name -> known.add(name.asText())));
+    profiles.stream()
+        .filter(name -> !known.contains(name))
+        .forEach(name -> warn.accept("no service has the profile " + PlainText.quoted(name)));
+    ObjectNode body = model.objectNode().set("compose", model);
+    Contents contents = new Contents(shell, variables, warn);
+    body.set("secrets", contents.of(model, "secrets"));
+    body.set("configs", contents.of(model, "configs"));
+    return body;
+  }
+
+  private ObjectNode model(String stack, List<String> profiles, Map<String, String> variables)
+      throws IOException {
+    Survey survey = sources.survey();
+    if (survey.needsCompose() || survey.declaredFormat().equals(FileFormat.COMPOSE.word())) {
+      return required("only Compose can read these files")
+          .model(stack, profiles, warn)
+          .put(FileFormat.KEY, FileFormat.COMPOSE.word());
+    }
+    Map<String, String> passed = new HashMap<>(variables);
+    for (String name :
+        variables.keySet().stream().filter(OF_THE_PROGRAM.asMatchPredicate()).toList()) {
+      passed.remove(name);
+      Pattern use =
+          Pattern.compile("(?m)\\$\\{?" + name + "\\b|\\b" + name + "\\b(?!=|:[ \\t]*[^\\s,}])");
+      if (survey.texts().values().stream().anyMatch(use.asPredicate())) {
+        return required("only Compose can take " + name + " from a file")
+            .model(stack, profiles, warn);
+      }
+    }
+    Optional<StackConfig> config = StackConfig.run(shell, sources, passed);
+    if (config.isEmpty()) {
+      return required("no tool for Compose files is on the PATH").model(stack, profiles, warn);
+    }
+    if (!config.get().succeeded()) {
+      return required(config.get().failure())
+          .model(stack, profiles, warn)
+          .put(FileFormat.KEY, FileFormat.COMPOSE.word());
+    }
+    JsonNode composed = secondReading(stack, profiles);
+    ObjectNode model = config.get().model(composed);
+    keepEmpty(model, composed, variables.keySet());
+    if (composed.isObject() && !compose.orElseThrow().legacy()) {
+      Disagreements.report(model, composed, warn);
+    }
+    return model.put(FileFormat.KEY, FileFormat.STACK.word());
+  }
+
+  private JsonNode secondReading(String stack, List<String> profiles) {
+    try {
+      return compose.isPresent()
+          ? compose.get().model(stack, profiles, warn)
+          : MissingNode.getInstance();
+    } catch (IOException e) {
+      warn.accept("read as by docker stack deploy, although Compose refuses it: " + e.getMessage());
+      return MissingNode.getInstance();
+    }
+  }
+
+  /** The CLI fills an empty value from its environment, but no tool does so from {@code .env}. */
+  private static void keepEmpty(ObjectNode model, JsonNode composed, Set<String> fromFiles) {
+    composed
+        .path("services")
+        .forEachEntry(
+            (name, service) -> {
+              if (model.path("services").path(name).path("environment")
+                  instanceof ObjectNode environment) {
+                fromFiles.stream()
+                    .filter(key -> "".equals(service.path("environment").path(key).textValue()))
+                    .filter(key -> !environment.path(key).asText().matches("''|\"\""))
+                    .forEach(key -> environment.put(key, ""));
+              }
+            });
+  }
+
+  private ComposeTool required(String reason) throws IOException {
+    return compose.orElseThrow(() -> missing(reason));
+  }
+
+  private static IOException missing(String reason) {
+    return new IOException(
+        reason + "; " + ComposeTool.INSTALL + ", or Debian's package docker-compose");
+  }
+
+  private Map<String, String> plainVariables() throws IOException {
+    Map<String, String> variables = new HashMap<>();
+    for (Map.Entry<Path, String> file : sources.envFiles().entrySet()) {
+      Optional<Integer> line = EnvText.firstIntricateLine(file.getValue());
+      if (line.isPresent()) {
+        throw missing(file.getKey() + ": line " + line.get() + " is more than a plain NAME=VALUE");
+      }
+      variables.putAll(EnvText.plainValues(file.getValue()));
+    }
+    return variables;
+  }
+}

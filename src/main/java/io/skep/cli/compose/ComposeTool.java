@@ -1,0 +1,122 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Docker Compose, as a plugin or a program of its own.
+ *
+ * @param legacy whether it is version 1, which Debian 12 has
+ */
+record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
+  static final String INSTALL =
+      "install Docker Compose 2.24 or later, such as Docker's package docker-compose-plugin";
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Remarks on what Compose would do itself, which say nothing about a swarm. */
+  private static final Pattern IRRELEVANT =
+      Pattern.compile("`version` is obsolete|Compose does not support|sub-keys are not supported");
+
+  static Optional<ComposeTool> find(Shell shell, Sources sources) throws IOException {
+    List<List<String>> programs = new ArrayList<>();
+    shell.find("docker").ifPresent(docker -> programs.add(List.of(docker, "compose")));
+    shell.find("docker-compose").ifPresent(program -> programs.add(List.of(program)));
+    Shell inProject = shell.in(sources.directory());
+    for (List<String> program : programs) {
+      ToolOutput version =
+          inProject.run(
+              Stream.concat(program.stream(), Stream.of("version", "--short")).toList(), "");
+      if (version.succeeded()) {
+        return Optional.of(
+            new ComposeTool(inProject, sources, program, version.text().startsWith("1.")));
+      }
+    }
+    return Optional.empty();
+  }
+
+  ObjectNode model(String stack, List<String> profiles, Consumer<String> warn) throws IOException {
+    List<String> options = new ArrayList<>();
+    profiles.forEach(profile -> options.add("--profile=" + profile));
+    sources.composeFiles().forEach(file -> options.add("--file=" + file));
+    ObjectNode model = config(stack, options, warn);
+    return legacy ? LegacyModel.modernised(model, profiles) : model;
+  }
+
+  /** Lets Compose evaluate the files of variables, through a service that takes them all. */
+  Map<String, String> variables(String stack) throws IOException {
+    List<String> names = EnvText.names(String.join("\n", sources.envFiles().values()));
+    Map<String, String> variables = new HashMap<>();
+    if (!names.isEmpty()) {
+      ObjectNode probe = JSON.createObjectNode();
+      names.forEach(
+          probe.withObject("/services/probe").put("image", "none").putArray("environment")::add);
+      config(
+              stack,
+              List.of("--file=" + sources.scratch("variables.yaml", probe.toString())),
+              _ -> {})
+          .at("/services/probe/environment")
+          .propertyStream()
+          .filter(entry -> !entry.getValue().isNull())
+          .forEach(
+              entry -> variables.put(entry.getKey(), entry.getValue().asText().replace("$$", "$")));
+    }
+    return variables;
+  }
+
+  private ObjectNode config(String stack, List<String> options, Consumer<String> warn)
+      throws IOException {
+    List<String> command = new ArrayList<>(program);
+    command.add("--project-name=" + projectName(stack));
+    command.add("--project-directory=" + sources.directory());
+    command.addAll(options);
+    if (legacy) {
+      Path joined = sources.scratch("joined.env", String.join("\n", sources.envFiles().values()));
+      command.addAll(List.of("--env-file=" + joined, "config"));
+    } else {
+      sources.envFiles().keySet().forEach(file -> command.add("--env-file=" + file));
+      // Names and references are left to the swarm, whose rules are those of docker stack deploy.
+      command.addAll(
+          List.of(
+              "--all-resources", "config", "--format=json", "--no-normalize", "--no-consistency"));
+    }
+    ToolOutput output = shell.run(command, "");
+    for (String recent : List.of("--all-resources", "--no-consistency")) {
+      if (output.failure().contains("unknown flag: " + recent) && command.remove(recent)) {
+        output = shell.run(command, "");
+      }
+    }
+    if (!output.succeeded()) {
+      output.messages().stream()
+          .filter(line -> !legacy && line.contains("variable is not set"))
+          .forEach(warn);
+      throw new IOException(
+          legacy
+              ? "docker-compose 1: " + output.failure() + " (for newer keys, " + INSTALL + ")"
+              : "docker compose config: " + output.failure());
+    }
+    output.messages().stream().filter(IRRELEVANT.asPredicate().negate()).forEach(warn);
+    return output.text().startsWith("{")
+        ? JSON.readValue(output.text(), ObjectNode.class)
+        : new YamlTree(output.text()).mapping();
+  }
+
+  /** Compose takes fewer names than a stack may have. */
+  private static String projectName(String stack) {
+    return stack
+        .toLowerCase(Locale.ROOT)
+        .replaceAll("[^a-z0-9_-]", "-")
+        .replaceFirst("^(?![a-z0-9])", "stack");
+  }
+}

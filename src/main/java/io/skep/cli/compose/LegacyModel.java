@@ -1,0 +1,144 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Spells out the short forms that Compose 1 leaves in the model that it has checked and merged. */
+final class LegacyModel {
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+  private static final Pattern PORT =
+      Pattern.compile("(?:(?:\\[?(.*?)]?:)?([\\d-]*):)?(\\d{1,5})(?:/(\\w+))?");
+
+  private LegacyModel() {}
+
+  static ObjectNode modernised(ObjectNode model, List<String> profiles) throws IOException {
+    ObjectNode services = model.withObjectProperty("services");
+    services.removeIf(
+        service ->
+            !service.path("profiles").isEmpty()
+                && !profiles.contains("*")
+                && service
+                    .path("profiles")
+                    .valueStream()
+                    .noneMatch(name -> profiles.contains(name.asText())));
+    for (Map.Entry<String, JsonNode> entry : services.properties()) {
+      ObjectNode service = (ObjectNode) entry.getValue();
+      for (String key : List.of("command", "entrypoint")) {
+        if (service.path(key).isTextual()) {
+          words(service.path(key).asText(), "services." + entry.getKey() + "." + key)
+              .forEach(service.putArray(key)::add);
+        }
+      }
+      modernise(service);
+    }
+    return model;
+  }
+
+  private static void modernise(ObjectNode service) {
+    expand(service.path("ports"), LegacyModel::port);
+    expand(service.path("volumes"), LegacyModel::mount);
+    JsonNode test = service.at("/healthcheck/test");
+    if (test.isTextual()) {
+      service.withObjectProperty("healthcheck").putArray("test").add("CMD-SHELL").add(test);
+    }
+    JsonNode hosts = service.path("extra_hosts");
+    if (hosts.isObject()) {
+      hosts
+          .propertyStream()
+          .map(host -> host.getKey() + ":" + host.getValue().asText())
+          .sorted()
+          .forEach(service.putArray("extra_hosts")::add);
+    }
+    if (service.at("/deploy/labels") instanceof ArrayNode list) {
+      ObjectNode labels = service.withObjectProperty("deploy").putObject("labels");
+      list.valueStream()
+          .map(label -> label.asText().split("=", 2))
+          .forEach(parts -> labels.put(parts[0], parts.length > 1 ? parts[1] : ""));
+    }
+  }
+
+  private static void expand(JsonNode list, Function<String, JsonNode> longForm) {
+    for (int i = 0; i < list.size(); i++) {
+      if (list.path(i).isValueNode()) {
+        ((ArrayNode) list).set(i, longForm.apply(list.path(i).asText()));
+      }
+    }
+  }
+
+  /** Reads {@code [[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]}; other text is left to be refused. */
+  static JsonNode port(String text) {
+    Matcher parts = PORT.matcher(text);
+    if (!parts.matches()) {
+      return JSON.textNode(text);
+    }
+    return JSON.objectNode()
+        .put("host_ip", parts.group(1))
+        .put("published", parts.group(2))
+        .put("target", Integer.parseInt(parts.group(3)))
+        .put("protocol", parts.group(4))
+        .removeNulls();
+  }
+
+  private static JsonNode mount(String text) {
+    String[] parts = text.split(":", 3);
+    ObjectNode mount = JSON.objectNode();
+    if (parts.length == 1) {
+      return mount.put("type", "volume").put("target", text);
+    }
+    mount
+        .put("type", text.startsWith("/") ? "bind" : "volume")
+        .put("source", parts[0])
+        .put("target", parts[1]);
+    for (String option : (parts.length > 2 ? parts[2] : "rw").split(",", -1)) {
+      switch (option) {
+        case "ro", "rw" -> mount.put("read_only", option.equals("ro"));
+        case "nocopy" -> mount.withObjectProperty("volume").put("nocopy", true);
+        case "z", "Z" -> mount.withObjectProperty("bind").put("selinux", option);
+        case "cached", "delegated", "consistent" -> {}
+        default -> mount.withObjectProperty("bind").put("propagation", option);
+      }
+    }
+    return mount;
+  }
+
+  /** Splits a command as {@code docker stack deploy} does. */
+  private static List<String> words(String command, String path) throws IOException {
+    Matcher piece =
+        Pattern.compile(
+                "(?s)(\\s+)|'([^']*)'|\"((?:[^\"\\\\]++|\\\\.)*+)\"|\\\\(.)|([^\\s'\"\\\\]+)")
+            .matcher(command);
+    List<String> words = new ArrayList<>();
+    boolean inWord = false;
+    int at = 0;
+    while (at < command.length()) {
+      if (!inWord && command.charAt(at) == '#') {
+        at = (command + "\n").indexOf('\n', at);
+        continue;
+      }
+      if (!piece.region(at, command.length()).lookingAt()) {
+        throw new IOException(path + ": an open quote or escape (expected: words as in a shell)");
+      }
+      at = piece.end();
+      if (piece.group(1) == null) {
+        String text =
+            piece.group(2) != null
+                ? piece.group(2)
+                : Objects.requireNonNullElse(piece.group(3), piece.group())
+                    .replaceAll("(?s)\\\\(.)", "$1");
+        words.add(inWord ? words.removeLast() + text : text);
+      }
+      inWord = piece.group(1) == null;
+    }
+    return words;
+  }
+}

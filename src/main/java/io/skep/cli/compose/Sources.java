@@ -1,0 +1,165 @@
+package io.skep.cli.compose;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.skep.text.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files as Docker's tools get them. If one is piped in or is not plain UTF-8, the tools read a
+ * private mirror of the directories, with converted copies and links to everything else.
+ */
+final class Sources implements AutoCloseable {
+  private final Path temporary;
+  private final Path mirror;
+  private final Survey survey = new Survey();
+  private final List<Path> compose = new ArrayList<>();
+  private final Map<Path, String> env = new LinkedHashMap<>();
+  private Path directory = Path.of("");
+  private boolean mirrored;
+
+  Sources() throws IOException {
+    temporary = Files.createTempDirectory("skep-compose").toRealPath();
+    mirror = temporary.resolve("mirror");
+  }
+
+  void load(ChosenFiles chosen, Shell shell) throws IOException {
+    directory = chosen.directory();
+    for (Path file : chosen.env()) {
+      String text = EnvText.read(readable(file, shell));
+      Path place = place(file);
+      env.put(place, text);
+      survey.addEnv(place, text);
+    }
+    for (Path file : chosen.compose()) {
+      compose.add(place(file));
+      survey.addCompose(compose.getLast(), TextFile.read(readable(file, shell)), directory);
+    }
+    for (Map.Entry<Path, String> file : survey.texts().entrySet()) {
+      mirrored |=
+          !Files.isRegularFile(file.getKey())
+              || !Arrays.equals(Files.readAllBytes(file.getKey()), file.getValue().getBytes(UTF_8));
+    }
+    if (mirrored) {
+      copy();
+      link();
+    }
+  }
+
+  Survey survey() {
+    return survey;
+  }
+
+  Path directory() {
+    return seen(directory);
+  }
+
+  List<Path> composeFiles() {
+    return compose.stream().map(this::seen).toList();
+  }
+
+  /** Returns the files with the variables for interpolation, in order, and their text. */
+  Map<Path, String> envFiles() {
+    Map<Path, String> files = new LinkedHashMap<>();
+    env.forEach((file, text) -> files.put(seen(file), text));
+    return files;
+  }
+
+  /** Writes a file that only this user can reach, and that is removed with the mirror. */
+  Path scratch(String name, String text) throws IOException {
+    return Files.writeString(temporary.resolve(name), text);
+  }
+
+  /** Returns a tool's text with the paths that the user knows. */
+  String original(String text) {
+    return text.replace(mirror + "/", "/").replace(mirror.toString(), "/");
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (Stream<Path> all = Files.walk(temporary)) {
+      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
+  }
+
+  private Path readable(Path file, Shell shell) throws IOException {
+    if (!file.equals(ChosenFiles.STANDARD_INPUT)) {
+      return file;
+    }
+    Path copy = temporary.resolve("standard-input");
+    if (Files.exists(copy)) {
+      throw new IOException("- is named twice (expected: one file from standard input)");
+    }
+    // More than TextFile takes, so that it refuses what is too long.
+    return Files.write(copy, shell.input().readNBytes(32 << 20));
+  }
+
+  /** Gives piped text a name in the project's directory. */
+  private Path place(Path file) {
+    if (file.equals(ChosenFiles.STANDARD_INPUT) || file.startsWith("/dev/stdin")) {
+      return directory.resolve("(standard input)");
+    }
+    return Files.isRegularFile(file)
+        ? file
+        : directory.resolve("(pipe " + file.getFileName() + ")");
+  }
+
+  private Path seen(Path path) {
+    return mirrored
+        ? mirror.resolve(Objects.requireNonNull(path.getRoot()).relativize(path))
+        : path;
+  }
+
+  private void copy() throws IOException {
+    for (Map.Entry<Path, String> file : survey.texts().entrySet()) {
+      String text = file.getValue();
+      for (String reference : survey.absoluteReferences()) {
+        text =
+            text.replaceAll(
+                "(?<=[\\s\"'\\[,])" + Pattern.quote(reference) + "(?=[\\s\"'\\]},]|$)",
+                Matcher.quoteReplacement(mirror + reference));
+      }
+      Path copy = seen(file.getKey());
+      Files.createDirectories(Objects.requireNonNull(copy.getParent()));
+      Files.writeString(copy, text);
+    }
+  }
+
+  /** Comes after all copies, so that nothing is ever written through a link. */
+  private void link() throws IOException {
+    Set<Path> parents = new HashSet<>();
+    survey
+        .texts()
+        .keySet()
+        .forEach(
+            file ->
+                Stream.iterate(file.getParent(), Objects::nonNull, Path::getParent)
+                    .forEach(parents::add));
+    for (Path parent : parents.stream().filter(Files::isReadable).toList()) {
+      try (Stream<Path> entries = Files.list(parent)) {
+        for (Path entry : entries.toList()) {
+          if (!Files.exists(seen(entry), LinkOption.NOFOLLOW_LINKS)) {
+            Files.createSymbolicLink(seen(entry), entry);
+          }
+        }
+      }
+    }
+  }
+}

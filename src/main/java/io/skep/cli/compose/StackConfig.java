@@ -1,0 +1,133 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A run of {@code docker stack config}, which reads files as {@code docker stack deploy} does. */
+final class StackConfig {
+  private static final Pattern DROPPED_ADDRESS =
+      Pattern.compile("ignoring IP-address \\((.*)\\).*");
+
+  private final ToolOutput output;
+
+  private StackConfig(ToolOutput output) {
+    this.output = output;
+  }
+
+  /** Returns nothing if there is no Docker CLI with that command, which came with version 23. */
+  static Optional<StackConfig> run(Shell shell, Sources sources, Map<String, String> variables)
+      throws IOException {
+    Optional<String> docker = shell.find("docker");
+    if (docker.isEmpty()) {
+      return Optional.empty();
+    }
+    // The CLI would otherwise ask the current context's engine for its version.
+    List<String> command =
+        new ArrayList<>(List.of(docker.get(), "--host=unix:///dev/null", "stack", "config"));
+    // The value is a line of CSV.
+    sources
+        .composeFiles()
+        .forEach(
+            file ->
+                command.add("--compose-file=\"" + file.toString().replace("\"", "\"\"") + "\""));
+    ToolOutput output = shell.runWith(variables, command);
+    return output.failure().contains("unknown flag: --compose-file")
+        ? Optional.empty()
+        : Optional.of(new StackConfig(output));
+  }
+
+  boolean succeeded() {
+    return output.succeeded();
+  }
+
+  String failure() {
+    return "docker stack config: " + output.failure();
+  }
+
+  /**
+   * Returns the model as Compose would print it.
+   *
+   * @param composed Compose's model of the same files, if there is one, for the addresses of ports
+   */
+  ObjectNode model(JsonNode composed) throws IOException {
+    ObjectNode model =
+        (ObjectNode)
+            YamlTree.withTexts(
+                new YamlTree(output.text()).mapping(), text -> text.replace("$", "$$"));
+    ArrayNode dropped = model.arrayNode();
+    output.messages().stream()
+        .map(DROPPED_ADDRESS::matcher)
+        .filter(Matcher::matches)
+        .forEach(line -> dropped.add(LegacyModel.port(line.group(1))));
+    for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
+      ObjectNode service = (ObjectNode) entry.getValue();
+      service.remove("env_file");
+      JsonNode other = composed.path("services").path(entry.getKey());
+      if (service.has("ports")) {
+        service.set(
+            "ports",
+            withAddresses(
+                service.path("ports"), other.has("ports") ? other.path("ports") : dropped));
+      }
+    }
+    return model;
+  }
+
+  private static ArrayNode withAddresses(JsonNode ports, JsonNode written) {
+    Map<String, List<JsonNode>> byTarget =
+        written.valueStream().collect(Collectors.groupingBy(StackConfig::target));
+    Set<JsonNode> result = new LinkedHashSet<>();
+    for (JsonNode port : ports) {
+      List<JsonNode> same =
+          byTarget.getOrDefault(target(port), List.of()).stream()
+              .filter(each -> publishes(each, port.path("published").asInt()))
+              .toList();
+      // In a stack, a later file's port replaces an earlier one's, which Compose keeps beside it.
+      if (same.isEmpty() || !same.getLast().has("host_ip")) {
+        result.add(port);
+      } else {
+        List<JsonNode> specific =
+            same.stream()
+                .filter(each -> each.has("host_ip") && family(each) != family(same.getLast()))
+                .toList();
+        boolean merged =
+            same.size() > 1 && ports.valueStream().filter(port::equals).count() < same.size();
+        (merged ? Stream.concat(specific.stream(), Stream.of(same.getLast())) : same.stream())
+            .forEach(
+                each ->
+                    result.add(port.<ObjectNode>deepCopy().set("host_ip", each.get("host_ip"))));
+      }
+    }
+    return JsonNodeFactory.instance.arrayNode().addAll(result);
+  }
+
+  private static int family(JsonNode port) {
+    return port.path("host_ip").asText().contains(":") ? 6 : 4;
+  }
+
+  private static String target(JsonNode port) {
+    return port.path("target").asText() + "/" + port.path("protocol").asText("tcp");
+  }
+
+  private static boolean publishes(JsonNode port, int published) {
+    List<Integer> range =
+        Stream.of(port.path("published").asText().split("-", 2))
+            .map(end -> TextNode.valueOf(end).asInt())
+            .toList();
+    return published >= range.getFirst() && published <= range.getLast();
+  }
+}

@@ -1,0 +1,155 @@
+package io.skep.cli.compose;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.skep.compose.FileFormat;
+import io.skep.text.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds the text files that Docker's tools will open, and signs that only Compose can read them.
+ */
+final class Survey {
+  private static final Pattern VARIABLE = Pattern.compile("\\$(\\{[^}]*}+|\\w+)");
+  private static final Pattern NESTED_VARIABLE = Pattern.compile("\\$\\{[^}\"]*\\$[{\\w]");
+
+  private final Map<Path, String> texts = new LinkedHashMap<>();
+  private final Set<String> absolute = new TreeSet<>();
+  private String declaredFormat = "";
+  private boolean needsCompose;
+
+  /** Returns the text of each file, with plain line ends and no byte order mark. */
+  Map<Path, String> texts() {
+    return texts;
+  }
+
+  /** Returns the references to files that do not depend on a directory, as they are written. */
+  Set<String> absoluteReferences() {
+    return absolute;
+  }
+
+  /** Returns the format that the files name; empty if they name none. */
+  String declaredFormat() {
+    return declaredFormat;
+  }
+
+  /** Whether the files have syntax that {@code docker stack config} would refuse or misread. */
+  boolean needsCompose() {
+    return needsCompose;
+  }
+
+  void addEnv(Path file, String text) {
+    texts.put(file, text);
+  }
+
+  void addCompose(Path file, String text, Path directory) throws IOException {
+    if (texts.put(file, text) != null) {
+      return;
+    }
+    YamlTree yaml;
+    try {
+      yaml = new YamlTree(text);
+    } catch (IOException e) {
+      // Docker's tools decide what is valid, and say where it is not.
+      return;
+    }
+    needsCompose |=
+        yaml.hasMergeTags() || yaml.documents().stream().filter(JsonNode::isObject).count() > 1;
+    for (JsonNode document : yaml.documents()) {
+      declaredFormat = document.path(FileFormat.KEY).asText(declaredFormat);
+      needsCompose |=
+          document.has("name")
+              || document.has("include")
+              || NESTED_VARIABLE.matcher(document.toString().replace("$$", "")).find();
+      follow(document, directory);
+    }
+  }
+
+  private void follow(JsonNode document, Path directory) throws IOException {
+    for (String key : List.of("env_file", "label_file")) {
+      for (JsonNode reference : document.findValues(key)) {
+        followEnv(reference, directory);
+      }
+    }
+    for (JsonNode base : document.path("services").findValues("extends")) {
+      for (Path file : files(base.path("file"), directory)) {
+        addCompose(file, TextFile.read(file), Objects.requireNonNull(file.getParent()));
+      }
+    }
+    for (JsonNode include : document.path("include")) {
+      List<Path> files = files(include, directory);
+      for (Path file : files) {
+        Path home =
+            directory.resolve(
+                include
+                    .path("project_directory")
+                    .asText(String.valueOf(files.getFirst().getParent())));
+        addCompose(file, TextFile.read(file), home);
+        followEnv(TextNode.valueOf(".env"), home);
+      }
+    }
+  }
+
+  private void followEnv(JsonNode reference, Path directory) throws IOException {
+    for (Path file : files(reference, directory)) {
+      texts.putIfAbsent(file, EnvText.read(file));
+    }
+  }
+
+  private List<Path> files(JsonNode reference, Path directory) {
+    if (reference.isArray()) {
+      return reference.valueStream().flatMap(item -> files(item, directory).stream()).toList();
+    }
+    if (reference.isObject()) {
+      return files(reference.path("path"), directory);
+    }
+    String name = reference.asText();
+    if (name.contains("$")) {
+      return candidates(VARIABLE.matcher(name).replaceAll("*"), directory);
+    }
+    Path file = directory.resolve(name).normalize();
+    if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+      return List.of();
+    }
+    if (name.startsWith("/")) {
+      absolute.add(name);
+    }
+    return List.of(file);
+  }
+
+  /** Returns the text files that a name could mean, in which a star stands for each variable. */
+  private static List<Path> candidates(String name, Path directory) {
+    Stream<Path> found = name.startsWith("/") ? Stream.empty() : Stream.of(directory);
+    for (String part : name.split("/", -1)) {
+      String pattern = Pattern.quote(part).replace("*", "\\E.*\\Q");
+      found =
+          found.flatMap(
+              parent ->
+                  part.contains("*")
+                      ? Stream.ofNullable(
+                              parent.toFile().list((_, entry) -> entry.matches(pattern)))
+                          .flatMap(Stream::of)
+                          .map(parent::resolve)
+                      : Stream.of(parent.resolve(part)));
+    }
+    return found.map(Path::normalize).filter(Survey::isText).toList();
+  }
+
+  private static boolean isText(Path file) {
+    try {
+      return Files.isRegularFile(file) && !TextFile.read(file).isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}
