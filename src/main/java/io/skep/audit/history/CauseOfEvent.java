@@ -1,5 +1,8 @@
 package io.skep.audit.history;
 
+import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent.ManagerStatusChanged;
 import io.skep.entity.node.NodeEvent.NetworksRepaired;
@@ -84,7 +87,21 @@ final class CauseOfEvent {
     OptionalLong cause = event.recorded().meta().cause().eventIndex();
     return cause.isPresent() && cause.getAsLong() < event.index()
         ? eventHistory.get(cause.getAsLong()).map(this::decisive)
-        : Optional.empty();
+        : deployment(event);
+  }
+
+  /** Returns the start of the deployment behind an event, or its failure if it is going back. */
+  private Optional<LoggedEvent> deployment(LoggedEvent event) {
+    return DeploymentCause.of(event.recorded().meta().cause())
+        .flatMap(
+            cause ->
+                lastBefore(
+                    event,
+                    EntityKind.DEPLOYMENT.persistenceId(cause.id().value()),
+                    each ->
+                        cause.back()
+                            ? each.recorded().event() instanceof DeploymentFailed
+                            : each.recorded().event() instanceof DeploymentStarted));
   }
 
   /**

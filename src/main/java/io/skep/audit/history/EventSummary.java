@@ -6,6 +6,8 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.cluster.ClusterEvent;
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
@@ -86,6 +88,7 @@ public record EventSummary(
     String detail = summary.differences.isEmpty() ? masking.text(summary.detail) : summary.detail;
     String approver = logged.recorded().meta().approver();
     return new EventSummary(summary.by, summary.subject, summary.deed, detail, summary.differences)
+        .because(DeploymentSummary.behind(logged.recorded().meta()))
         .because(approver == null ? "" : "approved by " + approver);
   }
 
@@ -127,6 +130,7 @@ public record EventSummary(
         String leader = new DisplayNames(after).node(new NodeId(event.node()));
         yield new EventSummary(by, "swarm", "", leader + " leads (term " + event.term() + ")");
       }
+      case DeploymentEvent event -> DeploymentSummary.of(by, after, logged.id(), event);
       case ClusterEvent event -> SwarmSummary.of(by, before, logged, event, specs);
       case SecretEvent.SecretUpdated it -> {
         var old = before.shared().secrets().get(new SecretId(logged.id()));
@@ -160,7 +164,9 @@ public record EventSummary(
 
   /** Why a component has changed a service of its own accord; empty for users and consequences. */
   private static String motive(Meta meta) {
-    return meta.principal().kind().equals("system") && meta.cause().requestId().isPresent()
+    return meta.principal().kind().equals("system")
+            && meta.cause().requestId().isPresent()
+            && DeploymentCause.of(meta.cause()).isEmpty()
         ? meta.cause().value().replaceFirst("^\\S+ ", "")
         : "";
   }

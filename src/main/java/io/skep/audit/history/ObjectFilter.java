@@ -1,6 +1,7 @@
 package io.skep.audit.history;
 
 import io.skep.entity.access.ContainerEntered;
+import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.node.NodeEvent.NodeDescribed;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.entity.request.RequestServed;
@@ -62,7 +63,11 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
     if (!isService && givesName(event)) {
       known.put(event.persistenceId(), true); // It may have had another one when last asked.
     }
-    return event.id().equals(wanted) || isKnown(event.persistenceId());
+    return event.id().equals(wanted)
+        || isKnown(event.persistenceId())
+        || DeploymentCause.of(event.recorded().meta().cause())
+            .filter(cause -> isKnown(EntityKind.DEPLOYMENT.persistenceId(cause.id().value())))
+            .isPresent();
   }
 
   /** Whether this object has the name. */

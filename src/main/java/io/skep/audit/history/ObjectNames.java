@@ -33,7 +33,8 @@ public final class ObjectNames {
           EntityKind.NETWORK,
           EntityKind.SECRET,
           EntityKind.CONFIG,
-          EntityKind.SUBSCRIPTION);
+          EntityKind.SUBSCRIPTION,
+          EntityKind.DEPLOYMENT);
 
   /** How many events before the creation of an object are searched for an earlier namesake. */
   private static final int NAMESAKE_DISTANCE = 20_000;

@@ -1,6 +1,7 @@
 package io.skep.audit.history;
 
 import io.skep.entity.config.ConfigEvent.ConfigCreated;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.node.NodeEvent.NodeDescribed;
 import io.skep.entity.node.NodeEvent.NodeJoined;
@@ -174,6 +175,7 @@ final class PastObjects {
           case NetworkCreated network -> network.spec().name();
           case SecretCreated secret -> secret.spec().name();
           case ConfigCreated config -> config.spec().name();
+          case DeploymentStarted deployment -> deployment.spec().stack();
           case SubscriptionCreated subscription -> subscription.spec().name();
           default -> null;
         };

@@ -26,6 +26,12 @@ record PresentObjects(SwarmView view) {
 
   /** Returns those with a name; only nodes can be several. Of a slot, the newest task counts. */
   List<NamedObject> named(EntityKind kind, String asked) {
+    if (kind == EntityKind.DEPLOYMENT) {
+      return select(kind, (id, stack) -> stack.equals(asked))
+          .max(Comparator.comparingLong(NamedObject::createdIndex))
+          .stream()
+          .toList();
+    }
     if (kind != EntityKind.TASK) {
       return select(kind, (id, name) -> !asked.isEmpty() && name.equals(asked)).toList();
     }
@@ -84,6 +90,8 @@ record PresentObjects(SwarmView view) {
           case CONFIG -> all(kind, view.shared().configs(), config -> config.name());
           case NETWORK -> all(kind, view.shared().networks(), network -> network.name());
           case SUBSCRIPTION -> all(kind, view.shared().subscriptions(), each -> each.name());
+          case DEPLOYMENT ->
+              all(kind, view.shared().deployments().all(), each -> each.spec().stack());
           default -> Stream.empty();
         };
     return all.filter(each -> selected.test(each.id(), each.name()));

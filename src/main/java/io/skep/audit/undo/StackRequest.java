@@ -1,6 +1,7 @@
 package io.skep.audit.undo;
 
 import io.skep.entity.config.ConfigEvent;
+import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
@@ -39,6 +40,7 @@ public record StackRequest(
     Optional<String> id = meta.cause().requestId();
     if (id.isEmpty()
         || meta.principal().kind().equals("system")
+        || DeploymentCause.of(meta.cause()).isPresent()
         || body instanceof ServiceEvent.ServiceRolledBack) {
       return Optional.empty();
     }

@@ -1,0 +1,79 @@
+package io.skep.audit.history;
+
+import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentAbandoned;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentEnded;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
+import io.skep.entity.deployment.DeploymentEvent.StepFinished;
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Summarizes the events of deployments. */
+public final class DeploymentSummary {
+  private DeploymentSummary() {}
+
+  /** Returns the stack with what its author has said, such as {@code shop, commit 4f2a: "Fix"}. */
+  public static String purpose(DeploymentSpec spec) {
+    return spec.stack()
+        + notes(spec).stream().map(note -> ", " + note).collect(Collectors.joining());
+  }
+
+  private static List<String> notes(DeploymentSpec spec) {
+    DeploymentId undone = spec.undoes();
+    return Stream.of(
+            spec.message().isEmpty() ? "" : '"' + spec.message() + '"',
+            spec.commit().isEmpty() ? "" : "commit " + spec.commit(),
+            undone == null ? "" : "to undo " + DisplayNames.brief(undone.value()))
+        .filter(note -> !note.isEmpty())
+        .toList();
+  }
+
+  static EventSummary of(String by, SwarmView after, String id, DeploymentEvent event) {
+    String subject =
+        "deployment %s (%s)"
+            .formatted(
+                after.shared().nameOf(EntityKind.DEPLOYMENT, id).orElse(""),
+                DisplayNames.brief(id));
+    return switch (event) {
+      case DeploymentStarted it -> new EventSummary(by, subject, "started", started(it));
+      case StepFinished it ->
+          new EventSummary(
+              by,
+              subject,
+              "",
+              it.object()
+                  + (it.problem() != null
+                      ? " is given up: " + it.problem()
+                      : it.back() ? " is taken back" : " is done"));
+      case DeploymentFailed it -> new EventSummary(by, subject, "", "failed: " + it.reason());
+      case DeploymentAbandoned _ -> new EventSummary(by, subject, "stopped", "without a rollback");
+      case DeploymentEnded it ->
+          new EventSummary(by, subject, "", "ended: " + it.outcome().word().replace('_', ' '));
+    };
+  }
+
+  private static String started(DeploymentStarted started) {
+    return Stream.concat(
+            notes(started.spec()).stream(),
+            started.changes().services().stream()
+                .filter(ServiceStep::changes)
+                .map(step -> step.action().word() + " " + step.name()))
+        .collect(Collectors.joining(", "));
+  }
+
+  /** Names the deployment that has caused an event; empty if none has. */
+  static String behind(Meta meta) {
+    return DeploymentCause.of(meta.cause())
+        .map(cause -> "deployment " + DisplayNames.brief(cause.id().value()))
+        .orElse("");
+  }
+}
