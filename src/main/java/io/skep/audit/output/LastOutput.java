@@ -119,7 +119,11 @@ public final class LastOutput implements AutoCloseable {
 
   private void follow(SwarmView view, List<LoggedEvent> events) {
     if (events.stream()
-        .anyMatch(it -> it.kind() == EntityKind.SERVICE && view.isGone(it.persistenceId()))) {
+        .anyMatch(
+            it ->
+                it.kind() == EntityKind.HISTORY
+                    || ((it.kind() == EntityKind.SERVICE || it.kind() == EntityKind.DEPLOYMENT)
+                        && view.isGone(it.persistenceId())))) {
       sweep();
     }
   }

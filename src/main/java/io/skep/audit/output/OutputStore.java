@@ -119,10 +119,15 @@ public final class OutputStore {
         });
   }
 
-  /** A view that is behind lacks a new service, too. */
+  /**
+   * A view that is behind lacks a new service, too. What explains a failed deployment stays with
+   * it.
+   */
   private boolean isRemoved(ServiceId service, long created) {
     SwarmView now = view.get();
-    return now.index() >= created && now.service(service).isEmpty();
+    return now.index() >= created
+        && now.service(service).isEmpty()
+        && !now.shared().deployments().blames(service);
   }
 
   private static Summary summary(KeptOutput kept) {
