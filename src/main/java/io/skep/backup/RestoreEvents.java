@@ -12,6 +12,8 @@ import io.skep.entity.cluster.ClusterCommand.UpdateSwarm;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.cluster.RootChange;
 import io.skep.entity.cluster.RootRotation;
+import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
+import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand.JoinNode;
@@ -24,6 +26,7 @@ import io.skep.entity.node.NodeStatus;
 import io.skep.entity.subscription.Subscription;
 import io.skep.entity.subscription.SubscriptionCommand.StopDelivery;
 import io.skep.entity.subscription.SubscriptionDecider;
+import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.IdSource;
 import io.skep.model.NodeId;
@@ -31,11 +34,13 @@ import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.spec.node.Reachability;
 import io.skep.node.SwarmState;
+import io.skep.state.Deployments;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /** The events that a restore appends to the past. Its branch of the log begins with them. */
 final class RestoreEvents {
@@ -77,6 +82,18 @@ final class RestoreEvents {
               }
             });
     return names.stream().sorted().toList();
+  }
+
+  /** Stops the deployments that were under way, so that the swarm stays as it is restored. */
+  void stopDeployments() {
+    Deployments all = past.view().shared().deployments();
+    for (DeploymentId id : new TreeSet<>(all.underWay().keySet())) {
+      commands.execute(
+          EntityKind.DEPLOYMENT.persistenceId(id.value()),
+          new DeploymentDecider(id.value()),
+          all.get(id).orElseThrow(),
+          new CancelDeployment("the swarm was restored", false));
+    }
   }
 
   /** Gives the swarm another CA and other tokens. */

@@ -190,6 +190,7 @@ public final class SwarmRestore {
       appended.replaceCa(keys.vault(), ca, old.hasOldKeys());
       stopped = appended.stopWebhooks();
     }
+    appended.stopDeployments();
     appended.replaceNodes(state, request.drain());
     try (EventTarget target =
         RaftEventTarget.create(JournalPlace.folder(folder), state.nodeId().value(), state.raft())) {
