@@ -4,6 +4,8 @@ import io.skep.api.access.AccessRoutes;
 import io.skep.api.audit.DiffRoutes;
 import io.skep.api.audit.HistoryRoutes;
 import io.skep.api.audit.RetentionRoutes;
+import io.skep.api.deploy.DeployRoutes;
+import io.skep.api.deploy.DeploymentRoutes;
 import io.skep.api.explain.ExplainRoutes;
 import io.skep.api.explain.NetworkCheckRoutes;
 import io.skep.api.gate.Gate;
@@ -43,6 +45,8 @@ public final class NativeRoutes {
     new HistoryRoutes(gate, reader).addTo(routes);
     new DiffRoutes(gate).addTo(routes);
     new UndoRoutes(gate).addTo(routes);
+    new DeployRoutes(gate, new Idempotency(gate, keyMemory)).addTo(routes);
+    new DeploymentRoutes(gate, reader).addTo(routes);
     new WhatIfRoutes(gate, reader).addTo(routes);
     new RetentionRoutes(gate).addTo(routes);
     new OutputRoutes(gate, reader).addTo(routes);

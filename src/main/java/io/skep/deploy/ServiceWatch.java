@@ -134,11 +134,12 @@ final class ServiceWatch {
     boolean isUpdating = !service.hasSettled() && !service.hasPaused() && !mayLeavePending();
     if (isPlanned
         && !isUpdating
-        && awaited.stream().anyMatch(task -> isRecent(task) && hasFailed(task))) {
+        && awaited.stream()
+            .anyMatch(task -> isRecent(task) && hasFailed(task) && !isWanted(task))) {
       return byLastFailure(
           State.FAILED, "a task has failed, and its restart policy allows no other");
     }
-    List<Task> live = awaited.stream().filter(Task::isRunnable).toList();
+    List<Task> live = awaited.stream().filter(ServiceWatch::isWanted).toList();
     if (!isPlanned || live.stream().anyMatch(task -> task.state() != TaskState.RUNNING)) {
       return new Readiness(
           restarts() > 0 ? State.RETRYING : State.STARTING,
@@ -279,13 +280,18 @@ final class ServiceWatch {
       slots.merge(
           new Slot(id, task.slot(), task.slot() == 0 ? task.nodeId() : null),
           task,
-          (older, newer) -> older.isRunnable() && !newer.isRunnable() ? older : newer);
+          (older, newer) -> isWanted(older) && !isWanted(newer) ? older : newer);
     }
     return slots.values();
   }
 
   private Stream<Task> wanted() {
     return tasks.stream().map(Versioned::value).filter(Task::isRunnable);
+  }
+
+  /** Also a task that has ended is, until the orchestrator has decided whether it restarts. */
+  private static boolean isWanted(Task task) {
+    return !task.desired().isAfter(TaskState.COMPLETE);
   }
 
   private boolean isRecent(Task task) {

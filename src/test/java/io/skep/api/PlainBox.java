@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /** Stores secrets without encryption. An empty payload stands for one whose key is gone. */
-final class PlainBox implements SecretBox {
+public final class PlainBox implements SecretBox {
   @Override
   public Sealed seal(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

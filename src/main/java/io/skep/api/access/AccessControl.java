@@ -131,7 +131,7 @@ public final class AccessControl implements RequestFilter {
     return switch (rule.scope()) {
       case CONTAINER -> tasks.container(swarm.view().current(), rule.asked(request.target()));
       case EXEC -> tasks.exec(request.principal(), rule.asked(request.target()));
-      case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS, ALL, OBJECT, APPROVAL ->
+      case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS, ALL, OBJECT, DEPLOYMENT, APPROVAL ->
           Optional.empty();
     };
   }

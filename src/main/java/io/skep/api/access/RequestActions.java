@@ -108,8 +108,18 @@ final class RequestActions {
       case ALL -> all(rights);
       case OBJECT -> object();
       case CONTAINER, EXEC -> container(container);
+      case DEPLOYMENT -> deployment(DeploymentRequest.judge(request, rule, swarm, rights, names));
       case APPROVAL -> approval();
     }
+  }
+
+  private void deployment(DeploymentRequest wanted) {
+    actions.addAll(wanted.actions());
+    object = wanted.object();
+    changes = wanted.changes();
+    detail = String.join(", ", changes);
+    outcome = wanted.identity();
+    isHarmless = wanted.isHarmless();
   }
 
   /** Who has asked may take the request back. */

@@ -59,6 +59,8 @@ record RouteRule(
     CONTAINER,
     /** The same for the container of the exec in the path. */
     EXEC,
+    /** To all that the deployment in the path or the body changes. */
+    DEPLOYMENT,
     /** To those of the request that is approved. */
     APPROVAL
   }

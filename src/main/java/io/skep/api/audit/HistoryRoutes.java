@@ -44,6 +44,7 @@ public final class HistoryRoutes {
           EntityKind.SECRET,
           EntityKind.CONFIG,
           EntityKind.SUBSCRIPTION,
+          EntityKind.DEPLOYMENT,
           EntityKind.SWARM);
 
   private final Gate gate;

@@ -14,6 +14,7 @@ import io.skep.entity.access.AccessEvent.ApprovalUsed;
 import io.skep.entity.access.AccessEvent.RequestApproved;
 import io.skep.entity.access.Approval;
 import io.skep.entity.access.Policy;
+import io.skep.entity.deployment.DeploymentCause;
 import io.skep.model.Approved;
 import io.skep.model.Cause;
 import io.skep.model.EntityKind;
@@ -146,6 +147,8 @@ final class ApprovalUses {
     return history
         .from(after)
         .filter(event -> event.kind() != EntityKind.REFUSAL && event.kind() != EntityKind.REQUEST)
+        // The steps of a deployment name its approval long after its start has used that up.
+        .filter(event -> DeploymentCause.of(event.recorded().meta().cause()).isEmpty())
         .filter(
             event -> {
               Approved approved = event.recorded().meta().approved();

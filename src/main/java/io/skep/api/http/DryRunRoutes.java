@@ -10,7 +10,9 @@ final class DryRunRoutes {
           "/services/create",
           "/services/{id}/update",
           "/skep/v1/services/{id}/rollback",
-          "/skep/v1/rebalance");
+          "/skep/v1/rebalance",
+          "/skep/v1/stacks/{id}/deploy",
+          "/skep/v1/deployments/{id}/undo");
 
   private DryRunRoutes() {}
 

@@ -147,6 +147,11 @@ public final class IncomingRequest {
     }
   }
 
+  /** Sets a header for the handler, whatever the client has sent in it. */
+  public void setHeader(String name, String value) {
+    head = head.withHeaders(head.headers().without(name::equalsIgnoreCase).with(name, value));
+  }
+
   /** Has another engine answer than this host's. */
   public void sendTo(PassThrough other) {
     engine = other;

@@ -9,6 +9,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.service.ServiceChanges;
 import io.skep.model.EntityKind;
 import io.skep.state.LoggedEvent;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,9 @@ public final class LostAnswer {
   }
 
   private static ApiResponse answer(ApiRequest request, LoggedEvent effect) {
+    if (effect.kind() == EntityKind.DEPLOYMENT) {
+      return ApiResponse.json(202, Map.of("id", effect.id()));
+    }
     if (request.path().startsWith("/skep/")) {
       throw new ApiException(
           503, "the request was carried out, but its response was lost when the leader failed");

@@ -36,6 +36,7 @@ public final class OpenApi {
           "overview",
           "health",
           "output",
+          "deployments",
           "networks",
           "events",
           "event-types",

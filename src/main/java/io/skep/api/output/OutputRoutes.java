@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 
 /** {@code GET} and {@code DELETE /skep/v1/services/{id}/output}, which the leader answers. */
 public final class OutputRoutes {
@@ -46,21 +47,29 @@ public final class OutputRoutes {
 
   /** Adds the routes to the table. */
   public Router.Builder addTo(Router.Builder routes) {
-    return routes
-        .get(PATH, gate.leading(request -> answer(request, OutputRoutes::show)))
-        .delete(PATH, gate.leading(request -> answer(request, OutputRoutes::remove)));
+    return addTo(
+        routes, PATH, (view, request) -> ObjectLookup.service(view, request.variable("id")).id());
   }
 
-  private CompletionStage<ApiResponse> answer(ApiRequest request, Work work) {
+  /** Adds them under a path that names the service in another way. */
+  public Router.Builder addTo(
+      Router.Builder routes, String path, BiFunction<SwarmView, ApiRequest, ServiceId> service) {
+    return routes
+        .get(path, gate.leading(request -> answer(request, service, OutputRoutes::show)))
+        .delete(path, gate.leading(request -> answer(request, service, OutputRoutes::remove)));
+  }
+
+  private CompletionStage<ApiResponse> answer(
+      ApiRequest request, BiFunction<SwarmView, ApiRequest, ServiceId> service, Work work) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
-    ServiceId service = ObjectLookup.service(view, request.variable("id")).id();
+
     LastOutput output =
         swarm.output().orElseThrow(() -> new ApiException(UNAVAILABLE, Gate.NO_MANAGER));
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return ApiResponse.json(200, work.on(output, view, service));
+            return ApiResponse.json(200, work.on(output, view, service.apply(view, request)));
           } catch (LastOutput.Unavailable | UncheckedIOException e) {
             throw new ApiException(UNAVAILABLE, e.getMessage() + "; try again");
           }

@@ -229,7 +229,7 @@ public final class ServiceChanges {
    * Returns the spec in the form that commands take; throws {@link ApiException} if it is invalid.
    * Conflicts with other objects are checked when the command is executed.
    */
-  private static ServiceSpec checked(
+  public static ServiceSpec checked(
       SwarmView view, ServiceSpec sent, @Nullable Found<ServiceId, Service> before) {
     if (before == null) {
       requireReadable(sent);

@@ -24,16 +24,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the warnings for the client that creates or updates a service. */
-final class ServiceWarnings {
+public final class ServiceWarnings {
   private ServiceWarnings() {}
 
   /** Returns them, followed by the notices; null if there are none, as Swarm does. */
   static @Nullable List<String> of(ActiveSwarm swarm, ServiceSpec spec, List<String> notices) {
+    List<String> warnings = new ArrayList<>(in(swarm.view().current(), swarm, spec));
+    warnings.addAll(notices);
+    return warnings.isEmpty() ? null : warnings;
+  }
+
+  /** Returns those for a spec whose secrets and configs are in this view. */
+  public static List<String> in(SwarmView view, ActiveSwarm swarm, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>(Unsupported.warnings(spec));
     warnings.addAll(SocketLabels.warnings(spec));
     warnings.addAll(OwnLabels.warnings(spec));
     warnings.addAll(Schedule.warnings(spec));
-    SwarmView view = swarm.view().current();
+
     Optional<ContainerSpec> container =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec);
     for (ConfigReference each : container.map(ContainerSpec::configs).orElse(List.of())) {
@@ -56,8 +63,7 @@ final class ServiceWarnings {
               why ->
                   warnings.add("Skep cannot expand the template of secret " + each.secretName()));
     }
-    warnings.addAll(notices);
-    return warnings.isEmpty() ? null : warnings;
+    return warnings;
   }
 
   private static Optional<String> templateFault(

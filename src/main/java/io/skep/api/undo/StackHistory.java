@@ -35,14 +35,22 @@ record StackHistory(SwarmHistory history, EventSight sight, long last) {
 
   /** Returns the newest of a stack's commands that is wanted. */
   Optional<StackCommand> newest(String stack, Predicate<StackCommand> wanted) {
+    return newest(stack, wanted, 0);
+  }
+
+  /** The same among those that ended after the event with an index. */
+  Optional<StackCommand> newest(String stack, Predicate<StackCommand> wanted, long after) {
     List<StackRequest> found = new ArrayList<>();
-    for (long until = last; until > 0; until -= SwarmHistory.PAGE) {
+    for (long until = last; until > after; until -= SwarmHistory.PAGE) {
       Instant reached = readPage(until, stack::equals, found);
       if (isWhole(found, reached) && StackCommand.among(found).stream().anyMatch(wanted)) {
         break;
       }
     }
-    return StackCommand.among(found).reversed().stream().filter(wanted).findFirst();
+    return StackCommand.among(found).reversed().stream()
+        .filter(wanted)
+        .findFirst()
+        .filter(command -> command.requests().getLast().index() > after);
   }
 
   /** Whether a command has done more than to repeat specs. */

@@ -76,6 +76,10 @@ public final class UndoRoutes {
     SwarmView now = swarm.view().current();
     EventSight sight = Sights.of(request, swarm);
     StackHistory stacks = new StackHistory(history, sight, now.index());
+    Optional<ObjectNode> ofDeployment = new DeploymentUndo(swarm, now, request, stacks).plan();
+    if (ofDeployment.isPresent()) {
+      return ofDeployment.get();
+    }
     List<StackCommand> commands = commands(request.query(), stacks, now);
     NavigableSet<Long> indexes = new TreeSet<>();
     commands.forEach(command -> command.requests().forEach(each -> indexes.add(each.index())));

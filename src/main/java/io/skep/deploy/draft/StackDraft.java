@@ -28,6 +28,7 @@ import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.validation.NetworkSpecs;
 import io.skep.model.stack.Dependency;
 import io.skep.model.stack.StackPayload;
@@ -89,7 +90,14 @@ public final class StackDraft {
     stack.networks().forEach(this::network);
     stack.secrets().forEach(each -> payload(EntityKind.SECRET, each));
     stack.configs().forEach(each -> payload(EntityKind.CONFIG, each));
-    for (DeploymentOrder order : SharedSteps.first(view, changes(List.of()), _ -> false)) {
+    // Without new labels, as rights to what exists go by those that it has.
+    StackChanges creations =
+        new StackChanges(
+            networks,
+            payloads.steps.stream().filter(step -> step.from() == null).toList(),
+            List.of(),
+            List.of());
+    for (DeploymentOrder order : SharedSteps.first(view, creations, _ -> false)) {
       TrialOrders.Tried tried =
           TrialOrders.of(view, new DeploymentId("draft"), order, tools.meta());
       view = tried.view();
@@ -123,12 +131,10 @@ public final class StackDraft {
                         : step)
             .toList();
     services.forEach(step -> warnings.addAll(LeftVolumes.warnings(view, step)));
-    return new Draft(spec, changes(services), view, payloads.compared, warnings, problems);
-  }
-
-  private StackChanges changes(List<ServiceStep> services) {
-    return new StackChanges(
-        networks, payloads.steps, services, options.prune() ? payloads.outdated : List.of());
+    StackChanges changes =
+        new StackChanges(
+            networks, payloads.steps, services, options.prune() ? payloads.outdated : List.of());
+    return new Draft(spec, changes, view, payloads.compared, warnings, problems);
   }
 
   private void network(NetworkRequest request) {
@@ -283,9 +289,19 @@ public final class StackDraft {
         && AutomatedSpecs.updated(present, new UpdateService(to.spec(), present.revision(), null))
             .equals(present.spec())
         && Objects.equals(to.registryAuth(), present.registryAuth())
-        && !present.hasPaused()
+        && !isStuck(step.id(), present)
         && !(isPlainJob(step)
             && !JobRun.of(view, step.id(), tools.meta().time()).state().equals("completed"));
+  }
+
+  /** An update also pauses at a program that is meant to end, and has done so. */
+  private boolean isStuck(ServiceId id, Service service) {
+    return service.hasPaused()
+        && view.tasksOf(id).stream()
+            .map(task -> view.task(task).orElseThrow().value())
+            .noneMatch(
+                task ->
+                    task.revision() == service.revision() && task.state() == TaskState.COMPLETE);
   }
 
   /** A job without a schedule runs with each deployment that changes a service. */

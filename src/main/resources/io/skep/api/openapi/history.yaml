@@ -16,7 +16,7 @@ paths:
                subscription, event]
           description: >-
             one of `any`, `task`, `service`, `node`, `container`, `swarm`, `refusal`, `network`,
-            `secret`, `config`, `subscription`, `event`
+            `secret`, `config`, `subscription`, `deployment`, `event`
         - { name: id, in: path, required: true, schema: { type: string } }
         - name: told
           in: query
@@ -44,9 +44,10 @@ paths:
           required: true
           schema:
             type: string
-            enum: [service, task, node, network, secret, config, subscription, swarm]
+            enum: [service, task, node, network, secret, config, subscription, deployment, swarm]
           description: >-
-            one of `service`, `task`, `node`, `network`, `secret`, `config`, `subscription`, `swarm`
+            one of `service`, `task`, `node`, `network`, `secret`, `config`, `subscription`,
+            `deployment`, `swarm`
         - name: id
           in: path
           required: true
@@ -145,8 +146,8 @@ paths:
           in: query
           schema: { type: array, items: { type: string } }
           description: >-
-            the ID of a request, from the cause of its events, or of a stack's deploy or removal;
-            may be repeated
+            the ID of a request, from the cause of its events, of a deployment, or of a stack's
+            deploy or removal; may be repeated
         - name: stack
           in: query
           schema: { type: array, items: { type: string } }

@@ -77,6 +77,7 @@ final class AnswersTest {
         nodes(address);
         subscriptions();
         operations();
+        deployments();
         access();
         history();
         api.delete("/services/web");
@@ -111,6 +112,31 @@ final class AnswersTest {
         .as("ReleasesTest has an upgrade to finish, and acknowledgements are written in batches")
         .containsExactly(
             "POST " + SKEP + "/upgrade/finish", "POST " + SKEP + "/subscriptions/{id}/ack");
+  }
+
+  private void deployments() {
+    String deploy = SKEP + "/stacks/blog/deploy";
+    String last = SKEP + "/deployments/blog";
+    String good =
+        "{'compose':{'services':{'web':{'image':'a:1','deploy':{'update_config':{'monitor':'1ms'}}}}}}";
+    Runnable toEnd = () -> until(() -> api.get(last).has("endedAt"));
+    api.post(deploy + "?dryRun=true", good);
+    api.post(deploy, good);
+    toEnd.run();
+    api.post(last + "/undo?dryRun=true", "{}");
+    api.post(last + "/undo", "{'message':'too early'}");
+    toEnd.run();
+    api.post(deploy, good.replace("1ms", "1h"));
+    api.refused(409, "POST", deploy, good);
+    api.post(last + "/cancel", "{}");
+    toEnd.run();
+    api.post(
+        deploy,
+        "{'compose':{'services':{'web':{'image':'none:1','deploy':{'restart_policy':{'condition':'none'}}}}}}");
+    toEnd.run();
+    api.get(last + "/output");
+    api.delete(last + "/output");
+    api.get(SKEP + "/deployments?stack=blog");
   }
 
   private void payloads() {

@@ -1,0 +1,148 @@
+package io.skep.api.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.http.ApiException;
+import io.skep.deploy.draft.StackOptions;
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.model.DeploymentId;
+import io.skep.model.input.DurationText;
+import io.skep.model.spec.node.Platform;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The options in the body of a request about a deployment. Faults are thrown as status 400. */
+record DeployBody(JsonNode json) {
+  static final Set<String> OF_CANCEL = Set.of("message", "rollback");
+  static final Set<String> OF_UNDO = with(OF_CANCEL, "commit", "timeout", "allowPending", "plan");
+  static final Set<String> OF_DEPLOY =
+      with(
+          OF_UNDO,
+          "compose",
+          "secrets",
+          "configs",
+          "registryAuth",
+          "images",
+          "keepDigests",
+          "prune");
+
+  private static final int LONGEST_TEXT = 10_000;
+  private static final Duration LONGEST_TIMEOUT = Duration.ofDays(30);
+
+  private static Set<String> with(Set<String> some, String... more) {
+    return Stream.concat(some.stream(), Stream.of(more)).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Refuses other fields than these, as a misspelt option would be passed over. */
+  static DeployBody of(JsonNode json, Set<String> fields) {
+    if (!json.isObject()) {
+      throw wrong("body", json.getNodeType(), "an object");
+    }
+    json.fieldNames()
+        .forEachRemaining(
+            name -> {
+              if (!fields.contains(name)) {
+                throw wrong("field", name, "one of " + String.join(", ", new TreeSet<>(fields)));
+              }
+            });
+    return new DeployBody(json);
+  }
+
+  DeploymentSpec spec(String stack, @Nullable DeploymentId undoes) {
+    String given = text("timeout");
+    Duration timeout =
+        given.isEmpty()
+            ? DeploymentSpec.USUAL_TIMEOUT
+            : DurationText.parse(given)
+                .filter(it -> it.toSeconds() > 0 && it.compareTo(LONGEST_TIMEOUT) <= 0)
+                .orElseThrow(
+                    () -> wrong("timeout", given, "a duration from 1s to 30d, such as 5m"));
+    return new DeploymentSpec(
+        stack,
+        text("message"),
+        text("commit"),
+        undoes,
+        timeout.toSeconds(),
+        flag("allowPending", false),
+        flag("rollback", true));
+  }
+
+  StackOptions options() {
+    Map<String, StackOptions.Resolved> images = new HashMap<>();
+    object("images").forEachEntry((image, answer) -> images.put(image, resolved(image, answer)));
+    Map<String, String> credentials = new HashMap<>();
+    object("registryAuth")
+        .forEachEntry(
+            (image, auth) -> {
+              if (!auth.isTextual()) {
+                throw wrong(
+                    "registryAuth of " + image,
+                    auth.getNodeType(),
+                    "a string as in X-Registry-Auth");
+              }
+              credentials.put(image, auth.asText());
+            });
+    return new StackOptions(flag("prune", false), images, flag("keepDigests", false), credentials);
+  }
+
+  private static StackOptions.Resolved resolved(String image, JsonNode answer) {
+    String digest = answer.at("/Descriptor/digest").asText();
+    if (!digest.matches("[a-z0-9]+:[0-9a-f]{32,128}")) {
+      throw wrong(
+          "digest of " + image, "'" + digest + "'", "the answer of GET /distribution/{name}/json");
+    }
+    // Nodes report armv7l and the like, so Docker's client leaves "arm" open.
+    return new StackOptions.Resolved(
+        digest,
+        answer
+            .path("Platforms")
+            .valueStream()
+            .map(
+                each ->
+                    new Platform(
+                        named(each.path("architecture").asText().replaceFirst("(?i)^arm$", "")),
+                        named(each.path("os").asText())))
+            .toList());
+  }
+
+  private static @Nullable String named(String text) {
+    return text.isEmpty() ? null : text;
+  }
+
+  String text(String name) {
+    String text = field(name, JsonNode::isTextual, "a string").asText("");
+    if (text.length() > LONGEST_TEXT) {
+      throw wrong(name, text.length() + " characters", "at most " + LONGEST_TEXT);
+    }
+    return text.strip();
+  }
+
+  boolean flag(String name, boolean usual) {
+    return field(name, JsonNode::isBoolean, "true or false").asBoolean(usual);
+  }
+
+  private JsonNode object(String name) {
+    return field(name, JsonNode::isObject, "an object");
+  }
+
+  private JsonNode field(String name, Predicate<JsonNode> fits, String expected) {
+    JsonNode value = json.path(name);
+    if (json.hasNonNull(name) && !fits.test(value)) {
+      throw wrong(
+          name,
+          value.isContainerNode() || name.equals("registryAuth") ? value.getNodeType() : value,
+          expected);
+    }
+    return value;
+  }
+
+  private static ApiException wrong(String name, Object value, String expected) {
+    return new ApiException(400, "%s: %s (expected: %s)".formatted(name, value, expected));
+  }
+}

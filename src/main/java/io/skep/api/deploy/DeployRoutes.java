@@ -1,0 +1,151 @@
+package io.skep.api.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Sight;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.Questions;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.idempotency.Idempotency;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
+import io.skep.command.admission.DeploymentRules;
+import io.skep.deploy.DeploymentForecast;
+import io.skep.deploy.draft.Draft;
+import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.model.display.Masking;
+import io.skep.state.SwarmView;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** The routes that start a deployment, or show its plan. */
+public final class DeployRoutes {
+  private final Gate gate;
+  private final Idempotency keyed;
+
+  private interface Drafter {
+    Draft draft(ActiveSwarm swarm, SwarmView view, ApiRequest request, JsonNode body);
+  }
+
+  private record Planned(Draft draft, DeploymentForecast.Outcome outcome) {}
+
+  /** Creates the routes. */
+  public DeployRoutes(Gate gate, Idempotency keyed) {
+    this.gate = gate;
+    this.keyed = keyed;
+  }
+
+  /** Adds the routes to the table. */
+  public Router.Builder addTo(Router.Builder routes) {
+    return routes
+        .post("/skep/v1/stacks/{id}/deploy", handler(DeployRoutes::ofStack))
+        .post("/skep/v1/deployments/{id}/undo", handler(DeployRoutes::ofUndo));
+  }
+
+  private static Draft ofStack(
+      ActiveSwarm swarm, SwarmView view, ApiRequest request, JsonNode body) {
+    return Drafts.ofStack(swarm, view, request.variable("id"), body, ErrorResponses.meta(request));
+  }
+
+  private static Draft ofUndo(
+      ActiveSwarm swarm, SwarmView view, ApiRequest request, JsonNode body) {
+    return Drafts.ofUndo(
+        swarm,
+        view,
+        FoundDeployment.named(swarm.history(), view, Sight.ALL, request.variable("id")),
+        body);
+  }
+
+  private Handler handler(Drafter drafter) {
+    Handler tried =
+        gate.reading(
+            request ->
+                planned(request, drafter)
+                    .thenApply(planned -> ApiResponse.json(200, json(request, planned))));
+    Handler real =
+        gate.leading(
+            keyed.once(
+                request ->
+                    Mutations.run(
+                        gate.manager(),
+                        request,
+                        EntityKind.DEPLOYMENT,
+                        request.variable("id"),
+                        () ->
+                            planned(request, drafter)
+                                .thenCompose(planned -> start(request, planned)))));
+    return request -> (request.isDryRun() ? tried : real).handle(request);
+  }
+
+  private CompletionStage<Planned> planned(ApiRequest request, Drafter drafter) {
+    ActiveSwarm swarm = gate.manager();
+    return swarm
+        .questions()
+        .answer(
+            Questions.Kind.PLANS,
+            request,
+            () -> {
+              SwarmView view = swarm.view().current();
+              JsonNode body = request.body().isEmpty() ? Json.object() : request.json();
+              Draft draft = drafter.draft(swarm, view, request, body);
+              ErrorResponses.require(DeploymentRules.againstStart(view, draft.spec().stack()));
+              if (Stream.of(
+                      new DeployBody(body).text("plan"),
+                      request.headers().value(Drafts.JUDGED).orElse(""))
+                  .anyMatch(seen -> !seen.isEmpty() && !seen.equals(draft.fingerprint()))) {
+                throw new ApiException(
+                    409,
+                    "stack %s has changed since the plan was made, and nothing was done; repeat the command"
+                        .formatted(draft.spec().stack()));
+              }
+              return new Planned(
+                  draft,
+                  draft.problems().isEmpty() && draft.changes().any()
+                      ? DeploymentForecast.of(
+                          view,
+                          draft.started(),
+                          ErrorResponses.meta(request),
+                          swarm.questions().effort(request))
+                      : new DeploymentForecast.Outcome(
+                          Map.of(), Map.of(), draft.problems(), draft.problems().isEmpty()));
+            });
+  }
+
+  private static ObjectNode json(ApiRequest request, Planned planned) {
+    return new DraftJson(planned.draft(), Masking.unless(request.query().flag("reveal")))
+        .json(planned.outcome());
+  }
+
+  private CompletionStage<ApiResponse> start(ApiRequest request, Planned planned) {
+    if (!planned.outcome().refusals().isEmpty()) {
+      throw new ApiException(
+          400, "nothing was changed: " + String.join("; ", planned.outcome().refusals()));
+    }
+    ObjectNode answer = Json.object();
+    planned.draft().warnings().forEach(answer.putArray("warnings")::add);
+    if (!planned.draft().changes().any()) {
+      return CompletableFuture.completedStage(ApiResponse.json(200, answer));
+    }
+    ActiveSwarm swarm = gate.manager();
+    DeploymentId id = new DeploymentId(swarm.ids().next());
+    return swarm
+        .commands()
+        .deployment(
+            id, new StartDeployment(planned.draft().started()), ErrorResponses.meta(request))
+        .thenApply(
+            result -> {
+              ErrorResponses.requireDone(result);
+              return ApiResponse.json(202, answer.put("id", id.value()));
+            });
+  }
+}

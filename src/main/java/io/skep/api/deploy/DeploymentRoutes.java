@@ -1,0 +1,128 @@
+package io.skep.api.deploy;
+
+import io.skep.access.Sight;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.Sights;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.output.OutputRoutes;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
+import io.skep.audit.history.DisplayNames;
+import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.state.Deployments;
+import io.skep.state.SwarmView;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Lists, shows and cancels deployments. */
+public final class DeploymentRoutes {
+  private static final String PATH = "/skep/v1/deployments";
+
+  private final Gate gate;
+  private final Executor reader;
+
+  /**
+   * Creates the routes.
+   *
+   * @param reader runs what reads from disk
+   */
+  public DeploymentRoutes(Gate gate, Executor reader) {
+    this.gate = gate;
+    this.reader = reader;
+  }
+
+  /** Adds the routes to the table. */
+  public Router.Builder addTo(Router.Builder routes) {
+    new OutputRoutes(gate, reader).addTo(routes, PATH + "/{id}/output", this::culprit);
+    return routes
+        .get(PATH, gate.reading(this::list))
+        .get(PATH + "/{id}", gate.reading(this::inspect))
+        .post(PATH + "/{id}/cancel", gate.leading(this::cancel));
+  }
+
+  private CompletionStage<ApiResponse> list(ApiRequest request) {
+    SwarmView view = gate.manager().view().current();
+    Deployments all = view.shared().deployments();
+    Sight sight = Sights.of(request);
+    String stack = request.query().text("stack");
+    return CompletableFuture.completedStage(
+        ApiResponse.json(
+            200,
+            all
+                .newest(
+                    each ->
+                        sight.sees(each.topic())
+                            && (stack.isEmpty() || stack.equals(each.spec().stack())))
+                .stream()
+                .map(id -> DeploymentJson.brief(view, id, all.get(id).orElseThrow()))
+                .toList()));
+  }
+
+  private FoundDeployment find(SwarmView view, ApiRequest request) {
+    return FoundDeployment.named(
+        gate.manager().history(), view, Sights.of(request), request.variable("id"));
+  }
+
+  private CompletionStage<ApiResponse> inspect(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView view = swarm.view().current();
+    return CompletableFuture.supplyAsync(
+        () ->
+            ApiResponse.json(
+                200,
+                DeploymentJson.whole(
+                    view, find(view, request), request.receivedAt(), swarm.limits())),
+        reader);
+  }
+
+  private ServiceId culprit(SwarmView view, ApiRequest request) {
+    FoundDeployment found = find(view, request);
+    return Optional.ofNullable(found.value().failure())
+        .map(DeploymentFailed::service)
+        .orElseThrow(
+            () -> new ApiException(404, "no service has failed in the deployment " + found.id()));
+  }
+
+  private CompletionStage<ApiResponse> cancel(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    SwarmView view = swarm.view().current();
+    DeployBody body =
+        DeployBody.of(
+            request.body().isEmpty() ? Json.object() : request.json(), DeployBody.OF_CANCEL);
+    String message = body.text("message");
+    CancelDeployment command =
+        new CancelDeployment(
+            "cancelled by "
+                + new DisplayNames(view).who(request.principal())
+                + (message.isEmpty() ? "" : ": " + message),
+            body.flag("rollback", true));
+    return Mutations.run(
+        swarm,
+        request,
+        EntityKind.DEPLOYMENT,
+        request.variable("id"),
+        () ->
+            CompletableFuture.supplyAsync(() -> find(view, request).id(), reader)
+                .thenCompose(
+                    id ->
+                        swarm
+                            .commands()
+                            .deployment(id, command, ErrorResponses.meta(request))
+                            .thenApply(
+                                result -> {
+                                  ErrorResponses.requireDone(result);
+                                  return ApiResponse.json(202, Map.of("id", id.value()));
+                                })));
+  }
+}

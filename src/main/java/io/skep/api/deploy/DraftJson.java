@@ -1,0 +1,151 @@
+package io.skep.api.deploy;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.Json;
+import io.skep.audit.difference.Difference;
+import io.skep.audit.difference.Differences;
+import io.skep.audit.history.DisplayNames;
+import io.skep.deploy.DeploymentForecast;
+import io.skep.deploy.draft.Draft;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.model.LeftData;
+import io.skep.model.display.Masking;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.stack.Dependency;
+import io.skep.orchestrator.Forecast;
+import io.skep.state.Versioned;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Shows the plan of a deployment. */
+public record DraftJson(Draft draft, Masking masking) {
+  /** Returns one line for each change, for the person who approves it. */
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    objects()
+        .forEach(
+            each ->
+                lines.add(
+                    Stream.of("action", "kind", "name")
+                        .map(field -> each.path(field).asText())
+                        .collect(Collectors.joining(" "))));
+    for (ServiceStep step : draft.changes().services()) {
+      String what = step.action().word() + " service " + step.name();
+      List<Difference> differences = differences(step);
+      differences.forEach(each -> lines.add(what + ": " + each.text()));
+      if (step.changes() && differences.isEmpty()) {
+        lines.add(what + (step.to() == null ? "" : ": " + told(step)));
+      }
+    }
+    return lines;
+  }
+
+  ObjectNode json(DeploymentForecast.Outcome outcome) {
+    ObjectNode json =
+        Json.object()
+            .put("dryRun", true)
+            .put("stack", draft.spec().stack())
+            .put("plan", draft.fingerprint())
+            .put("changes", draft.changes().any());
+    Optional.ofNullable(draft.spec().undoes()).ifPresent(id -> json.put("undoes", id.value()));
+    json.set("objects", objects());
+    ArrayNode services = json.putArray("services");
+    draft.changes().services().forEach(step -> service(services.addObject(), step, outcome));
+    draft.warnings().forEach(json.putArray("warnings")::add);
+    outcome.refusals().forEach(json.putArray("refusals")::add);
+    return json.put("whole", outcome.whole());
+  }
+
+  private ArrayNode objects() {
+    ArrayNode all = JsonNodeFactory.instance.arrayNode();
+    BiConsumer<String, SharedObject> add =
+        (action, object) ->
+            all.addObject()
+                .put("action", action)
+                .put("kind", object.kind().toString())
+                .put("name", object.name());
+    draft.changes().created().forEach(each -> add.accept("create", each));
+    draft.changes().payloads().stream()
+        .filter(each -> each.from() != null)
+        .forEach(each -> add.accept("relabel", each.object()));
+    draft.changes().removals().forEach(each -> add.accept("remove", each));
+    return all;
+  }
+
+  private void service(ObjectNode json, ServiceStep step, DeploymentForecast.Outcome outcome) {
+    json.put("name", step.name()).put("action", step.action().word()).put("told", told(step));
+    json.set("differences", Difference.json(differences(step)));
+    step.dependencies().stream().map(Dependency::service).forEach(json.putArray("after")::add);
+    ArrayNode moves = json.putArray("moves");
+    DisplayNames names = new DisplayNames(draft.view());
+    for (Forecast.Move move : outcome.moves().getOrDefault(step.name(), List.of())) {
+      ObjectNode each =
+          moves
+              .addObject()
+              .put("action", move.kind() == Forecast.Move.Kind.START ? "start" : "stop")
+              .put("slot", move.slot());
+      Optional.ofNullable(move.node())
+          .ifPresent(node -> each.put("node", node.value()).put("name", names.node(node)));
+      if (!move.leftBehind().isEmpty()) {
+        each.put("warning", LeftData.words(move.leftBehind()));
+      }
+    }
+    ArrayNode pending = json.putArray("pending");
+    outcome
+        .unplaced()
+        .getOrDefault(step.name(), List.of())
+        .forEach(
+            task -> pending.addObject().put("slot", task.slot()).put("error", task.status().err()));
+  }
+
+  private String told(ServiceStep step) {
+    ServiceStep.Version to = step.to();
+    if (to == null) {
+      return "";
+    }
+    if (step.from() == null) {
+      return "image " + to.spec().image();
+    }
+    List<Difference> differences = differences(step);
+    if (!differences.isEmpty()) {
+      return Difference.words(differences);
+    }
+    return to.spec().runsToCompletion()
+        ? "the job runs again"
+        : "the same spec, to store registry credentials or to resume its update";
+  }
+
+  private List<Difference> differences(ServiceStep step) {
+    ServiceStep.Version to = step.to();
+    if (to == null) {
+      return List.of();
+    }
+    Differences specs = Differences.in(masking, draft.view());
+    return draft
+        .view()
+        .service(step.id())
+        .map(Versioned::value)
+        .map(
+            present ->
+                specs.between(
+                    present.spec(),
+                    step.action() == ServiceStep.Action.REVERT
+                        ? to.spec()
+                        : AutomatedSpecs.updated(
+                            present, new UpdateService(to.spec(), present.revision(), null))))
+        .orElseGet(
+            () ->
+                specs.between(
+                    new ServiceSpec(step.name(), null, null, null, null, null, null, null),
+                    to.spec()));
+  }
+}

@@ -1,0 +1,103 @@
+package io.skep.api.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.http.ApiException;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.service.ServiceChanges;
+import io.skep.api.service.ServiceWarnings;
+import io.skep.compose.ComposeRefused;
+import io.skep.compose.ComposeStack;
+import io.skep.deploy.draft.Draft;
+import io.skep.deploy.draft.StackDraft;
+import io.skep.deploy.draft.StackOptions;
+import io.skep.deploy.draft.UndoDraft;
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.model.Meta;
+import io.skep.model.ServiceId;
+import io.skep.model.json.SpecJson;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.validation.ServiceSpecs;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads requests into drafts, for their handlers and for access control alike. May block. */
+public final class Drafts {
+  /** The header in which access control puts the fingerprint of what it has allowed. */
+  public static final String JUDGED = "X-Judged-Plan";
+
+  private Drafts() {}
+
+  /** Drafts the deployment of a Compose model. */
+  public static Draft ofStack(
+      ActiveSwarm swarm, SwarmView view, String name, JsonNode json, Meta meta) {
+    DeployBody body = DeployBody.of(json, DeployBody.OF_DEPLOY);
+    DeploymentSpec spec = body.spec(name, null);
+    StackOptions options = body.options();
+    try {
+      ComposeStack stack = ComposeStack.of(name, json);
+      Draft draft =
+          StackDraft.of(
+              view,
+              spec,
+              stack.spec(),
+              options,
+              new StackDraft.Tools(swarm.secrets(), swarm.ids()::next, Drafts::checked, meta));
+      List<String> warnings = new ArrayList<>(stack.warnings());
+      for (ServiceStep step : draft.changes().services()) {
+        Optional.ofNullable(step.to())
+            .ifPresent(
+                to ->
+                    ServiceWarnings.in(draft.view(), swarm, to.spec())
+                        .forEach(words -> warnings.add(step.name() + ": " + words)));
+      }
+      warnings.addAll(draft.warnings());
+      return new Draft(
+          spec, draft.changes(), draft.view(), draft.compared(), warnings, draft.problems());
+    } catch (ComposeRefused refused) {
+      return new Draft(
+          spec,
+          new StackChanges(List.of(), List.of(), List.of(), List.of()),
+          view,
+          List.of(),
+          List.of(),
+          refused.problems());
+    }
+  }
+
+  private static Optional<ServiceSpec> checked(
+      SwarmView view, ServiceSpec sent, @Nullable ServiceId existing, Consumer<String> problem) {
+    try {
+      ErrorResponses.require(ServiceSpecs.unreadable(sent));
+      ServiceSpec spec =
+          ServiceChanges.checked(
+              view, sent, existing == null ? null : ObjectLookup.service(view, existing.value()));
+      // As it is read from the log, where an empty list is like none.
+      return Optional.of(SpecJson.read(SpecJson.tree(spec), ServiceSpec.class));
+    } catch (ApiException refused) {
+      problem.accept(refused.words().replaceFirst("^rpc error: code = \\w+ desc = ", ""));
+      return Optional.empty();
+    }
+  }
+
+  /** Drafts the deployment that takes another one back. */
+  public static Draft ofUndo(
+      ActiveSwarm swarm, SwarmView view, FoundDeployment found, JsonNode json) {
+    DeploymentSpec spec =
+        DeployBody.of(json, DeployBody.OF_UNDO).spec(found.value().spec().stack(), found.id());
+
+    if (found.value().state() == DeploymentState.ROLLED_BACK) {
+      throw new ApiException(
+          400, "deployment %s has failed, and is taken back already".formatted(found.id()));
+    }
+    return UndoDraft.of(view, spec, found.changes(swarm.history(), view), swarm.ids()::next);
+  }
+}

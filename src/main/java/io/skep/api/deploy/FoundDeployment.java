@@ -1,0 +1,100 @@
+package io.skep.api.deploy;
+
+import io.skep.access.Sight;
+import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.SwarmHistory;
+import io.skep.api.http.ApiException;
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentDecider;
+import io.skep.entity.deployment.DeploymentEvent;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
+import io.skep.state.Deployments;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** A deployment that a client has named, and may see. */
+public record FoundDeployment(DeploymentId id, Deployment value) {
+  private static final int SHORTEST_ID = 4;
+
+  /**
+   * Finds one by its id, or the newest of a stack; throws status 404 if there is none. May read
+   * from disk.
+   */
+  public static FoundDeployment named(
+      SwarmHistory history, SwarmView view, Sight sight, String asked) {
+    Deployments all = view.shared().deployments();
+    Supplier<Optional<FoundDeployment>> ofStack =
+        () ->
+            all
+                .newest(each -> each.spec().stack().equals(asked) && sight.sees(each.topic()))
+                .stream()
+                .findFirst()
+                .map(id -> new FoundDeployment(id, all.get(id).orElseThrow()));
+    // A stack that is named like an id must not stand in for the deployment that has this id.
+    boolean isWholeId =
+        !asked.isEmpty()
+            && (all.get(new DeploymentId(asked)).isPresent()
+                || inLog(history, view, asked).isPresent());
+    return (isWholeId ? Optional.<FoundDeployment>empty() : ofStack.get())
+        .or(() -> withId(history, view, sight, asked))
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    404,
+                    "deployment %s not found (expected: an ID or a stack that 'skep deployment ls' lists)"
+                        .formatted(asked)));
+  }
+
+  /** Finds one by its id; the start of that suffices while the view has it. */
+  public static Optional<FoundDeployment> withId(
+      SwarmHistory history, SwarmView view, Sight sight, String asked) {
+    Deployments all = view.shared().deployments();
+    List<DeploymentId> ids =
+        all.newest(each -> sight.sees(each.topic())).stream()
+            .filter(id -> asked.length() >= SHORTEST_ID && id.value().startsWith(asked))
+            .toList();
+    if (ids.size() > 1) {
+      throw new ApiException(400, "deployment %s is ambiguous: %s".formatted(asked, ids));
+    }
+    return ids.stream()
+        .findFirst()
+        .map(id -> new FoundDeployment(id, all.get(id).orElseThrow()))
+        .or(() -> inLog(history, view, asked).filter(found -> sight.sees(found.value.topic())));
+  }
+
+  private static Optional<FoundDeployment> inLog(SwarmHistory history, SwarmView view, String id) {
+    if (!id.matches("[0-9a-z]{25}")) {
+      return Optional.empty();
+    }
+    Deployment state = null;
+    for (LoggedEvent logged : history.of(EntityKind.DEPLOYMENT.persistenceId(id)).toList()) {
+      if (logged.index() <= view.index()
+          && logged.recorded().event() instanceof DeploymentEvent event
+          && (state != null || event instanceof DeploymentStarted)) {
+        state = new DeploymentDecider(id).apply(state, event, logged.recorded().meta());
+      }
+    }
+    return Optional.ofNullable(state)
+        .filter(found -> found.state().hasEnded())
+        .map(found -> new FoundDeployment(new DeploymentId(id), found));
+  }
+
+  /** Reads its changes with their specs. */
+  StackChanges changes(SwarmHistory history, SwarmView view) {
+    if (history
+            .of(EntityKind.DEPLOYMENT.persistenceId(id.value()))
+            .findFirst()
+            .map(first -> first.recorded().event())
+            .orElse(null)
+        instanceof DeploymentStarted started) {
+      return started.changes();
+    }
+    throw LostHistory.notFound(view, "deployment " + id + " not found");
+  }
+}

@@ -1,0 +1,89 @@
+package io.skep.deploy;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentEvent.StepFinished;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.DeploymentId;
+import io.skep.model.limit.Limits;
+import io.skep.state.SwarmView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * How far a deployment is with one service.
+ *
+ * @param detail in words; may be empty
+ */
+public record Progress(ServiceStep step, Stage stage, String detail) {
+  /** The stage of a service. */
+  public enum Stage {
+    UNCHANGED,
+    WAITING,
+    ROLLING_OUT,
+    DONE,
+    ROLLING_BACK,
+    ROLLED_BACK,
+    FAILED,
+    /** The deployment has stopped, and has left the service as it was then. */
+    LEFT;
+
+    /** Returns the name in lower case. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Returns that of each service of a deployment. */
+  public static List<Progress> of(
+      SwarmView view, DeploymentId id, Deployment deployment, Instant now, Limits limits) {
+    Rollout rollout =
+        deployment.state().hasEnded() || deployment.stopsShort()
+            ? null
+            : Rollout.of(view, id, now, limits);
+    return deployment.changes().services().stream()
+        .map(
+            step ->
+                rollout == null || rollout.isFinished(step.name())
+                    ? recorded(deployment, step)
+                    : present(rollout, step))
+        .toList();
+  }
+
+  private static Progress recorded(Deployment deployment, ServiceStep step) {
+    StepFinished back = deployment.finished(step.name(), true).orElse(null);
+    if (back != null) {
+      String problem = back.problem();
+      return problem == null
+          ? new Progress(step, Stage.ROLLED_BACK, "")
+          : new Progress(step, Stage.FAILED, problem);
+    }
+    if (step.changes() && deployment.finished(step.name(), false).isPresent()) {
+      return new Progress(step, Stage.DONE, "");
+    }
+    return new Progress(
+        step, step.changes() && deployment.stopsShort() ? Stage.LEFT : Stage.UNCHANGED, "");
+  }
+
+  private static Progress present(Rollout rollout, ServiceStep step) {
+    ServiceStep current = rollout.changes().service(step.name()).orElseThrow();
+    if (!rollout.matters(current)) {
+      return new Progress(step, Stage.UNCHANGED, "");
+    }
+    Stage stage =
+        !current.changes()
+            ? Stage.UNCHANGED
+            : rollout.source().back() ? Stage.ROLLING_BACK : Stage.ROLLING_OUT;
+    return rollout
+        .readiness(current)
+        .map(readiness -> new Progress(step, stage, readiness.detail()))
+        .orElseGet(
+            () -> {
+              List<String> awaited = rollout.awaited(current);
+              return new Progress(
+                  step,
+                  Stage.WAITING,
+                  awaited.isEmpty() ? "" : "for " + String.join(", ", awaited));
+            });
+  }
+}

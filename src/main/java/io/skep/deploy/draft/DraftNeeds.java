@@ -1,0 +1,113 @@
+package io.skep.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Needs;
+import io.skep.access.References;
+import io.skep.access.Verb;
+import io.skep.deploy.SharedSteps;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
+import io.skep.model.NetworkId;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.PayloadSpec;
+import io.skep.state.SwarmView;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The rights that a deployment takes: those of the single requests that would do the same. */
+public final class DraftNeeds {
+  private final SwarmView view;
+  private final Map<Action, String> needs = new LinkedHashMap<>();
+
+  private DraftNeeds(SwarmView view) {
+    this.view = view;
+  }
+
+  /**
+   * Returns the actions, each with the name of the object for whose sake it is needed.
+   *
+   * @param references those of the draft's view
+   */
+  public static Map<Action, String> of(Draft draft, References references) {
+    DraftNeeds all = new DraftNeeds(draft.view());
+    StackChanges changes = draft.changes();
+    // First, as the others would tell whether a guessed content is right.
+    draft.compared().forEach(object -> all.existing(Verb.USE, object));
+    changes.networks().forEach(each -> all.network(Verb.CREATE, each.spec(), each.object()));
+    changes.payloads().forEach(all::payload);
+    changes.services().forEach(step -> all.service(step, references));
+    changes.removals().forEach(object -> all.existing(Verb.DELETE, object));
+    return all.needs;
+  }
+
+  private void existing(Verb verb, SharedObject object) {
+    if (object.kind() == EntityKind.NETWORK) {
+      network(
+          verb,
+          requireNonNull(view.shared().networks().get(new NetworkId(object.id()))).value().spec(),
+          object);
+    } else {
+      payload(verb, SharedSteps.payload(view, object).orElseThrow().spec(), object);
+    }
+  }
+
+  private void network(Verb verb, NetworkSpec spec, SharedObject object) {
+    add(verb, Kind.NETWORK, spec.labels(), object.name());
+    add(Needs.toChange(spec), object.name());
+  }
+
+  private void payload(StackChanges.PayloadStep step) {
+    Optional.ofNullable(step.from()).ifPresent(from -> payload(Verb.UPDATE, from, step.object()));
+    payload(step.from() == null ? Verb.CREATE : Verb.UPDATE, step.to(), step.object());
+  }
+
+  private void payload(Verb verb, PayloadSpec spec, SharedObject object) {
+    add(
+        verb,
+        object.kind() == EntityKind.SECRET ? Kind.SECRET : Kind.CONFIG,
+        spec.labels(),
+        object.name());
+  }
+
+  private void service(ServiceStep step, References references) {
+    Verb verb =
+        switch (step.action()) {
+          case CREATE -> Verb.CREATE;
+          case UPDATE, REVERT -> Verb.UPDATE;
+          case REMOVE -> Verb.DELETE;
+          case KEEP -> Verb.READ;
+        };
+    Stream.concat(view.service(step.id()).map(each -> each.value().spec()).stream(), step.specs())
+        .forEach(spec -> add(verb, Kind.SERVICE, spec.labels(), step.name()));
+    Version from = step.from();
+    Version to = step.to();
+    if (to == null) {
+      return;
+    }
+    add(Needs.toDeploy(from == null ? null : from.spec(), to.spec(), references), step.name());
+    if (from != null
+        && from.registryAuth() != null
+        && from.registryAuth().equals(to.registryAuth())) {
+      add(Needs.toKeepCredentials(List.of(from.spec()), to.spec()), step.name());
+    }
+  }
+
+  private void add(Verb verb, Kind kind, @Nullable Map<String, String> labels, String name) {
+    add(List.of(new Action(verb, kind, Immutable.sortedOrEmpty(labels))), name);
+  }
+
+  private void add(List<Action> actions, String name) {
+    actions.forEach(action -> needs.putIfAbsent(action, name));
+  }
+}

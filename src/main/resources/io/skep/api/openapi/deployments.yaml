@@ -1,0 +1,255 @@
+# Deployments of whole stacks.
+paths:
+  /skep/v1/stacks/{id}/deploy:
+    post:
+      operationId: deployStack
+      tags: [Services and tasks]
+      summary: Deploys a Compose model as one change
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string }, description: the stack }
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only return the plan }
+        - { $ref: "#/components/parameters/Reveal" }
+        - { $ref: "#/components/parameters/IdempotencyKey" }
+      requestBody:
+        required: true
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/DeployRequest" } }
+      responses:
+        "200":
+          description: the plan of a dry run, or that nothing has to change
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "202":
+          description: the deployment has started
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "429": { $ref: "#/components/responses/Busy" }
+  /skep/v1/deployments:
+    get:
+      operationId: listDeployments
+      tags: [Services and tasks]
+      summary: Lists the latest deployments, the newest first
+      parameters:
+        - { name: stack, in: query, schema: { type: string }, description: only of this stack }
+        - { $ref: "#/components/parameters/Stale" }
+      responses:
+        "200":
+          description: the deployments, without their services
+          content:
+            application/json:
+              schema: { type: array, items: { $ref: "#/components/schemas/Deployment" } }
+  /skep/v1/deployments/{id}:
+    get:
+      operationId: getDeployment
+      tags: [Services and tasks]
+      summary: Returns a deployment with the progress of each service
+      parameters:
+        - { $ref: "#/components/parameters/Deployment" }
+        - { $ref: "#/components/parameters/Stale" }
+      responses:
+        "200":
+          description: the deployment
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/Deployment" } }
+        "404": { $ref: "#/components/responses/NotFound" }
+  /skep/v1/deployments/{id}/cancel:
+    post:
+      operationId: cancelDeployment
+      tags: [Services and tasks]
+      summary: Stops a deployment, and takes it back
+      parameters:
+        - { $ref: "#/components/parameters/Deployment" }
+      requestBody:
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/CancelRequest" } }
+      responses:
+        "202":
+          description: it is stopping
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "404": { $ref: "#/components/responses/NotFound" }
+  /skep/v1/deployments/{id}/undo:
+    post:
+      operationId: undoDeployment
+      tags: [Services and tasks]
+      summary: Starts a deployment that takes back one which has ended
+      parameters:
+        - { $ref: "#/components/parameters/Deployment" }
+        - { name: dryRun, in: query, schema: { type: boolean }, description: only return the plan }
+        - { $ref: "#/components/parameters/Reveal" }
+        - { $ref: "#/components/parameters/IdempotencyKey" }
+      requestBody:
+        content:
+          application/json: { schema: { $ref: "#/components/schemas/UndoDeploymentRequest" } }
+      responses:
+        "200":
+          description: the plan of a dry run, or that nothing has to change
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "202":
+          description: the deployment has started
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/DeploymentAnswer" } }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
+        "429": { $ref: "#/components/responses/Busy" }
+  /skep/v1/deployments/{id}/output:
+    get:
+      operationId: getDeploymentOutput
+      tags: [Services and tasks]
+      summary: Returns the last output of the service that has failed a deployment
+      parameters:
+        - { $ref: "#/components/parameters/Deployment" }
+        - { $ref: "#/components/parameters/Stale" }
+      responses:
+        "200":
+          description: the failed tasks, newest first
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/LastOutput" } }
+        "404": { $ref: "#/components/responses/NotFound" }
+    delete:
+      operationId: removeDeploymentOutput
+      tags: [Services and tasks]
+      summary: Deletes the last output of the service that has failed a deployment
+      parameters:
+        - { $ref: "#/components/parameters/Deployment" }
+      responses:
+        "200":
+          description: how many tasks had output
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/RemovedOutput" } }
+        "404": { $ref: "#/components/responses/NotFound" }
+components:
+  parameters:
+    Deployment:
+      name: id
+      in: path
+      required: true
+      schema: { type: string }
+      description: the ID of a deployment, or a stack for its newest
+  schemas:
+    DeployRequest:
+      type: object
+      required: [compose]
+      properties:
+        compose:
+          type: object
+          additionalProperties: true
+          description: the output of `docker compose config --format json`
+        secrets:
+          type: object
+          additionalProperties: { type: string }
+          description: the contents of secrets in base64, by their keys in the model
+        configs:
+          type: object
+          additionalProperties: { type: string }
+          description: the same for configs
+        registryAuth:
+          type: object
+          additionalProperties: { type: string }
+          description: values of `X-Registry-Auth`, by image
+        images:
+          type: object
+          additionalProperties: true
+          description: answers of `GET /distribution/{name}/json`, by image, to pin their digests
+        keepDigests: { type: boolean, description: pin only images whose name has changed }
+        prune: { type: boolean, description: remove services that the model lacks }
+        message: { type: string, description: what it is for }
+        commit: { type: string, description: the version of the sources }
+        timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
+        allowPending: { type: boolean, description: go on without tasks that find no node }
+        rollback: { type: boolean, description: "take it back if it fails (default: true)" }
+        plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
+    UndoDeploymentRequest:
+      type: object
+      properties:
+        message: { type: string, description: what it is for }
+        commit: { type: string, description: the version of the sources }
+        timeout: { type: string, description: "how long a task may take to be healthy (default: 10m)" }
+        allowPending: { type: boolean, description: go on without tasks that find no node }
+        rollback: { type: boolean, description: "take it back if it fails (default: true)" }
+        plan: { type: string, description: "the `plan` of a dry run, which must still hold" }
+    CancelRequest:
+      type: object
+      properties:
+        message: { type: string, description: why }
+        rollback: { type: boolean, description: "take the deployment back (default: true)" }
+    DeploymentAnswer:
+      type: object
+      description: The `id` of a deployment, or for a dry run its plan.
+      properties:
+        id: { type: string }
+        warnings: { type: array, items: { type: string } }
+        dryRun: { type: boolean }
+        stack: { type: string }
+        undoes: { type: string }
+        plan: { type: string, description: identifies these changes }
+        changes: { type: boolean, description: whether there is anything to do }
+        objects: { type: array, items: { $ref: "#/components/schemas/StackObjectPlan" } }
+        services: { type: array, items: { $ref: "#/components/schemas/StackServicePlan" } }
+        refusals: { type: array, items: { type: string }, description: why it would not start }
+        whole: { type: boolean, description: whether it was predicted to its end }
+    StackObjectPlan:
+      type: object
+      required: [action, kind, name]
+      properties:
+        action: { type: string, enum: [create, relabel, remove] }
+        kind: { type: string, enum: [network, secret, config] }
+        name: { type: string }
+    StackServicePlan:
+      type: object
+      required: [name, action, told, differences, after, moves, pending]
+      properties:
+        name: { type: string }
+        action: { type: string, enum: [create, update, revert, remove, keep] }
+        told: { type: string, description: the change in one line }
+        differences: { type: array, items: { $ref: "#/components/schemas/Difference" } }
+        after: { type: array, items: { type: string }, description: the services that it waits for }
+        moves: { type: array, items: { $ref: "#/components/schemas/StackTaskMove" } }
+        pending: { type: array, items: { $ref: "#/components/schemas/StackTaskPending" } }
+    StackTaskMove:
+      type: object
+      required: [action, slot]
+      properties:
+        action: { type: string, enum: [start, stop] }
+        slot: { type: integer }
+        node: { type: string }
+        name: { type: string, description: that of the node }
+        warning: { type: string, description: the data that the task starts without }
+    StackTaskPending:
+      type: object
+      description: A task that would find no node.
+      required: [slot, error]
+      properties:
+        slot: { type: integer }
+        error: { type: string }
+    Deployment:
+      type: object
+      required: [id, stack, state, message, commit, principal, by, startedAt]
+      properties:
+        id: { type: string }
+        stack: { type: string }
+        state: { type: string, enum: [running, rolling_back, succeeded, rolled_back, failed] }
+        message: { type: string }
+        commit: { type: string }
+        principal: { type: string }
+        by: { type: string }
+        approver: { type: string }
+        undoes: { type: string }
+        startedAt: { type: string, format: date-time }
+        endedAt: { type: string, format: date-time }
+        reason: { type: string, description: why it has failed }
+        failedService: { type: string }
+        services: { type: array, items: { $ref: "#/components/schemas/DeployedService" } }
+        problems: { type: array, items: { type: string }, description: what it has given up on }
+    DeployedService:
+      type: object
+      required: [name, action, state, detail]
+      properties:
+        name: { type: string }
+        action: { type: string, enum: [create, update, revert, remove, keep] }
+        state:
+          type: string
+          enum: [unchanged, waiting, rolling_out, done, rolling_back, rolled_back, failed, left]
+        detail: { type: string }

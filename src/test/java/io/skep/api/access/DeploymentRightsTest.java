@@ -1,0 +1,158 @@
+package io.skep.api.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.api.access.TeamSwarm.Answer;
+import io.skep.testbed.LocalDaemon;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Deployments of teams, sent to a manager that forwards them. */
+@Tag("integration")
+final class DeploymentRightsTest {
+  private static final String ALL = "/skep/v1/deployments";
+
+  @TempDir static Path folder;
+  private static TeamSwarm swarm;
+
+  @BeforeAll
+  static void start() throws IOException {
+    swarm = new TeamSwarm(folder, 2);
+    swarm.member("alice", "a");
+    swarm.member("bob", "b");
+    swarm.user("adam", "admin");
+    swarm.user("vera", "viewer");
+  }
+
+  @AfterAll
+  static void stop() {
+    swarm.close();
+  }
+
+  /** Two services without tasks, and a secret. */
+  private static String body(String secret, String labels, String more) {
+    String service =
+        "{'image':'a:1',%s'secrets':[{'source':'pw'}],'deploy':{'replicas':0,'labels':{%s'team':'a'}}}";
+    return "{'message':'spring','secrets':{'pw':'%s'},'compose':{'services':{'one':%s,'two':%s},'secrets':{'pw':{'file':'pw','labels':{'team':'a'}}},'networks':{'default':{'labels':{'team':'a'}}}}}"
+        .formatted(secret, service.formatted("", labels), service.formatted(more, labels));
+  }
+
+  private static Answer deploy(String who, String stack, String body, String... headers) {
+    return swarm.send(who, "POST", "/skep/v1/stacks/" + stack + "/deploy", body, headers);
+  }
+
+  private static String succeeded(Answer answer) {
+    String id = answer.ok().json().path("id").asText();
+    assertThat(
+            await()
+                .atMost(LocalDaemon.SOON)
+                .until(
+                    () -> swarm.get("alice", ALL + "/" + id).ok().json(), it -> it.has("endedAt"))
+                .path("state")
+                .asText())
+        .isEqualTo("succeeded");
+    return id;
+  }
+
+  private static String approval(Answer held) {
+    assertThat(held.body()).contains("second person");
+    return held.body().replaceFirst("(?s).*approve ([0-9a-f]+).*", "$1");
+  }
+
+  private static void approve(String id) {
+    swarm.send("adam", "POST", "/skep/v1/access/approvals/" + id, "").ok();
+  }
+
+  @Test
+  void oneRightThatIsMissingRefusesTheWhole() {
+    Answer refused =
+        deploy(
+            "alice",
+            "host",
+            body("eA==", "", "'volumes':[{'type':'bind','source':'/etc','target':'/e'}],"));
+    assertThat(refused.status()).isEqualTo(403);
+    assertThat(refused.body()).contains("privileged", "host_two");
+    assertThat(deploy("vera", "host", body("eA==", "", "")).status()).isEqualTo(403);
+    assertThat(swarm.root().get("/services").toString() + swarm.root().get("/secrets"))
+        .doesNotContain("host_");
+  }
+
+  @Test
+  void anotherTeamNeitherSeesNorChangesIt() {
+    String id = succeeded(deploy("alice", "mine", body("eA==", "", "")));
+    assertThat(swarm.get("bob", ALL).ok().json()).isEmpty();
+    assertThat(swarm.get("bob", "/skep/v1/events").ok().body()).doesNotContain(id, "spring");
+    assertThat(swarm.get("alice", "/skep/v1/events?object=" + id).body())
+        .contains("spring", "ServiceCreated")
+        .doesNotContain("eA==");
+    for (String route : List.of("GET ", "GET /output", "POST /undo", "POST /cancel")) {
+      String[] parts = route.split(" ", 2);
+      assertThat(swarm.send("bob", parts[0], ALL + "/" + id + parts[1], "").status())
+          .as(route)
+          .isEqualTo(404);
+    }
+    Answer right = deploy("bob", "mine", body("eA==", "", "").replace("'a'", "'b'"));
+    assertThat(right.status()).isEqualTo(403);
+    assertThat(deploy("bob", "mine", body("eQ==", "", "").replace("'a'", "'b'")))
+        .as("a wrong guess of the secret")
+        .isEqualTo(right);
+  }
+
+  @Test
+  void oneApprovalCoversExactlyOneDeployment() {
+    String guarded = "'io.skep.approval':'required',";
+    succeeded(deploy("alice", "bank", body("eA==", guarded, "")));
+    assertThat(deploy("alice", "bank", body("eA==", guarded, "")).status()).isEqualTo(200);
+    String next = body("eQ==", guarded, "");
+    swarm.send("alice", "POST", "/skep/v1/stacks/bank/deploy?dryRun=true", next).ok();
+    String asked = approval(deploy("alice", "bank", next));
+    assertThat(swarm.access("approvals"))
+        .contains(
+            "spring",
+            "create secret bank_pw.v2",
+            "update service bank_one",
+            "update service bank_two");
+    approve(asked);
+    assertThat(approval(deploy("alice", "bank", body("eg==", guarded, "")))).isNotEqualTo(asked);
+    String id = succeeded(deploy("alice", "bank", next));
+    assertThat(swarm.root().skep("revisions", "bank_two").orThrow()).contains("alice", "adam");
+    approve(approval(swarm.send("alice", "POST", ALL + "/" + id + "/undo", "")));
+    succeeded(swarm.send("alice", "POST", ALL + "/" + id + "/undo", ""));
+    assertThat(deploy("alice", "bank", next).status()).isEqualTo(403);
+  }
+
+  @Test
+  void aRepetitionWithItsKeyGetsTheSameDeployment() {
+    String id = succeeded(deploy("alice", "keyed", body("eA==", "", ""), "Idempotency-Key", "k"));
+    assertThat(succeeded(deploy("alice", "keyed", body("eA==", "", ""), "Idempotency-Key", "k")))
+        .isEqualTo(id);
+  }
+
+  @Test
+  void aPlanThatIsOutdatedOrMisspeltIsRefused() {
+    String body = body("eA==", "", "");
+    String plan =
+        swarm
+            .send("alice", "POST", "/skep/v1/stacks/late/deploy?dryRun=true", body)
+            .ok()
+            .json()
+            .path("plan")
+            .asText();
+    succeeded(deploy("alice", "late", body("eQ==", "", "")));
+    assertThat(
+            deploy("alice", "late", body.replace("'message':'spring'", "'plan':'" + plan + "'"))
+                .status())
+        .isEqualTo(409);
+    assertThat(deploy("alice", "late", body.replace("message", "mesage")).body())
+        .contains("field: mesage (expected:");
+    assertThat(deploy("alice", "late", body.replace("message", "timeout")).body())
+        .contains("timeout: spring (expected:");
+  }
+}
