@@ -3,6 +3,7 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.testdata.Seeds;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -26,6 +27,7 @@ final class AutomationLawsTest {
   void allLawsHoldWhileUsersGiveEveryCommandThatTheyCan() {
     Set<Class<?>> users = new HashSet<>(CommandTypes.all());
     CommandTypes.NOT_A_USERS.values().forEach(users::removeAll);
+    users.removeIf(DeploymentCommand.class::isAssignableFrom); // StackLawsTest gives these.
 
     simulate(25, () -> given.containsAll(users));
 

@@ -153,7 +153,11 @@ final class ServicePlanLaws {
   static @Nullable UpdateConfig config(Service service) {
     UpdateStatus status = service.updateStatus();
     boolean back = status != null && BACK.contains(String.valueOf(status.state()));
-    return back ? service.spec().rollbackConfig() : service.spec().updateConfig();
+    boolean likeAnUpdate =
+        back
+            && UpdateStatus.TAKEN_BACK.equals(status.message())
+            && service.spec().rollbackConfig() == null;
+    return back && !likeAnUpdate ? service.spec().rollbackConfig() : service.spec().updateConfig();
   }
 
   private static boolean isGlobal(SwarmView view, Task task) {

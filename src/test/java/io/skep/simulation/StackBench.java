@@ -1,0 +1,239 @@
+package io.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skep.api.PlainBox;
+import io.skep.api.service.ServiceChanges;
+import io.skep.compose.ComposeStack;
+import io.skep.deploy.DeploymentForecast;
+import io.skep.deploy.DeploymentPlanner;
+import io.skep.deploy.draft.Draft;
+import io.skep.deploy.draft.SpecCheck;
+import io.skep.deploy.draft.StackDraft;
+import io.skep.deploy.draft.StackOptions;
+import io.skep.deploy.draft.UndoDraft;
+import io.skep.entity.CommandResult;
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
+import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
+import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.network.NetworkCommand.CreateNetwork;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand.RemoveService;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.model.DeploymentId;
+import io.skep.model.NetworkId;
+import io.skep.model.ServiceId;
+import io.skep.model.limit.Limits;
+import io.skep.model.spec.NetworkRequest;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ConfigReference;
+import io.skep.model.spec.container.RuntimeTarget;
+import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.Planner;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+
+/** A simulated swarm of three nodes to which stacks are deployed, under the {@link StackLaws}. */
+final class StackBench {
+  static final DeploymentSpec USUAL = new DeploymentSpec("s", "", "", null, 120, false, true);
+
+  final SimulatedSwarm swarm;
+  private final StackLaws laws = new StackLaws();
+  private final Map<DeploymentId, StackChanges> started = new HashMap<>();
+
+  StackBench(RandomGenerator random) {
+    this(random, UnaryOperator.identity());
+  }
+
+  /** The same with a defect in each command that the leader plans for a deployment. */
+  StackBench(RandomGenerator random, UnaryOperator<PlannedCommand.OfDeployment> defect) {
+    swarm = new SimulatedSwarm(random, 200);
+    swarm.listen(laws);
+    swarm.equipLeaders(
+        leader ->
+            leader.add(
+                new Defective(new DeploymentPlanner(Limits.DEFAULT), defect), leader.commands()));
+    swarm
+        .users()
+        .network(
+            new NetworkId(swarm.newId()),
+            new CreateNetwork(
+                new NetworkRequest(
+                        "ingress", "overlay", null, null, false, false, true, false, null, null,
+                        false, false, null)
+                    .spec()),
+            swarm.user());
+    for (int i = 1; i <= 3; i++) {
+      swarm.join(Specs.node("active", Map.of()), Specs.description("n" + i, 4));
+    }
+    swarm.run(Duration.ofSeconds(3));
+  }
+
+  private record Defective(
+      DeploymentPlanner real, UnaryOperator<PlannedCommand.OfDeployment> defect)
+      implements Planner<DeploymentId> {
+    @Override
+    public String name() {
+      return real.name();
+    }
+
+    @Override
+    public Plan plan(SwarmView view, DeploymentId id, Instant now) {
+      Plan plan = real.plan(view, id, now);
+      return new Plan(
+          plan.orders().stream()
+              .<PlannedCommand>map(each -> defect.apply((PlannedCommand.OfDeployment) each))
+              .toList(),
+          plan.wakeAt());
+    }
+
+    @Override
+    public Set<DeploymentId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+      return real.touched(before, after, event);
+    }
+
+    @Override
+    public Set<DeploymentId> all(SwarmView view) {
+      return real.all(view);
+    }
+  }
+
+  /**
+   * Drafts these services, written as in a Compose model, with the config {@code c} and pruning.
+   */
+  Draft draft(DeploymentSpec spec, String config, String services) {
+    String model =
+        "compose:\n  volumes: {data: {}}\n  configs: {c: {content: %s}}\n  services:\n%s"
+            .formatted(config, services.indent(4));
+    try {
+      StackSpec stack = ComposeStack.of("s", new YAMLMapper().readTree(model)).spec();
+      // Simulated hosts have no files, so their tasks only name configs.
+      SpecCheck check =
+          (view, sent, _, _) ->
+              Optional.of(
+                  ServiceChanges.checked(view, sent, null)
+                      .withPayloads(
+                          it -> it,
+                          it ->
+                              new ConfigReference(
+                                  null, new RuntimeTarget(), it.configId(), it.configName())));
+      return StackDraft.of(
+          swarm.view(),
+          spec,
+          stack,
+          new StackOptions(true, Map.of(), false, Map.of()),
+          new StackDraft.Tools(new PlainBox(), swarm::newId, check, swarm.user()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  Draft draft(String services) {
+    return draft(USUAL, "one", services);
+  }
+
+  Draft undo(DeploymentId id) {
+    return UndoDraft.of(swarm.view(), USUAL, started.get(id), swarm::newId);
+  }
+
+  DeploymentForecast.Outcome forecast(Draft draft) {
+    return DeploymentForecast.of(swarm.view(), draft.started(), swarm.user(), Effort.FULL);
+  }
+
+  DeploymentId start(Draft draft) {
+    assertThat(draft.problems()).isEmpty();
+    DeploymentId id = new DeploymentId(swarm.newId());
+    assertThat(swarm.users().deployment(id, new StartDeployment(draft.started()), swarm.user()))
+        .isCompletedWithValue(new CommandResult.Done(true));
+    started.put(id, draft.changes());
+    return id;
+  }
+
+  void cancel(DeploymentId id, boolean rollback) {
+    swarm.users().deployment(id, new CancelDeployment("cancelled", rollback), swarm.user());
+  }
+
+  Deployment get(DeploymentId id) {
+    return swarm.view().shared().deployments().get(id).orElseThrow();
+  }
+
+  /** Waits for the end, and does something each second until then. */
+  Deployment end(DeploymentId id, Runnable meanwhile) {
+    for (int seconds = 0; !get(id).state().hasEnded(); seconds++) {
+      if (seconds > 1_800) {
+        throw new LawBroken(
+            "every deployment ends",
+            io.skep.deploy.Progress.of(
+                    swarm.view(), id, get(id), swarm.clock().instant(), Limits.DEFAULT)
+                .stream()
+                .map(each -> each.step().name() + " " + each.stage() + " " + each.detail())
+                .toList()
+                .toString());
+      }
+      meanwhile.run();
+      swarm.run(Duration.ofSeconds(1));
+    }
+    return get(id);
+  }
+
+  Deployment end(DeploymentId id) {
+    return end(id, () -> {});
+  }
+
+  /** Carries out a draft that must be predicted to succeed, and must do so. */
+  DeploymentId deploy(Draft draft) {
+    assertThat(forecast(draft).refusals()).isEmpty();
+    assertThat(forecast(draft).whole()).isTrue();
+    DeploymentId id = start(draft);
+    assertThat(end(id).failure()).isNull();
+    return id;
+  }
+
+  DeploymentId deploy(String services) {
+    return deploy(draft(services));
+  }
+
+  ServiceId id(String name) {
+    return swarm.view().serviceNamed("s_" + name).orElseThrow();
+  }
+
+  Service service(String name) {
+    return swarm.view().service(id(name)).orElseThrow().value();
+  }
+
+  /** Changes a service as another user would. */
+  void edit(String name, UnaryOperator<ServiceSpec> change) {
+    laws.excuse();
+    swarm
+        .users()
+        .service(
+            id(name),
+            new UpdateService(
+                change.apply(service(name).spec()),
+                service(name).revision(),
+                null,
+                UpdateService.Source.EDITED),
+            swarm.user());
+  }
+
+  void remove(String name) {
+    laws.excuse();
+    swarm.users().service(id(name), new RemoveService(), swarm.user());
+  }
+}

@@ -1,0 +1,196 @@
+package io.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.service.ServiceCommand.CreateService;
+import io.skep.model.DeploymentId;
+import io.skep.model.LeftData;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.container.ConfigReference;
+import io.skep.orchestrator.Forecast;
+import io.skep.state.checkpoint.ViewFormat;
+import io.skep.testdata.Seeds;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Deployments in situations that random stacks do not reach. */
+final class StackCasesTest {
+  private static final String CHAIN =
+      """
+      a: {image: 'web:1'}
+      b: {image: 'web:1', depends_on: {a: {condition: service_healthy}}}
+      """;
+  private static final String PORT =
+      "%s: {image: 'web:1', ports: [{target: 80, published: '%d', mode: %s}], deploy: {mode: global}}\n";
+
+  private final StackBench bench = new StackBench(Seeds.generator(1));
+
+  private DeploymentId startedFor(int seconds, String services) {
+    DeploymentId id = bench.start(bench.draft(services));
+    bench.swarm.run(Duration.ofSeconds(seconds));
+    return id;
+  }
+
+  @Test
+  void aChangeByAnotherIsNotOverwritten() {
+    bench.deploy(CHAIN);
+    DeploymentId id = startedFor(2, CHAIN.replace("web:1", "web:2"));
+    bench.edit("a", spec -> spec.withLabel("note", "mine"));
+    bench.edit("b", spec -> spec.withImage("web:3"));
+    assertThat(bench.end(id).failure().reason())
+        .isEqualTo("s_b: another request has changed it since the deployment began");
+    assertThat(bench.service("b").spec().image()).isEqualTo("web:3");
+    assertThat(bench.service("a").spec().image()).isEqualTo("web:1");
+    assertThat(bench.service("a").spec().label("note")).contains("mine");
+  }
+
+  @Test
+  void aStackThatIsRemovedMeanwhileStaysRemoved() {
+    bench.deploy(CHAIN);
+    DeploymentId id = startedFor(2, CHAIN.replace("web:1", "web:2"));
+    bench.remove("a");
+    bench.remove("b");
+    assertThat(bench.end(id).failure().reason()).endsWith("it was removed meanwhile");
+    assertThat(bench.swarm.view().services()).isEmpty();
+  }
+
+  @Test
+  void aRefusalOnTheWayTakesAllBack() {
+    DeploymentId id = startedFor(2, CHAIN);
+    bench.edit("a", spec -> spec);
+    bench
+        .swarm
+        .users()
+        .service(
+            new ServiceId("other"),
+            new CreateService(Specs.replicated("s_b", 0).build()),
+            bench.swarm.user());
+    assertThat(bench.end(id).failure().reason()).startsWith("s_b: ").contains("already exists");
+    assertThat(bench.swarm.view().services()).containsOnlyKeys(new ServiceId("other"));
+  }
+
+  @Test
+  void withoutARollbackItStopsWhereItIsAndCanBeUndone() {
+    bench.deploy(CHAIN);
+    DeploymentId id = startedFor(2, CHAIN.replace("web:1", "web:2"));
+    assertThat(bench.forecast(bench.draft(CHAIN)).refusals())
+        .singleElement()
+        .asString()
+        .contains("has the deployment " + id);
+    bench.cancel(id, false);
+    assertThat(bench.end(id).state()).isEqualTo(DeploymentState.FAILED);
+    assertThat(bench.service("a").spec().image()).isEqualTo("web:2");
+    bench.deploy(bench.undo(id));
+    assertThat(bench.draft(CHAIN).changes().any()).isFalse();
+  }
+
+  @Test
+  void anUndoKeepsLaterChangesAndCanBeUndone() {
+    bench.deploy(CHAIN);
+    DeploymentId id = bench.deploy(CHAIN.replace("web:1", "web:2"));
+    bench.edit("a", spec -> spec.withLabel("note", "mine"));
+    DeploymentId undo = bench.deploy(bench.undo(id));
+    assertThat(bench.service("a").spec().image()).isEqualTo("web:1");
+    assertThat(bench.undo(id).changes().any()).isFalse();
+    bench.deploy(bench.undo(undo));
+    assertThat(bench.service("a").spec().image()).isEqualTo("web:2");
+    assertThat(bench.service("a").spec().label("note")).contains("mine");
+    bench.edit("b", spec -> spec.withImage("web:3"));
+    assertThat(bench.undo(id).problems()).singleElement().asString().contains("s_b", "Image");
+  }
+
+  @Test
+  void whatFitsOnlyAloneIsRefusedUnlessAllowed() {
+    String large =
+        "%s: {image: 'web:1', deploy: {replicas: 2, resources: {reservations: {cpus: 3}}}}\n";
+    String both = large.formatted("a") + large.formatted("b");
+    assertThat(bench.forecast(bench.draft(both)).refusals())
+        .singleElement()
+        .asString()
+        .contains("s_b: 1 of its tasks", "insufficient resources");
+    assertThat(bench.end(bench.start(bench.draft(both))).failure().reason())
+        .contains("still pending after 120 s");
+    bench.deploy(bench.draft(StackBench.USUAL.allowingPending(), "one", both));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"host", "ingress"})
+  void aPortMovesToAnotherServiceButNotInACircle(String mode) {
+    bench.deploy(PORT.formatted("old", 80, mode));
+    bench.deploy(PORT.formatted("b", 80, mode));
+    bench.deploy(PORT.formatted("a", 80, mode) + PORT.formatted("b", 81, mode));
+    assertThat(
+            bench
+                .forecast(
+                    bench.draft(PORT.formatted("a", 81, mode) + PORT.formatted("b", 80, mode)))
+                .refusals())
+        .singleElement()
+        .asString()
+        .contains("circle");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{condition: none}", "{condition: on-failure}", "{delay: 24h}"})
+  void aServiceThatIsMeantToEndIsNoFailure(String policy) {
+    String once = "a: {image: 'job:1', deploy: {restart_policy: %s}}".formatted(policy);
+    bench.deploy(once);
+    bench.deploy(once.replace("job:1", "ends:1"));
+    assertThat(bench.draft(once.replace("job:1", "ends:1")).changes().any()).isFalse();
+  }
+
+  @Test
+  void contentsGetVersionsOfWhichPruningLeavesFive() {
+    String services = "a: {image: 'web:1', configs: [{source: c}]}";
+    for (String content : List.of("a", "b", "c", "d", "e", "f", "e")) {
+      bench.deploy(bench.draft(StackBench.USUAL, content, services));
+    }
+    assertThat(bench.swarm.view().shared().configs().values())
+        .extracting(each -> each.value().name())
+        .containsOnly("s_c.v2", "s_c.v3", "s_c.v4", "s_c.v5", "s_c.v6");
+    ConfigReference used =
+        bench.service("a").spec().taskTemplate().containerSpec().configs().getFirst();
+    assertThat(used.configName()).isEqualTo("s_c.v5");
+  }
+
+  @Test
+  void thePlanNamesDataThatStaysBehind() {
+    String db =
+        "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: ['node.hostname==n1']}}}";
+    bench.deploy(db);
+    assertThat(bench.draft(CHAIN).warnings())
+        .containsExactly("s_db leaves the volume s_data behind on n1; it is not deleted");
+    assertThat(bench.forecast(bench.draft(db.replace("n1", "n2"))).moves().get("s_db"))
+        .flatMap(Forecast.Move::leftBehind)
+        .extracting(LeftData::hostname)
+        .containsExactly("n1");
+  }
+
+  @Test
+  void aServiceRestartsWithItsDependencyIfItAsksForThat() {
+    String chain = CHAIN.replace("healthy", "healthy, restart: true");
+    bench.deploy(chain);
+    String next = chain.replaceFirst("web:1", "web:2");
+    bench.deploy(next);
+    assertThat(bench.service("b").spec().taskTemplate().forceUpdate()).isOne();
+    assertThat(bench.draft(next).changes().any()).isFalse();
+  }
+
+  @Test
+  void aCheckpointKeepsTheProgress() throws IOException {
+    bench.deploy(CHAIN);
+    startedFor(2, CHAIN.replace("web:1", "web:2"));
+    var known = bench.swarm.view().shared().deployments();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ViewFormat.write(bench.swarm.view(), out);
+    assertThat(known.underWay().values()).singleElement().matches(done -> done.size() == 1);
+    assertThat(ViewFormat.read(new ByteArrayInputStream(out.toByteArray())).shared().deployments())
+        .isEqualTo(known);
+  }
+}

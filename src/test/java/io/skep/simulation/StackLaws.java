@@ -1,0 +1,134 @@
+package io.skep.simulation;
+
+import io.skep.entity.deployment.DeploymentCause;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentEnded;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
+import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.stack.Dependency;
+import io.skep.orchestrator.TrialSwarm;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What holds for every deployment, judged from the events alone. */
+final class StackLaws implements TrialSwarm.Listener {
+  private final Set<String> changed = new HashSet<>();
+  private final Set<String> takenBack = new HashSet<>();
+
+  /** The services whose present spec has had a task that ran, or for a job one that completed. */
+  private final Set<String> proven = new HashSet<>();
+
+  private StackChanges changes;
+  private SwarmView first;
+  private boolean isExcused;
+
+  /** Says that somebody else changes the stack during this deployment. */
+  void excuse() {
+    isExcused = true;
+  }
+
+  static Map<String, ServiceSpec> specs(SwarmView view) {
+    return view.services().values().stream()
+        .map(Versioned::value)
+        .collect(Collectors.toMap(Service::name, Service::spec));
+  }
+
+  @Override
+  public void happened(SwarmView before, SwarmView after, LoggedEvent logged) {
+    switch (logged.recorded().event()) {
+      case DeploymentStarted started -> {
+        changes = started.changes();
+        first = before;
+        isExcused = false;
+        Stream.of(changed, takenBack, proven).forEach(Set::clear);
+      }
+      case DeploymentEnded ended when !isExcused -> ended(after, ended.outcome());
+      case ServiceEvent _ ->
+          DeploymentCause.of(logged.recorded().meta().cause())
+              .ifPresent(
+                  cause -> {
+                    ServiceId id = new ServiceId(logged.id());
+                    service(
+                        after.service(id).or(() -> before.service(id)).orElseThrow().value().name(),
+                        cause.back());
+                  });
+      case TaskCreated task
+          when task.desired() == TaskState.COMPLETE && takenBack.contains(task.serviceName()) ->
+          Laws.hold(
+              "no job runs because it is taken back",
+              first.service(task.serviceId()).isEmpty()
+                  || task.revision()
+                      < after.service(task.serviceId()).orElseThrow().value().revision(),
+              task.serviceName());
+      default -> {}
+    }
+    after.tasks().values().forEach(task -> note(after, task.value()));
+  }
+
+  private void note(SwarmView view, Task task) {
+    view.service(task.serviceId())
+        .map(Versioned::value)
+        .filter(service -> changed.contains(service.name()) && !proven.contains(service.name()))
+        .filter(
+            service ->
+                service.spec().runsToCompletion()
+                    ? task.revision() == service.revision() && task.state() == TaskState.COMPLETE
+                    : task.runningAt() != null && task.spec().equals(service.spec().taskTemplate()))
+        .ifPresent(service -> proven.add(service.name()));
+  }
+
+  private void service(String name, boolean back) {
+    Laws.hold(
+        "a deployment changes a service once each way",
+        (back ? takenBack : changed).add(name),
+        name);
+    Laws.hold("only what was changed is taken back", changed.contains(name), name);
+    for (Dependency each :
+        back ? List.<Dependency>of() : changes.service(name).orElseThrow().dependencies()) {
+      Laws.hold(
+          "a service changes after those that it depends on",
+          each.condition() == Dependency.Condition.STARTED
+              || !changes.service(each.service()).orElseThrow().changes()
+              || proven.contains(each.service()),
+          name,
+          each);
+    }
+  }
+
+  private void ended(SwarmView view, DeploymentState outcome) {
+    if (outcome == DeploymentState.ROLLED_BACK) {
+      Laws.hold(
+          "a rollback leaves all as it was",
+          specs(view).equals(specs(first)) && view.shared().names().equals(first.shared().names()),
+          changed,
+          takenBack);
+    } else if (outcome == DeploymentState.SUCCEEDED) {
+      changes.services().stream()
+          .filter(ServiceStep::changes)
+          .forEach(
+              step ->
+                  Laws.hold(
+                      "a success has made every change",
+                      Objects.equals(
+                          step.to() == null ? null : step.to().spec(),
+                          specs(view).get(step.name())),
+                      step.name()));
+    }
+  }
+}
