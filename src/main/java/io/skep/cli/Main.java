@@ -16,6 +16,8 @@ import io.skep.cli.audit.VerifyCommand;
 import io.skep.cli.audit.WhyCommand;
 import io.skep.cli.backup.BackupCommand;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.deploy.DeployCommand;
+import io.skep.cli.deploy.DeploymentCommands;
 import io.skep.cli.doctor.DoctorCommand;
 import io.skep.cli.doctor.HealthCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
@@ -63,6 +65,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DiffCommand.class,
       WhatIfCommand.class,
       UndoCommand.class,
+      DeployCommand.class,
+      DeploymentCommands.class,
       OutputCommand.class,
       RetentionCommand.class,
       RevisionsCommand.class,

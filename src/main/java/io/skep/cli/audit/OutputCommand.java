@@ -6,6 +6,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.TaskLines;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -126,7 +127,7 @@ public final class OutputCommand implements Callable<Integer> {
       out.println(id + ": " + kept.path("off").asText("no output of a failed task is kept"));
     }
     for (JsonNode task : tasks.reversed()) {
-      var _ = OutputLines.print(out, "", task, Integer.MAX_VALUE);
+      var _ = TaskLines.print(out, "", task, Integer.MAX_VALUE);
     }
   }
 

@@ -3,14 +3,11 @@ package io.skep.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.output.Moment;
+import io.skep.cli.output.TaskLines;
 import java.io.PrintWriter;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.util.List;
 import java.util.Optional;
 
-/** Prints the last output of failed tasks. Each line has a margin, so none can pass for Skep's. */
+/** Adds the last output of failed tasks to other answers. */
 final class OutputLines {
   private static final int IN_WHY = 10;
   private static final String NO_RIGHT = "needs the right logs:service";
@@ -50,7 +47,7 @@ final class OutputLines {
     }
     Optional<JsonNode> task = concerned(story, kept.path("tasks"));
     if (task.isPresent()) {
-      boolean all = print(out, "  ", task.get(), IN_WHY);
+      boolean all = TaskLines.print(out, "  ", task.get(), IN_WHY);
       if (!all || kept.path("tasks").size() > 1) {
         out.println("  More: skep output " + kept.path("name").asText());
       }
@@ -69,35 +66,5 @@ final class OutputLines {
         .flatMap(id -> tasks.valueStream().filter(task -> task.path("task").equals(id)))
         .findFirst()
         .or(() -> tasks.valueStream().filter(_ -> ofService).findFirst());
-  }
-
-  /** Prints at most so many of a task's last lines; returns whether these are all that are kept. */
-  static boolean print(PrintWriter out, String indent, JsonNode task, int most) {
-    List<JsonNode> lines = task.path("lines").valueStream().toList();
-    out.println(
-        "%sLast output of %s on %s (%s%s)%s"
-            .formatted(
-                indent,
-                task.path("name").asText(),
-                task.path("hostname").asText(),
-                Moment.brief(task.path("time").asText(), Instant.now(), ZoneId.systemDefault()),
-                task.path("error").asText().isEmpty() ? "" : ", " + task.path("error").asText(),
-                lines.isEmpty() ? ": none, " + task.path("note").asText("it wrote nothing") : ":"));
-    if (lines.size() > most || task.path("cut").asBoolean()) {
-      out.println(indent + "  ...");
-    }
-    lines
-        .subList(Math.max(0, lines.size() - most), lines.size())
-        .forEach(line -> quote(out, indent, line.path("text").asText()));
-    List<String> check = task.path("healthCheck").asText("").lines().toList();
-    if (!check.isEmpty()) {
-      out.println(indent + "Its failing health check:");
-      check.stream().limit(most).forEach(line -> quote(out, indent, line));
-    }
-    return lines.size() <= most && check.size() <= most;
-  }
-
-  private static void quote(PrintWriter out, String indent, String text) {
-    out.println(indent + "  | " + text.replace("\t", "    "));
   }
 }

@@ -10,6 +10,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Paths;
 import io.skep.cli.client.ServerSentEvents;
+import io.skep.cli.deploy.RolloutOptions;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
@@ -41,6 +42,8 @@ public final class UndoCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
 
+  @Mixin private final RolloutOptions rollout = new RolloutOptions();
+
   @Parameters(
       paramLabel = "REQUEST",
       arity = "0..*",
@@ -50,7 +53,8 @@ public final class UndoCommand implements Callable<Integer> {
   @Option(
       names = "--stack",
       paramLabel = "NAME",
-      description = "the last 'docker stack deploy' or 'docker stack rm' of this stack")
+      description =
+          "the last 'skep deploy', 'docker stack deploy' or 'docker stack rm' of this stack")
   List<String> stacks = List.of();
 
   @Option(names = "--no-fold", description = "list each request for a stack on a line of its own")
@@ -115,6 +119,15 @@ public final class UndoCommand implements Callable<Integer> {
                 stacks.stream().map(name -> "stack=" + Paths.part(name)))
             .collect(Collectors.joining("&"));
     JsonNode plan = apiClient.get(reveal.in("/skep/v1/undo?" + wanted));
+    if (plan.at("/steps/0/kind").asText().equals("deployment")) {
+      return rollout.run(
+          spec,
+          apiClientOptions,
+          reveal,
+          plan.at("/steps/0/path").asText(),
+          ApiClient.JSON.createObjectNode(),
+          yes ? RolloutOptions.Consent.GIVEN : RolloutOptions.Consent.NONE);
+    }
     if (apiClientOptions.json) {
       out.println(plan.toPrettyString());
     } else {

@@ -29,6 +29,13 @@ final class UndoList {
   }
 
   void add(JsonNode event) {
+    if (event.path("event").asText().equals("DeploymentStarted")) {
+      line(event.path("id").asText(), event, "stack " + event.at("/data/spec/stack").asText())
+          .put("change", event.at("/told/what").asText().replaceFirst("^started", "deployment"));
+    }
+    if (event.path("cause").asText().matches("\\S+ skep deploy( rollback)?")) {
+      return; // Its deployment has a line.
+    }
     if (!UNDOABLE.contains(event.path("kind").asText())
         || event.at("/data/automatic/kind").asText().matches("RUN|SCALING|REBALANCE")) {
       return; // These cannot be taken back, and would bury the others.

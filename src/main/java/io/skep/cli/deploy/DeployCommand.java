@@ -1,0 +1,119 @@
+package io.skep.cli.deploy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Paths;
+import io.skep.cli.compose.ComposeOptions;
+import io.skep.cli.deploy.RolloutOptions.Consent;
+import io.skep.cli.output.RevealOption;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep deploy}: deploys Compose files as one change. */
+@Command(
+    name = "deploy",
+    description = {
+      "Deploy Compose files as one change, which is taken back if it fails.",
+      "Exit code: 0 done, 1 refused, 3 taken back, 4 failed and changes remain, 5 outcome unknown."
+    })
+public final class DeployCommand implements Callable<Integer> {
+  @Mixin private final ApiClientOptions api = new ApiClientOptions();
+  @Mixin private final ComposeOptions compose = new ComposeOptions();
+  @Mixin private final RolloutOptions rollout = new RolloutOptions();
+  @Mixin private final RevealOption reveal = new RevealOption();
+
+  @Parameters(paramLabel = "STACK", description = "the name of the stack")
+  String stack = "";
+
+  @Option(
+      names = "--commit",
+      paramLabel = "ID",
+      description = "the version of the sources; kept in the log")
+  String commit = "";
+
+  @Option(
+      names = "--prune",
+      description =
+          "remove services that the files no longer have, and old versions of secrets and configs")
+  boolean prune;
+
+  @Option(
+      names = "--resolve-image",
+      paramLabel = "WHEN",
+      description = "pin images to their digests: always, changed or never (default: always)")
+  String resolve = "always";
+
+  @Option(names = "--dry-run", description = "only show the plan")
+  boolean dryRun;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "do not ask on a terminal")
+  boolean yes;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    ObjectNode body;
+    try {
+      body = body(words -> spec.commandLine().getErr().println("warning: " + words));
+    } catch (CommandFailed failure) {
+      api.print(
+          spec,
+          ApiClient.JSON
+              .createObjectNode()
+              .put("stack", stack)
+              .put("state", "refused")
+              .put("error", failure.getMessage()),
+          _ -> {});
+      throw failure;
+    }
+    return rollout.run(
+        spec,
+        api,
+        reveal,
+        "/skep/v1/stacks/" + Paths.part(stack) + "/deploy",
+        body,
+        dryRun ? Consent.NONE : yes ? Consent.GIVEN : Consent.ASK);
+  }
+
+  private ObjectNode body(Consumer<String> warn) {
+    if (!Set.of("always", "changed", "never").contains(resolve)) {
+      throw new CommandFailed(
+          "--resolve-image: " + resolve + " (expected: always, changed or never)");
+    }
+    if (!stack.matches("[A-Za-z0-9][\\w.-]*")) {
+      throw new CommandFailed(
+          "stack: '" + stack + "' (expected: a name of letters, digits, - and _)");
+    }
+    ObjectNode body =
+        compose
+            .read(stack, warn)
+            .put("commit", commit)
+            .put("prune", prune)
+            .put("keepDigests", resolve.equals("changed"));
+    if (!resolve.equals("never")) {
+      try (ApiClient client = api.connect()) {
+        List<String> unknown = ImageDigests.addTo(body, client);
+        if (!unknown.isEmpty()) {
+          warn.accept(
+              "no registry gave a digest for "
+                  + String.join(", ", unknown)
+                  + ", so nodes may run different versions");
+        }
+      }
+    }
+    return body;
+  }
+}

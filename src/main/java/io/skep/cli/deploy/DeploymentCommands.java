@@ -1,0 +1,138 @@
+package io.skep.cli.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.Paths;
+import io.skep.cli.output.Moment;
+import io.skep.cli.output.Table;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep deployment}: the deployments that {@code skep deploy} has started. */
+@Command(name = "deployment", description = "List, follow and cancel the deployments of stacks.")
+public final class DeploymentCommands {
+  private static final String WHICH = "its ID, or a stack for its newest";
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "show this help")
+  boolean help;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Command(name = "ls", description = "List the latest deployments, the newest first.")
+  int list(
+      @Mixin ApiClientOptions api,
+      @Parameters(paramLabel = "STACK", arity = "0..1", description = "only those of this stack")
+          @Nullable String stack) {
+    try (ApiClient client = api.connect()) {
+      JsonNode all =
+          client.get(DeploymentWatch.PATH + (stack == null ? "" : "?stack=" + Paths.part(stack)));
+      api.print(spec, all, table(all)::print);
+      return 0;
+    }
+  }
+
+  private static Table table(Iterable<JsonNode> deployments) {
+    Table table = new Table("ID", "STACK", "STARTED", "BY", "STATE", "COMMIT", "MESSAGE");
+    for (JsonNode each : deployments) {
+      table.add(
+          brief(each.path("id")),
+          each.path("stack").asText(),
+          Moment.whole(each.path("startedAt").asText()),
+          each.path("by").asText()
+              + (each.has("approver") ? ", approved by " + each.path("approver").asText() : ""),
+          DeploymentWatch.state(each),
+          each.path("commit").asText().replaceFirst("^([0-9a-f]{12})[0-9a-f]+$", "$1"),
+          (each.has("undoes") ? "(undoes " + brief(each.path("undoes")) + ") " : "")
+              + each.path("message").asText().lines().findFirst().orElse(""));
+    }
+    return table;
+  }
+
+  private static String brief(JsonNode id) {
+    return id.asText().substring(0, 12);
+  }
+
+  @Command(name = "show", description = "Show how a deployment stands, and why it has failed.")
+  int show(
+      @Mixin ApiClientOptions api,
+      @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which) {
+    try (ApiClient client = api.connect()) {
+      ObjectNode deployment = (ObjectNode) client.get(path(which));
+      PrintWriter out =
+          api.json ? new PrintWriter(Writer.nullWriter()) : spec.commandLine().getOut();
+      table(List.of(deployment)).print(out);
+      out.println();
+      Table.of(deployment.path("services"), "name", "action", "state", "detail").print(out);
+      out.println();
+      new DeploymentWatch(client, out).conclude(deployment);
+      api.print(spec, deployment, _ -> {});
+      return 0;
+    }
+  }
+
+  @Command(
+      name = "watch",
+      description = "Follow a deployment to its end, with the exit codes of 'skep deploy'.")
+  int watch(
+      @Mixin ApiClientOptions api,
+      @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which) {
+    try (ApiClient client = api.connect()) {
+      return DeploymentWatch.exitCode(followed(api, client, client.get(path(which))));
+    }
+  }
+
+  @Command(name = "cancel", description = "Stop a deployment, and take it back.")
+  int cancel(
+      @Mixin ApiClientOptions api,
+      @Parameters(paramLabel = "DEPLOYMENT", description = WHICH) String which,
+      @Option(
+              names = {"-m", "--message"},
+              paramLabel = "TEXT",
+              description = "why; kept in the log")
+          @Nullable String message,
+      @Option(
+              names = "--no-rollback",
+              description = "leave the stack as it is; this also stops a rollback")
+          boolean stays) {
+    try (ApiClient client = api.connect()) {
+      JsonNode end =
+          followed(
+              api,
+              client,
+              client.post(
+                  path(which) + "/cancel",
+                  ApiClient.JSON
+                      .createObjectNode()
+                      .put("message", message)
+                      .put("rollback", !stays)));
+      return end.path("state").asText().equals(stays ? "failed" : "rolled_back")
+          ? 0
+          : DeploymentWatch.exitCode(end);
+    }
+  }
+
+  private JsonNode followed(ApiClientOptions api, ApiClient client, JsonNode deployment) {
+    JsonNode end =
+        new DeploymentWatch(client, RolloutOptions.text(spec, api))
+            .untilEnd(deployment.path("id").asText());
+    api.print(spec, end, _ -> {});
+    return end;
+  }
+
+  private static String path(String which) {
+    return DeploymentWatch.PATH + "/" + Paths.part(which);
+  }
+}

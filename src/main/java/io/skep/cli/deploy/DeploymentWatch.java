@@ -1,0 +1,162 @@
+package io.skep.cli.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.client.Paths;
+import io.skep.cli.output.Moment;
+import io.skep.cli.output.TaskLines;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/** Follows a deployment to its end, with a line for each step. It outlasts a failover. */
+final class DeploymentWatch {
+  static final String PATH = "/skep/v1/deployments";
+
+  private static final int ROLLED_BACK = 3;
+  private static final int FAILED = 4;
+  private static final int UNKNOWN = 5;
+  private static final int OUTPUT_LINES = 40;
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private final ApiClient client;
+  private final PrintWriter out;
+  private final Map<String, String> said = new HashMap<>();
+
+  /** Creates a watch that tells people here what happens. */
+  DeploymentWatch(ApiClient client, PrintWriter out) {
+    this.client = client;
+    this.out = out;
+  }
+
+  /** Returns the exit code for a result of {@link #untilEnd}. */
+  static int exitCode(JsonNode deployment) {
+    return switch (deployment.path("state").asText()) {
+      case "succeeded" -> 0;
+      case "rolled_back" -> ROLLED_BACK;
+      case "failed" -> FAILED;
+      default -> UNKNOWN;
+    };
+  }
+
+  /** Returns the deployment once it has ended; its state is {@code unknown} if contact is lost. */
+  ObjectNode untilEnd(String id) {
+    try {
+      ObjectNode deployment = patiently(id);
+      while (!deployment.has("endedAt")) {
+        steps(deployment);
+        LockSupport.parkNanos(PAUSE.toNanos());
+        deployment = patiently(id);
+      }
+      steps(deployment);
+      conclude(deployment);
+      return deployment;
+    } catch (CommandFailed lost) {
+      out.println("The deployment goes on, but cannot be followed: " + lost.getMessage());
+      out.println("On any manager: skep deployment watch " + id);
+      return ApiClient.JSON.createObjectNode().put("id", id).put("state", "unknown");
+    }
+  }
+
+  private ObjectNode patiently(String id) {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (true) {
+      try {
+        return (ObjectNode) client.get(PATH + "/" + Paths.part(id));
+      } catch (CommandFailed failure) {
+        if ((failure.status() != 0 && failure.status() < 500) || System.nanoTime() - end > 0) {
+          throw failure;
+        }
+        say("", "waiting for the manager: " + failure.getMessage());
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    }
+  }
+
+  private void steps(JsonNode deployment) {
+    if (deployment.has("reason") && !deployment.has("endedAt")) {
+      say(" ", "failed: " + deployment.path("reason").asText());
+    }
+    int width =
+        deployment
+            .path("services")
+            .valueStream()
+            .mapToInt(each -> each.path("name").asText().length())
+            .max()
+            .orElse(1);
+    for (JsonNode service : deployment.path("services")) {
+      String name = service.path("name").asText();
+      String state = state(service);
+      String detail = service.path("detail").asText();
+      if (!detail.isEmpty() || !state.matches("unchanged|waiting")) {
+        say(
+            name,
+            name
+                + " ".repeat(width - name.length() + 2)
+                + state
+                + (detail.isEmpty() ? "" : (state.equals("waiting") ? " " : ": ") + detail));
+      }
+    }
+  }
+
+  private void say(String subject, String line) {
+    if (!line.equals(said.put(subject, line))) {
+      Instant now = Instant.now();
+      out.println(Moment.brief(now.toString(), now, ZoneId.systemDefault()) + "  " + line);
+    }
+  }
+
+  static String state(JsonNode of) {
+    return of.path("state").asText().replace('_', ' ');
+  }
+
+  /** Says how a deployment stands, and adds the output of the task that has failed it. */
+  void conclude(ObjectNode deployment) {
+    String outcome =
+        switch (deployment.path("state").asText()) {
+          case "succeeded" -> "succeeded";
+          case "rolled_back" -> "failed, and was taken back";
+          case "failed" -> "failed, and changes of it remain";
+          default -> "is " + state(deployment);
+        };
+    out.println(
+        "Deployment %s of %s %s%s"
+            .formatted(
+                deployment.path("id").asText(),
+                deployment.path("stack").asText(),
+                outcome,
+                deployment.has("reason") ? ": " + deployment.path("reason").asText() : ""));
+    deployment.path("problems").forEach(each -> out.println("Given up: " + each.asText()));
+    if (deployment.has("failedService")) {
+      output(deployment);
+    }
+  }
+
+  private void output(ObjectNode deployment) {
+    Instant from = Instant.parse(deployment.path("startedAt").asText());
+    Instant until = Instant.parse(deployment.path("endedAt").asText(Instant.MAX.toString()));
+    try {
+      JsonNode kept = client.get(PATH + "/" + deployment.path("id").asText() + "/output");
+      if (kept.hasNonNull("off")) {
+        out.println("Last output: " + kept.path("off").asText());
+      }
+      for (JsonNode task : kept.path("tasks")) {
+        Instant time = Instant.parse(task.path("time").asText());
+        if (!time.isBefore(from) && !time.isAfter(until)) {
+          deployment.set("output", task);
+          var _ = TaskLines.print(out, "", task, OUTPUT_LINES);
+          return;
+        }
+      }
+    } catch (CommandFailed failure) {
+      out.println("Last output: " + failure.getMessage());
+    }
+  }
+}

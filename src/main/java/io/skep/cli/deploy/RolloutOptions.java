@@ -1,0 +1,134 @@
+package io.skep.cli.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.CommandFailed;
+import io.skep.cli.output.RevealOption;
+import io.skep.cli.output.Terminal;
+import java.io.PrintWriter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** The options and the course that {@code skep deploy} shares with the undo of a deployment. */
+public final class RolloutOptions {
+  @Option(
+      names = {"-m", "--message"},
+      paramLabel = "TEXT",
+      description = "what the deployment is for; kept in the log")
+  String message = "";
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      description =
+          "how long each task of the deployment may take to become healthy (default: 10m)")
+  String timeout = "";
+
+  @Option(names = "--allow-pending", description = "deploy although some tasks find no node")
+  boolean allowPending;
+
+  @Option(names = "--no-rollback", description = "leave the stack as it is if the deployment fails")
+  boolean stays;
+
+  @Option(
+      names = {"-d", "--detach"},
+      description = "return once the deployment has started")
+  boolean detach;
+
+  /** What follows the plan. */
+  public enum Consent {
+    NONE,
+    ASK,
+    GIVEN
+  }
+
+  /** Returns where text for people goes: with {@code --json}, that is the standard error. */
+  static PrintWriter text(CommandSpec command, ApiClientOptions api) {
+    return api.json ? command.commandLine().getErr() : command.commandLine().getOut();
+  }
+
+  /** Shows the plan of a request, sends it and follows the deployment; returns the exit code. */
+  public int run(
+      CommandSpec command,
+      ApiClientOptions api,
+      RevealOption reveal,
+      String path,
+      ObjectNode body,
+      Consent consent) {
+    body.put("message", message)
+        .put("timeout", timeout)
+        .put("allowPending", allowPending)
+        .put("rollback", !stays);
+    PrintWriter out = text(command, api);
+    ObjectNode result = ApiClient.JSON.createObjectNode();
+    try (ApiClient client = api.connect()) {
+      JsonNode plan = client.post(reveal.in(path + "?dryRun=true"), body);
+      result.put("stack", plan.path("stack").asText()).set("plan", plan);
+      StackPlanText.print(out, plan);
+      if (!plan.path("refusals").isEmpty()) {
+        throw new CommandFailed("nothing was changed", 400);
+      }
+      if (!plan.path("changes").asBoolean()) {
+        out.println("The stack " + plan.path("stack").asText() + " needs no change.");
+        result.put("state", "unchanged");
+      } else if (consent == Consent.NONE) {
+        out.println(
+            plan.has("undoes")
+                ? "Nothing was done yet; add --yes to do it."
+                : "Nothing was changed.");
+        result.put("state", "planned");
+      } else {
+        requireConsent(out, consent);
+        return follow(
+            client,
+            out,
+            start(client, path, body.put("plan", plan.path("plan").asText()), result),
+            result);
+      }
+      return 0;
+    } catch (CommandFailed failure) {
+      result.put("error", failure.getMessage()).putIfAbsent("state", result.textNode("refused"));
+      throw failure;
+    } finally {
+      api.print(command, result, _ -> {});
+    }
+  }
+
+  private static void requireConsent(PrintWriter out, Consent consent) {
+    if (consent == Consent.ASK && Terminal.isAttached()) {
+      out.print("Deploy? [y/N] ");
+      out.flush();
+      if (!String.valueOf(System.console().readLine()).strip().matches("(?i)y|yes")) {
+        throw new CommandFailed("nothing was changed");
+      }
+    }
+  }
+
+  private static String start(ApiClient client, String path, ObjectNode body, ObjectNode result) {
+    try {
+      return client.post(path, body).path("id").asText();
+    } catch (CommandFailed failure) {
+      if (failure.status() != 0 && failure.status() < 500) {
+        throw failure;
+      }
+      result.put("state", "unknown").put("error", failure.getMessage());
+      return "";
+    }
+  }
+
+  private int follow(ApiClient client, PrintWriter out, String id, ObjectNode result) {
+    if (id.isEmpty()) {
+      out.println(
+          "No answer; 'skep deployment ls' shows whether it has started: "
+              + result.path("error").asText());
+      return DeploymentWatch.exitCode(result);
+    }
+    out.println("Deployment " + id + " has started; it goes on if this command ends.");
+    result.put("id", id).put("state", "running");
+    return detach
+        ? 0
+        : DeploymentWatch.exitCode(result.setAll(new DeploymentWatch(client, out).untilEnd(id)));
+  }
+}

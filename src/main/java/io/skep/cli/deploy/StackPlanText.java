@@ -1,0 +1,129 @@
+package io.skep.cli.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats the plan of a deployment for people. */
+final class StackPlanText {
+  private static final String DETAIL = "           ";
+  private static final int MOST_NODES = 8;
+
+  private StackPlanText() {}
+
+  static void print(PrintWriter out, JsonNode plan) {
+    if (plan.path("changes").asBoolean()) {
+      out.println(
+          "Plan for the stack "
+              + plan.path("stack").asText()
+              + (plan.has("undoes") ? ", to undo " + plan.path("undoes").asText() : "")
+              + ":");
+      objects(out, plan, false);
+      plan.path("services")
+          .valueStream()
+          .filter(each -> !isKept(each))
+          .forEach(each -> service(out, each));
+      objects(out, plan, true);
+      String kept =
+          joined(
+              plan.path("services")
+                  .valueStream()
+                  .filter(StackPlanText::isKept)
+                  .map(each -> each.path("name")));
+      if (!kept.isEmpty()) {
+        row(out, "keep", kept);
+      }
+    }
+    plan.path("warnings").forEach(each -> out.println("warning: " + each.asText()));
+    plan.path("refusals").forEach(each -> out.println("refused: " + each.asText()));
+    if (!plan.path("whole").asBoolean() && plan.path("refusals").isEmpty()) {
+      out.println("warning: the deployment could not be predicted to its end");
+    }
+  }
+
+  private static boolean isKept(JsonNode service) {
+    return service.path("action").asText().equals("keep");
+  }
+
+  private static void objects(PrintWriter out, JsonNode plan, boolean removed) {
+    for (JsonNode object : plan.path("objects")) {
+      String action = object.path("action").asText();
+      if (action.equals("remove") == removed) {
+        row(out, action, object.path("kind").asText() + " " + object.path("name").asText());
+      }
+    }
+  }
+
+  private static void row(PrintWriter out, String action, String what) {
+    out.printf("  %-7s%s%n", action + " ", what);
+  }
+
+  private static void service(PrintWriter out, JsonNode service) {
+    String action = service.path("action").asText();
+    String after = action.equals("remove") ? "" : joined(service.path("after").valueStream());
+    row(
+        out,
+        action,
+        "service " + service.path("name").asText() + (after.isEmpty() ? "" : ", after " + after));
+    List<String> details = new ArrayList<>();
+    if (action.equals("create") || service.path("differences").isEmpty()) {
+      details.add(service.path("told").asText());
+    } else {
+      service.path("differences").forEach(each -> details.add(each.path("text").asText()));
+    }
+    String moves =
+        Stream.of("start", "stop")
+            .flatMap(kind -> moves(service, kind).stream())
+            .collect(Collectors.joining("; "));
+    details.add(moves);
+    service
+        .path("moves")
+        .valueStream()
+        .filter(move -> move.has("warning"))
+        .forEach(
+            move -> details.add("slot " + move.path("slot") + " " + move.path("warning").asText()));
+    if (!service.path("pending").isEmpty()) {
+      details.add(
+          "no node for "
+              + tasks(service.path("pending").size())
+              + ": "
+              + service.at("/pending/0/error").asText());
+    }
+    details.stream().filter(line -> !line.isEmpty()).forEach(line -> out.println(DETAIL + line));
+  }
+
+  private static Optional<String> moves(JsonNode service, String kind) {
+    List<String> all =
+        service
+            .path("moves")
+            .valueStream()
+            .filter(move -> move.path("action").asText().equals(kind))
+            .map(move -> move.path("name").asText("no node"))
+            .toList();
+    Set<String> nodes = new TreeSet<>(all);
+    return all.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "%ss %s on %s"
+                .formatted(
+                    kind,
+                    tasks(all.size()),
+                    nodes.size() > MOST_NODES
+                        ? nodes.size() + " nodes"
+                        : String.join(", ", nodes)));
+  }
+
+  private static String tasks(int count) {
+    return count + (count == 1 ? " task" : " tasks");
+  }
+
+  private static String joined(Stream<JsonNode> names) {
+    return names.map(JsonNode::asText).collect(Collectors.joining(", "));
+  }
+}

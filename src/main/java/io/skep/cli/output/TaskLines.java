@@ -1,0 +1,42 @@
+package io.skep.cli.output;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+
+/** Prints the last output of a task. Each line has a margin, so none can pass for Skep's. */
+public final class TaskLines {
+  private TaskLines() {}
+
+  /** Prints at most so many of a task's last lines; returns whether these are all that are kept. */
+  public static boolean print(PrintWriter out, String indent, JsonNode task, int most) {
+    List<JsonNode> lines = task.path("lines").valueStream().toList();
+    out.println(
+        "%sLast output of %s on %s (%s%s)%s"
+            .formatted(
+                indent,
+                task.path("name").asText(),
+                task.path("hostname").asText(),
+                Moment.brief(task.path("time").asText(), Instant.now(), ZoneId.systemDefault()),
+                task.path("error").asText().isEmpty() ? "" : ", " + task.path("error").asText(),
+                lines.isEmpty() ? ": none, " + task.path("note").asText("it wrote nothing") : ":"));
+    if (lines.size() > most || task.path("cut").asBoolean()) {
+      out.println(indent + "  ...");
+    }
+    lines
+        .subList(Math.max(0, lines.size() - most), lines.size())
+        .forEach(line -> quote(out, indent, line.path("text").asText()));
+    List<String> check = task.path("healthCheck").asText("").lines().toList();
+    if (!check.isEmpty()) {
+      out.println(indent + "Its failing health check:");
+      check.stream().limit(most).forEach(line -> quote(out, indent, line));
+    }
+    return lines.size() <= most && check.size() <= most;
+  }
+
+  private static void quote(PrintWriter out, String indent, String text) {
+    out.println(indent + "  | " + text.replace("\t", "    "));
+  }
+}

@@ -1,0 +1,103 @@
+package io.skep.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.testbed.EngineHost;
+import io.skep.testbed.EngineTest;
+import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
+import io.skep.testbed.SkepDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code skep deploy} as a user runs it, on a real engine. */
+@EngineTest
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class DeployTest {
+  private static final String STACK =
+      """
+      services:
+        migrate:
+          image: busybox
+          command: [sh, -c, "echo step $$STEP | tee -a /data/runs; exit ${EXIT}"]
+          environment: [STEP]
+          volumes: ["data:/data"]
+        web:
+          image: busybox
+          command: sleep 600
+          stop_signal: SIGKILL
+          volumes: ["data:/data"]
+          secrets: [pw]
+          configs: [page]
+          depends_on: {migrate: {condition: service_completed_successfully}}
+          deploy: {update_config: {monitor: 200ms}}
+      volumes: {data: {}}
+      secrets: {pw: {file: content}}
+      configs: {page: {file: content}}
+      """;
+
+  @TempDir Path folder;
+  private SkepDaemon daemon;
+
+  private Ran deploy(String step, int exit, String option) throws IOException {
+    Files.writeString(folder.resolve("content"), step + "\n");
+    Files.writeString(folder.resolve(".env"), "STEP=%s\nEXIT=%d\n".formatted(step, exit));
+    Path file = Files.writeString(folder.resolve("compose.yaml"), STACK);
+    return daemon.skep(
+        "deploy",
+        "-c",
+        file.toString(),
+        "--resolve-image=never",
+        "-m",
+        "release " + step,
+        option,
+        "shop");
+  }
+
+  private List<String> inWeb() {
+    return daemon
+        .docker()
+        .lines("exec", "shop_web.1", "cat", "/page", "/run/secrets/pw", "/data/runs");
+  }
+
+  @Test
+  void releasesSucceedFailAndAreUndone(EngineHost host) throws IOException {
+    try (SkepDaemon started = SkepDaemon.start(host)) {
+      daemon = started;
+      daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+
+      Ran first = deploy("0", 7, "--yes");
+      assertThat(first.exit()).as("%s", first).isEqualTo(3);
+      assertThat(first.out())
+          .contains("create service shop_web, after shop_migrate", "non-zero exit (7)", "| step 0");
+      assertThat(
+              daemon.docker().ok("service", "ls", "-q") + daemon.docker().ok("secret", "ls", "-q"))
+          .isEmpty();
+
+      deploy("1", 0, "--yes").orThrow();
+      assertThat(deploy("1", 0, "--yes").orThrow()).contains("needs no change");
+      deploy("2", 0, "--detach").orThrow();
+      daemon.kill9();
+      daemon.restart();
+      daemon.skep("deployment", "watch", "shop").orThrow();
+      assertThat(daemon.skep("why", "shop_web.1").orThrow()).contains("release 2");
+
+      JsonNode failed = LocalDaemon.json(deploy("3", 1, "--json").out());
+      assertThat(failed.path("state").asText()).isEqualTo("rolled_back");
+      assertThat(failed.at("/output/lines/0/text").asText()).isEqualTo("step 3");
+      assertThat(inWeb()).startsWith("2", "2");
+
+      assertThat(daemon.skep("undo", "--yes", "--stack", "shop").orThrow())
+          .contains("revert service shop_web", "succeeded");
+      assertThat(inWeb()).containsExactly("1", "1", "step 0", "step 1", "step 2", "step 3");
+      assertThat(deploy("1", 0, "--dry-run").orThrow()).contains("needs no change");
+    }
+  }
+}
