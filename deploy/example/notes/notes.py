@@ -34,7 +34,7 @@ def query(text, *values):
 def application(request, start_response):
     """Answers a request (WSGI)."""
     if request["PATH_INFO"] == "/health":
-        query("select 1")
+        # Without the database: restarting the application would not bring that back.
         lines = ["ok"]
     elif request["REQUEST_METHOD"] == "POST":
         text = request["wsgi.input"].read(int(request.get("CONTENT_LENGTH") or 0)).decode()

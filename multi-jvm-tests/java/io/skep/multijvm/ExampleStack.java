@@ -61,7 +61,7 @@ public final class ExampleStack implements Callable<Integer> {
       manager = swarm.member("m1");
       database = swarm.member("w1");
       other = swarm.member("w2");
-      swarm.members().forEach(this::prepare);
+      swarm.members().forEach(member -> prepare(member, images));
       step("deployed", this::deploy);
       step("a note is written and read", this::use);
       step("clients in plain containers", this::connectClients);
@@ -91,7 +91,7 @@ public final class ExampleStack implements Callable<Integer> {
     System.out.printf(Locale.ROOT, "%-30s %5.1f s  %s%n", name, seconds, outcome);
   }
 
-  private void prepare(Member member) {
+  static void prepare(Member member, Path images) {
     ProcessBuilder script =
         new ProcessBuilder("sh", EXAMPLE.resolve("images.sh").toString(), images.toString());
     script.environment().put("DOCKER_HOST", member.host().engineUri().toString());
@@ -118,7 +118,7 @@ public final class ExampleStack implements Callable<Integer> {
         });
   }
 
-  private static String page(Member through, int port) {
+  static String page(Member through, int port) {
     return "http://%s:%d/".formatted(through.host().address(), port);
   }
 

@@ -166,12 +166,17 @@ public final class SkepDaemon implements AutoCloseable {
 
   /** Runs the {@code skep} command for the daemon. */
   public Ran skep(String... arguments) {
+    return skep(COMMAND_LIMIT, arguments);
+  }
+
+  /** The same for a command that may take this long. */
+  public Ran skep(Duration limit, String... arguments) {
     List<String> command = new ArrayList<>(List.of("./skep"));
     command.addAll(List.of(arguments));
     ProcessBuilder prepared = new ProcessBuilder(command);
     prepared.environment().put("SKEP_HOST", uri().toString());
     prepared.environment().put("SKEP_NO_BUILD", "1");
-    return Ran.of(COMMAND_LIMIT, prepared);
+    return Ran.of(limit, prepared);
   }
 
   /** Returns the data directory of the daemon. */
