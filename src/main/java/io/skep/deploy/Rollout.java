@@ -272,7 +272,7 @@ public record Rollout(
   }
 
   private static Set<String> ports(@Nullable Version version) {
-    return Stream.ofNullable(version)
+    return Stream.<Version>ofNullable(version)
         .flatMap(each -> Endpoints.ports(each.spec()).stream())
         .filter(port -> port.publishedPort() != 0)
         .map(port -> port.publishedPort() + "/" + port.protocol())

@@ -93,6 +93,9 @@ final class DeployTest {
       assertThat(failed.path("state").asText()).isEqualTo("rolled_back");
       assertThat(failed.at("/output/lines/0/text").asText()).isEqualTo("step 3");
       assertThat(inWeb()).startsWith("2", "2");
+      assertThat(daemon.skep("why", "shop_migrate").orThrow())
+          .contains("deployment taken back")
+          .doesNotContain("skep rollback");
 
       assertThat(daemon.skep("undo", "--yes", "--stack", "shop").orThrow())
           .contains("revert service shop_web", "succeeded");

@@ -28,6 +28,9 @@ import java.util.Set;
  */
 record SlotStates(long running, List<TaskId> missing) {
   static SlotStates of(SwarmView view, ServiceId id) {
+    if (view.service(id).filter(service -> service.value().rests()).isPresent()) {
+      return new SlotStates(0, List.of());
+    }
     boolean global = view.service(id).filter(service -> isGlobal(service.value())).isPresent();
     Map<Slot, TaskId> newest = new HashMap<>();
     Set<Slot> running = new HashSet<>();

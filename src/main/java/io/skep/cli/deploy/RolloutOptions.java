@@ -8,6 +8,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Terminal;
 import java.io.PrintWriter;
+import java.util.Objects;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
@@ -100,7 +101,9 @@ public final class RolloutOptions {
     if (consent == Consent.ASK && Terminal.isAttached()) {
       out.print("Deploy? [y/N] ");
       out.flush();
-      if (!String.valueOf(System.console().readLine()).strip().matches("(?i)y|yes")) {
+      if (!String.valueOf(Objects.requireNonNull(System.console()).readLine())
+          .strip()
+          .matches("(?i)y|yes")) {
         throw new CommandFailed("nothing was changed");
       }
     }
