@@ -34,7 +34,7 @@ final class RoomsTest {
           "scheduler",
           "orchestrator",
           "automation",
-          "deploy.*",
+          "orchestrator.deploy.*",
           "whatif",
           "migration.*",
           "diagnosis.verdict",

@@ -6,13 +6,6 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.skep.api.PlainBox;
 import io.skep.api.service.ServiceChanges;
 import io.skep.compose.ComposeStack;
-import io.skep.deploy.DeploymentForecast;
-import io.skep.deploy.DeploymentPlanner;
-import io.skep.deploy.draft.Draft;
-import io.skep.deploy.draft.SpecCheck;
-import io.skep.deploy.draft.StackDraft;
-import io.skep.deploy.draft.StackOptions;
-import io.skep.deploy.draft.UndoDraft;
 import io.skep.entity.CommandResult;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
@@ -36,6 +29,13 @@ import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
+import io.skep.orchestrator.deploy.DeploymentForecast;
+import io.skep.orchestrator.deploy.DeploymentPlanner;
+import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.SpecCheck;
+import io.skep.orchestrator.deploy.draft.StackDraft;
+import io.skep.orchestrator.deploy.draft.StackOptions;
+import io.skep.orchestrator.deploy.draft.UndoDraft;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.io.IOException;
@@ -179,7 +179,7 @@ final class StackBench {
       if (seconds > 1_800) {
         throw new LawBroken(
             "every deployment ends",
-            io.skep.deploy.Progress.of(
+            io.skep.orchestrator.deploy.Progress.of(
                     swarm.view(), id, get(id), swarm.clock().instant(), Limits.DEFAULT)
                 .stream()
                 .map(each -> each.step().name() + " " + each.stage() + " " + each.detail())

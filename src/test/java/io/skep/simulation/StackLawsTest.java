@@ -3,7 +3,6 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.deploy.draft.Draft;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCommand.FinishStep;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;
@@ -13,6 +12,7 @@ import io.skep.model.DeploymentId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.testdata.Seeds;
 import java.util.Map;
 import java.util.function.UnaryOperator;

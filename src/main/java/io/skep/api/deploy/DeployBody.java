@@ -2,11 +2,11 @@ package io.skep.api.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
-import io.skep.deploy.draft.StackOptions;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.model.DeploymentId;
 import io.skep.model.input.DurationText;
 import io.skep.model.spec.node.Platform;
+import io.skep.orchestrator.deploy.draft.StackOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -9,10 +9,6 @@ import io.skep.api.service.ServiceChanges;
 import io.skep.api.service.ServiceWarnings;
 import io.skep.compose.ComposeRefused;
 import io.skep.compose.ComposeStack;
-import io.skep.deploy.draft.Draft;
-import io.skep.deploy.draft.StackDraft;
-import io.skep.deploy.draft.StackOptions;
-import io.skep.deploy.draft.UndoDraft;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.deployment.ServiceStep;
@@ -22,6 +18,10 @@ import io.skep.model.ServiceId;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.ServiceSpecs;
+import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.StackDraft;
+import io.skep.orchestrator.deploy.draft.StackOptions;
+import io.skep.orchestrator.deploy.draft.UndoDraft;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,8 +80,7 @@ public final class Drafts {
       ServiceSpec spec =
           ServiceChanges.checked(
               view, sent, existing == null ? null : ObjectLookup.service(view, existing.value()));
-      // As it is read from the log, where an empty list is like none.
-      return Optional.of(SpecJson.read(SpecJson.tree(spec), ServiceSpec.class));
+      return Optional.of(SpecJson.reread(spec, ServiceSpec.class));
     } catch (ApiException refused) {
       problem.accept(refused.words().replaceFirst("^rpc error: code = \\w+ desc = ", ""));
       return Optional.empty();

@@ -49,6 +49,11 @@ public final class SpecJson {
     }
   }
 
+  /** Returns a spec as it is read from the log, where an empty list is like none. */
+  public static <T extends Record> T reread(T spec, Class<T> type) {
+    return read(MAPPER.valueToTree(spec), type);
+  }
+
   /** Writes the shortest form, without a fraction if it is zero. */
   private static final class GoFloatSerializer extends JsonSerializer<Double> {
     @Override

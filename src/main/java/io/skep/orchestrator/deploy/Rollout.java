@@ -1,8 +1,7 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import static java.util.Objects.requireNonNull;
 
-import io.skep.diagnosis.verdict.JobRun;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
@@ -140,7 +139,7 @@ public record Rollout(
     boolean isThere =
         to.spec().equals(present.spec())
             && Objects.equals(to.registryAuth(), present.registryAuth())
-            && !(isJob && !JobRun.of(view, step.id(), now).state().equals("completed"));
+            && (!isJob || JobOutcome.isComplete(view, step.id()));
     UpdateStatus status =
         new UpdateStatus(
             isJob ? UpdateState.ROLLBACK_COMPLETED : UpdateState.ROLLBACK_STARTED,

@@ -1,4 +1,4 @@
-package io.skep.deploy.draft;
+package io.skep.orchestrator.deploy.draft;
 
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;

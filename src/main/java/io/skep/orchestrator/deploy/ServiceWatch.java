@@ -1,7 +1,5 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
-import io.skep.deploy.Readiness.State;
-import io.skep.diagnosis.verdict.JobRun;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
@@ -19,6 +17,7 @@ import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.JobRuns;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.SpecDrift;
+import io.skep.orchestrator.deploy.Readiness.State;
 import io.skep.state.Deployments;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
@@ -114,7 +113,7 @@ final class ServiceWatch {
           latest(),
           nextTimeout());
     }
-    return JobRun.of(view, id, now).state().equals("completed")
+    return JobOutcome.isComplete(view, id)
         ? is(State.READY, "completed")
         : byLastFailure(State.FAILED, "the job has failed");
   }
@@ -302,7 +301,7 @@ final class ServiceWatch {
     return !SpecDrift.isOn(view, service, task);
   }
 
-  private static boolean hasFailed(Task task) {
+  static boolean hasFailed(Task task) {
     return task.hasRunOut()
         && (task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED);
   }

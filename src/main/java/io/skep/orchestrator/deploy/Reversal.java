@@ -1,4 +1,4 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import static java.util.Objects.requireNonNull;
 

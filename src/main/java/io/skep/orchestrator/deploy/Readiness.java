@@ -1,4 +1,4 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,5 @@
 /** Carries out deployments, and takes them back. Pure. */
 @NullMarked
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import io.skep.command.admission.LimitRules;
 import io.skep.entity.deployment.DeploymentCommand;

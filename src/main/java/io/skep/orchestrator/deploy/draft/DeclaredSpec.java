@@ -1,4 +1,4 @@
-package io.skep.deploy.draft;
+package io.skep.orchestrator.deploy.draft;
 
 import static java.util.Objects.requireNonNull;
 

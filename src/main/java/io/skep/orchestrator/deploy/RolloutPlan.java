@@ -1,7 +1,6 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import io.skep.audit.undo.ServiceUndo;
-import io.skep.deploy.Readiness.State;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.deployment.DeploymentCommand.EndDeployment;
@@ -14,6 +13,7 @@ import io.skep.entity.deployment.ServiceStep.Action;
 import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.deploy.Readiness.State;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;

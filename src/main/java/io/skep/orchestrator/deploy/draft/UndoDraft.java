@@ -1,10 +1,8 @@
-package io.skep.deploy.draft;
+package io.skep.orchestrator.deploy.draft;
 
 import static java.util.Objects.requireNonNull;
 
 import io.skep.audit.undo.ServiceUndo;
-import io.skep.deploy.Reversal;
-import io.skep.deploy.SharedSteps;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.ServiceStep.Action;
@@ -14,6 +12,8 @@ import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.Service;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
+import io.skep.orchestrator.deploy.Reversal;
+import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;

@@ -1,4 +1,4 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;

@@ -1,4 +1,4 @@
-package io.skep.deploy.draft;
+package io.skep.orchestrator.deploy.draft;
 
 import static java.util.Objects.requireNonNull;
 
@@ -7,7 +7,6 @@ import io.skep.access.Kind;
 import io.skep.access.Needs;
 import io.skep.access.References;
 import io.skep.access.Verb;
-import io.skep.deploy.SharedSteps;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.ServiceStep.Version;
 import io.skep.entity.deployment.StackChanges;
@@ -17,6 +16,7 @@ import io.skep.model.Immutable;
 import io.skep.model.NetworkId;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.state.SwarmView;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.skep.deploy;
+package io.skep.orchestrator.deploy;
 
 import io.skep.command.admission.AdmissionRule;
 import io.skep.command.admission.DeploymentRules;

@@ -1,10 +1,7 @@
-package io.skep.deploy.draft;
+package io.skep.orchestrator.deploy.draft;
 
 import static java.util.Objects.requireNonNull;
 
-import io.skep.deploy.SharedSteps;
-import io.skep.deploy.TrialOrders;
-import io.skep.diagnosis.verdict.JobRun;
 import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.ServiceStep;
@@ -35,6 +32,9 @@ import io.skep.model.stack.StackPayload;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
 import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.deploy.JobOutcome;
+import io.skep.orchestrator.deploy.SharedSteps;
+import io.skep.orchestrator.deploy.TrialOrders;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -290,8 +290,7 @@ public final class StackDraft {
             .equals(present.spec())
         && Objects.equals(to.registryAuth(), present.registryAuth())
         && !isStuck(step.id(), present)
-        && !(isPlainJob(step)
-            && !JobRun.of(view, step.id(), tools.meta().time()).state().equals("completed"));
+        && (!isPlainJob(step) || JobOutcome.isComplete(view, step.id()));
   }
 
   /** An update also pauses at a program that is meant to end, and has done so. */

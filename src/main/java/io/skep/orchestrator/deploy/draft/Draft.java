@@ -1,4 +1,4 @@
-package io.skep.deploy.draft;
+package io.skep.orchestrator.deploy.draft;
 
 import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentSpec;

@@ -1,0 +1,48 @@
+package io.skep.orchestrator.deploy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ReplicatedJob;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Tells whether a job has done its work. */
+public final class JobOutcome {
+  private JobOutcome() {}
+
+  /**
+   * Whether its present run has completed, or it owes none. Of a global job, tasks do not count
+   * whose node has gone.
+   */
+  public static boolean isComplete(SwarmView view, ServiceId id) {
+    Service job = view.service(id).orElseThrow().value();
+    List<Task> tasks =
+        view.tasksOf(id).stream()
+            .map(task -> view.task(task).orElseThrow().value())
+            .filter(task -> task.revision() == job.revision())
+            .toList();
+    List<Task> done = tasks.stream().filter(task -> task.state() == TaskState.COMPLETE).toList();
+    if (job.rests()) {
+      return true;
+    }
+    ReplicatedJob replicated = requireNonNull(job.spec().mode()).replicatedJob();
+    if (replicated != null) {
+      return done.stream().map(Task::slot).distinct().count()
+          >= Objects.requireNonNullElse(replicated.totalCompletions(), 1L);
+    }
+    Set<NodeId> nodes =
+        done.stream().map(task -> requireNonNull(task.nodeId())).collect(Collectors.toSet());
+    return !done.isEmpty()
+        && tasks.stream()
+            .filter(task -> task.isRunnable() || ServiceWatch.hasFailed(task))
+            .allMatch(task -> nodes.contains(task.nodeId()));
+  }
+}
