@@ -1,6 +1,7 @@
 package io.skep.access;
 
 import io.skep.model.Immutable;
+import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.AppArmorOptions;
@@ -48,6 +49,7 @@ final class HostAccess {
   static boolean isGivenInside(TaskSpec task, List<NetworkSpec> networks) {
     return task.pluginSpec() != null
         || task.networkAttachmentSpec() != null
+        || DeviceLabel.isAsked(task)
         || (task.containerSpec() != null && isGivenBy(task.containerSpec()))
         || networks.stream().anyMatch(network -> "host".equals(network.driver()));
   }

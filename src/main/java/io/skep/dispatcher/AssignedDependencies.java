@@ -8,6 +8,7 @@ import io.skep.model.Decrypter;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
+import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
@@ -48,7 +49,8 @@ final class AssignedDependencies {
         lacking || needsPayloads(task) ? payloads(view, task) : List.of(),
         networks.notCarried(),
         networks.made(),
-        networks.overlays());
+        networks.overlays(),
+        view.format() >= DeviceLabel.FORMAT && DeviceLabel.isAsked(task.spec()));
   }
 
   private static String text(@Nullable String given) {

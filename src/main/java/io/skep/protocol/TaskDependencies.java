@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param networks the networks that the node creates itself, for as long as it has a task in them
  * @param overlays the task's attachments to overlay networks; older nodes run the container without
  *     them
+ * @param devices whether the leader vouches for the devices in the task's labels; older ones have
+ *     not checked who set them
  */
 public record TaskDependencies(
     String hostname,
@@ -25,7 +27,8 @@ public record TaskDependencies(
     List<Payload> payloads,
     List<String> networksNotCarried,
     List<NodeNetwork> networks,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverlayAttachment> overlays) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverlayAttachment> overlays,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean devices) {
   /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
@@ -38,6 +41,18 @@ public record TaskDependencies(
     overlays = orEmpty(overlays);
   }
 
+  /** Those of a task without devices. */
+  public TaskDependencies(
+      String hostname,
+      String os,
+      String architecture,
+      List<Payload> payloads,
+      List<String> networksNotCarried,
+      List<NodeNetwork> networks,
+      List<OverlayAttachment> overlays) {
+    this(hostname, os, architecture, payloads, networksNotCarried, networks, overlays, false);
+  }
+
   /** Replaces a list that older managers do not send. */
   private static <T> List<T> orEmpty(@Nullable List<T> list) {
     return list == null ? List.of() : List.copyOf(list);
@@ -46,6 +61,6 @@ public record TaskDependencies(
   /** Returns the same dependencies without the payloads, which must not be written to disk. */
   public TaskDependencies bare() {
     return new TaskDependencies(
-        hostname, os, architecture, List.of(), networksNotCarried, networks, overlays);
+        hostname, os, architecture, List.of(), networksNotCarried, networks, overlays, devices);
   }
 }

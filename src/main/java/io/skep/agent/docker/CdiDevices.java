@@ -69,12 +69,17 @@ final class CdiDevices {
     for (GenericResource resource : assigned) {
       NamedResource named = resource.namedResourceSpec();
       if (named != null && kind(resource).contains("/")) {
-        host.withArrayProperty("DeviceRequests")
-            .addObject()
-            .put("Driver", "cdi")
-            .putArray("DeviceIDs")
-            .add(named.kind() + "=" + named.value());
+        request(named.kind() + "=" + named.value(), host);
       }
     }
+  }
+
+  /** Adds one device, by its full name. */
+  static void request(String name, ObjectNode host) {
+    host.withArrayProperty("DeviceRequests")
+        .addObject()
+        .put("Driver", "cdi")
+        .putArray("DeviceIDs")
+        .add(name);
   }
 }

@@ -7,6 +7,7 @@ import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.HostAddresses;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.address.PublishScope;
+import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
@@ -45,6 +46,7 @@ final class HostConfigJson {
     host.logs(request.logDriver());
     host.list("SecurityOpt", SecurityOptions.of(request.spec().privileges()));
     CdiDevices.request(request.generic(), host.json);
+    host.devices(request.devices());
     return host.json;
   }
 
@@ -86,6 +88,17 @@ final class HostConfigJson {
     if (spec.oomScoreAdj() != 0) {
       json.put("OomScoreAdj", spec.oomScoreAdj());
     }
+  }
+
+  private void devices(DeviceLabel devices) {
+    for (DeviceLabel.Mapping each : devices.mappings()) {
+      json.withArrayProperty("Devices")
+          .addObject()
+          .put("PathOnHost", each.host())
+          .put("PathInContainer", each.container())
+          .put("CgroupPermissions", each.permissions());
+    }
+    devices.cdiNames().forEach(name -> CdiDevices.request(name, json));
   }
 
   private void names(ContainerSpec spec) {

@@ -2,6 +2,7 @@ package io.skep.agent.engine;
 
 import io.skep.model.Immutable;
 import io.skep.model.address.PublishLabels;
+import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.NodeNetwork;
@@ -47,7 +48,8 @@ public record ContainerRequest(
     List<OverlayAttachment> overlays,
     boolean mesh,
     List<Mount> files,
-    PublishLabels publishing) {
+    PublishLabels publishing,
+    DeviceLabel devices) {
   /** Copies the collections. */
   public ContainerRequest {
     labels = Immutable.sortedOrEmpty(labels);
@@ -76,7 +78,8 @@ public record ContainerRequest(
         task.met().overlays(),
         !ingressPorts(task).isEmpty(),
         files,
-        PublishLabels.of(task.serviceLabels()));
+        PublishLabels.of(task.serviceLabels()),
+        task.met().devices() ? DeviceLabel.parse(DeviceLabel.text(task.spec())) : DeviceLabel.NONE);
   }
 
   /** The same container outside of networks that span the swarm. */
@@ -94,7 +97,8 @@ public record ContainerRequest(
         List.of(),
         false,
         files,
-        publishing);
+        publishing,
+        devices);
   }
 
   /** The ports to publish through the ingress network on every node. */

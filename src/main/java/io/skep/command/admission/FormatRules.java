@@ -1,6 +1,7 @@
 package io.skep.command.admission;
 
 import io.skep.entity.access.AccessEvent;
+import io.skep.entity.cluster.ClusterCommand.FinishUpgrade;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
 import io.skep.entity.node.NodeCommand.ReportRepairs;
@@ -37,6 +38,9 @@ public final class FormatRules {
 
   /** Returns why a command to any entity must be refused; empty if the format allows it. */
   public static Optional<Rejection> against(SwarmView view, Object command) {
+    if (command instanceof FinishUpgrade(int format)) {
+      return DeviceRules.againstFormat(view, format);
+    }
     return feature(command).filter(_ -> keepsFirstFormat(view)).map(NeedsFinishedUpgrade::new);
   }
 

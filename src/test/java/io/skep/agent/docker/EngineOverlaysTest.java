@@ -9,6 +9,7 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.address.PublishLabels;
+import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.protocol.OverlayAttachment;
@@ -107,7 +108,8 @@ final class EngineOverlaysTest {
             List.of(new OverlayAttachment(network, address)),
             mesh,
             List.of(),
-            PublishLabels.NONE));
+            PublishLabels.NONE,
+            DeviceLabel.NONE));
   }
 
   /** With a published port, {@code hostname -i} gave an address that other nodes cannot reach. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.model.address.PublishLabels;
+import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
 import io.skep.model.spec.ServiceSpec;
@@ -46,7 +47,8 @@ final class HostConfigJsonTest {
                 List.of(),
                 false,
                 List.of(),
-                PublishLabels.NONE));
+                PublishLabels.NONE,
+                DeviceLabel.NONE));
     host.retain("Memory", "MemorySwap", "MemorySwappiness");
     assertThat(host.toString()).isEqualTo("{" + expected + "}");
   }

@@ -131,7 +131,7 @@ final class FormatRulesTest {
     assertThat(ServiceRules.of(swarm(3), id, create).verdict().apply(swarm(3))).isEmpty();
   }
 
-  private static SwarmView swarm(int format) {
+  static SwarmView swarm(int format) {
     Sealed sealed = new Sealed("x");
     return SwarmView.empty()
         .apply(
@@ -151,7 +151,7 @@ final class FormatRulesTest {
                     format)));
   }
 
-  private static LoggedEvent logged(long index, String entity, Object event) {
+  static LoggedEvent logged(long index, String entity, Object event) {
     Meta meta = new Meta(Instant.EPOCH, Principal.system("test"), Cause.command("r", "test"));
     return new LoggedEvent(index, entity, new Recorded<>(meta, event));
   }

@@ -5,6 +5,7 @@ import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.LastOutputLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
@@ -35,9 +36,9 @@ public final class OwnLabels {
   private static final List<String> OPTIONS = List.of(Autoscaling.PREFIX, Schedule.LABEL + ".");
 
   private static final List<String> ALSO_ON_CONTAINERS =
-      List.of(DataPolicy.LABEL, SocketLabels.SOCKET, SocketLabels.ROLE);
+      List.of(DataPolicy.LABEL, SocketLabels.SOCKET, SocketLabels.ROLE, DeviceLabel.LABEL);
 
-  /** All that have a meaning on a service. */
+  /** All that have a meaning on a service or its containers. */
   static final List<String> KNOWN =
       Stream.concat(
               ALSO_ON_CONTAINERS.stream(),
@@ -148,6 +149,8 @@ public final class OwnLabels {
     String trouble =
         switch (key) {
           case APPROVAL -> value.equals("required") ? "" : "protects nothing (expected: required)";
+          case DeviceLabel.LABEL ->
+              "has no effect on a service (expected: on its containers, by --container-label)";
           case MASQUERADE -> value.matches("true|false") ? "" : "has no effect (expected: true)";
           case CPU -> value.matches("0\\.\\d+") ? "is in percent of a core, not in cores" : "";
           case MEMORY -> value.matches("\\d{7,}") ? "is in MiB, not in bytes" : "";

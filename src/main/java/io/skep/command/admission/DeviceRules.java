@@ -1,0 +1,81 @@
+package io.skep.command.admission;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.Rejection;
+import io.skep.model.Release;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.DeviceLabel;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ensures that each {@link DeviceLabel} in effect is valid, and was set with the privileged right.
+ * Earlier releases let anybody store it, so none of theirs may pass into the format that honours
+ * it.
+ */
+final class DeviceRules {
+  private DeviceRules() {}
+
+  /** Checks a spec that takes effect, also an earlier one. A label that stays is let through. */
+  static Optional<Rejection> against(SwarmView view, @Nullable Service before, ServiceSpec spec) {
+    String wanted = DeviceLabel.text(spec.taskTemplate());
+    if (wanted.isEmpty()
+        || (before != null && wanted.equals(DeviceLabel.text(before.spec().taskTemplate())))) {
+      return Optional.empty();
+    }
+    return view.format() < DeviceLabel.FORMAT
+        ? refusal(
+            "label %s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
+                .formatted(DeviceLabel.LABEL, Release.SECOND.version()))
+        : DeviceLabel.fault(wanted).map(Rejection.class::cast);
+  }
+
+  /** Refuses to finish an upgrade by which services would gain devices. */
+  static Optional<Rejection> againstFormat(SwarmView view, int format) {
+    if (view.format() >= DeviceLabel.FORMAT || format < DeviceLabel.FORMAT) {
+      return Optional.empty();
+    }
+    String names =
+        view.services().entrySet().stream()
+            .filter(
+                each ->
+                    mayStart(view, each.getKey(), each.getValue().value())
+                        .anyMatch(DeviceLabel::isAsked))
+            .map(each -> each.getValue().value().name())
+            .sorted()
+            .collect(Collectors.joining(", "));
+    return names.isEmpty()
+        ? Optional.empty()
+        : refusal(
+            ("these services would gain devices of their hosts: %s (expected: no container label %2$s"
+                    + " in a spec, a previous spec or a task; run 'docker service update"
+                    + " --container-label-rm %2$s', then 'docker service update --force')")
+                .formatted(names, DeviceLabel.LABEL));
+  }
+
+  /**
+   * The specs from which a container may be created without a further check of anybody's rights.
+   */
+  private static Stream<TaskSpec> mayStart(SwarmView view, ServiceId id, Service service) {
+    return Stream.concat(
+        Stream.concat(Stream.of(service.spec()), Stream.ofNullable(service.previousSpec()))
+            .flatMap(spec -> Stream.ofNullable(spec.taskTemplate())),
+        view.tasksOf(id).stream()
+            .flatMap(task -> view.task(task).stream())
+            .map(Versioned::value)
+            .filter(task -> !task.state().isTerminal())
+            .map(Task::spec));
+  }
+
+  private static Optional<Rejection> refusal(String message) {
+    return Optional.of(new SpecFault(true, Rejection.Code.FAILED_PRECONDITION, message));
+  }
+}

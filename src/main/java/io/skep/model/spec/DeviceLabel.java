@@ -1,0 +1,121 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The devices of its host that a task gets, from a label of its containers. Only the spec counts,
+ * never the labels that a container inherits from its image.
+ *
+ * @param cdiNames names of the Container Device Interface, such as {@code nvidia.com/gpu=all}
+ */
+public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
+  public static final String LABEL = "io.skep.devices";
+
+  /** Before this format, managers may have stored the label without asking for any right. */
+  public static final int FORMAT = 3;
+
+  public static final DeviceLabel NONE = new DeviceLabel(List.of(), List.of());
+
+  private static final Pattern CDI_NAME =
+      Pattern.compile("[A-Za-z][\\w.-]*/[A-Za-z][\\w.-]*=\\w[\\w.:-]*");
+  private static final Pattern PATH = Pattern.compile("/+[^/\\p{C}]\\P{C}*");
+
+  /**
+   * A device file, or a directory of them.
+   *
+   * @param permissions some of r (read), w (write) and m (mknod)
+   */
+  public record Mapping(String host, String container, String permissions) {}
+
+  /** Copies the lists. */
+  public DeviceLabel {
+    mappings = List.copyOf(mappings);
+    cdiNames = List.copyOf(cdiNames);
+  }
+
+  /** Returns the label's value, valid or not; empty if the task asks for no devices. */
+  public static String text(@Nullable TaskSpec task) {
+    ContainerSpec container = task == null ? null : task.containerSpec();
+    Map<String, String> labels = container == null ? null : container.labels();
+    return labels == null ? "" : Objects.requireNonNullElse(labels.get(LABEL), "").strip();
+  }
+
+  public static boolean isAsked(@Nullable TaskSpec task) {
+    return !text(task).isEmpty();
+  }
+
+  /** Returns what is wrong with a value of the label. */
+  public static Optional<SpecFault> fault(String text) {
+    try {
+      var _ = parse(text);
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.of(SpecFault.unreadable(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /**
+   * Reads a list with commas, whose entries are written as for {@code docker run --device}.
+   *
+   * @throws IllegalArgumentException with the wrong entry and what was expected
+   */
+  public static DeviceLabel parse(String text) {
+    if (text.isBlank()) {
+      return NONE;
+    }
+    Map<String, Mapping> byTarget = new LinkedHashMap<>();
+    List<String> names = new ArrayList<>();
+    for (String entry : Stream.of(text.split(",", -1)).map(String::strip).distinct().toList()) {
+      if (CDI_NAME.matcher(entry).matches()) {
+        names.add(entry);
+        continue;
+      }
+      Mapping mapping = mapping(entry);
+      Mapping other = byTarget.put(mapping.container(), mapping);
+      require(
+          other == null || other.equals(mapping),
+          entry,
+          "one device for each path in the container");
+    }
+    return new DeviceLabel(List.copyOf(byTarget.values()), names);
+  }
+
+  private static Mapping mapping(String entry) {
+    String[] parts = entry.split(":", -1);
+    require(!entry.contains("{{"), entry, "no template, as labels are not expanded");
+    require(
+        parts.length <= 3 && PATH.matcher(parts[0]).matches(),
+        entry,
+        "/HOST[:/CONTAINER[:PERMISSIONS]], or a CDI name such as vendor.com/class=name");
+    if (parts.length == 2 && arePermissions(parts[1])) {
+      return new Mapping(parts[0], parts[0], parts[1]);
+    }
+    String target = parts.length > 1 ? parts[1] : parts[0];
+    String permissions = parts.length > 2 ? parts[2] : "rwm";
+    require(PATH.matcher(target).matches(), entry, "an absolute path in the container");
+    require(arePermissions(permissions), entry, "permissions of r, w and m, each at most once");
+    return new Mapping(parts[0], target, permissions);
+  }
+
+  private static boolean arePermissions(String text) {
+    return text.matches("[rwm]{1,3}") && text.chars().distinct().count() == text.length();
+  }
+
+  private static void require(boolean holds, String entry, String expected) {
+    if (!holds) {
+      throw new IllegalArgumentException(
+          "label %s: %s (expected: %s)".formatted(LABEL, SpecFaults.quoted(entry), expected));
+    }
+  }
+}
