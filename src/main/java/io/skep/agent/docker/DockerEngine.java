@@ -17,6 +17,7 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineException.Kind;
 import io.skep.agent.engine.EngineOverlay;
 import io.skep.agent.engine.EngineWatcher;
+import io.skep.agent.engine.ImageStore;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.agent.engine.NetworkEngine;
@@ -150,6 +151,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
                 volume ->
                     VolumeReader.isRemote(volume, local ? VolumeReader::mountTable : () -> ""))
             .isPresent();
+  }
+
+  @Override
+  public Optional<ImageStore> images() {
+    return Optional.of(new DockerImages(api, local));
   }
 
   @Override

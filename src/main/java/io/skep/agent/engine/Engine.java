@@ -103,6 +103,11 @@ public interface Engine {
    */
   void watch(EngineWatcher watcher);
 
+  /** Its images; empty if it keeps none on a disk. */
+  default Optional<ImageStore> images() {
+    return Optional.empty();
+  }
+
   /** Whether a volume exists and keeps its data elsewhere than on the disk of this node. */
   boolean isRemoteVolume(String name);
 

@@ -80,6 +80,7 @@ record Range(long least, long most) {
           Map.entry("cassandra.tail.size", POSITIVE),
           Map.entry("checkpoints.bytes", NOT_NEGATIVE),
           Map.entry("checkpoints.rest", COUNT),
+          Map.entry("image-cleanup.interval", new Range(1000, YEAR)),
           Map.entry("last-output.age", new Range(1000, 10 * YEAR)),
           Map.entry("retention.age", POSITIVE),
           Map.entry("retention.size", POSITIVE),

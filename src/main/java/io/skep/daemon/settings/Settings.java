@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import io.skep.agent.AgentSettings;
+import io.skep.agent.image.CleanupSettings;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.api.http.ListenAddress;
 import io.skep.audit.retention.RetentionSettings;
@@ -116,6 +117,7 @@ public record Settings(
       var _ = TrailConfig.of(all);
       var _ = Limits.of(all);
       var _ = UsageSettings.of(all);
+      var _ = CleanupSettings.of(all);
       var _ = discovery();
       var _ = tlsAddress();
       String traces = all.getString("skep.traces.endpoint");

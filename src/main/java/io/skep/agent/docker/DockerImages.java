@@ -1,0 +1,110 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.ImageStore;
+import io.skep.model.image.LocalImage;
+import io.skep.model.spec.container.ImageName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The images of a Docker Engine, in its classic store or in that of containerd. */
+record DockerImages(EngineApi api, boolean local) implements ImageStore {
+  private static final String EVENTS =
+      "{\"type\":[\"image\"],\"event\":[\"load\",\"tag\",\"delete\"]}";
+
+  @Override
+  public Map<String, String> parents() {
+    Map<String, String> parents = new HashMap<>();
+    api.get("/images/json", QueryString.of("all", 1))
+        .forEach(each -> parents.put(each.path("Id").asText(), each.path("ParentId").asText()));
+    return parents;
+  }
+
+  @Override
+  public Optional<LocalImage> find(String reference) {
+    return api.find("/images/" + reference + "/json").map(DockerImages::read);
+  }
+
+  /** With containerd, a name with a digest may be among the tags. */
+  private static LocalImage read(JsonNode image) {
+    List<String> names =
+        Stream.of("RepoTags", "RepoDigests")
+            .flatMap(key -> image.path(key).valueStream())
+            .map(name -> ImageName.familiar(name.asText()))
+            .toList();
+    return new LocalImage(
+        image.path("Id").asText(),
+        names.stream().filter(name -> !name.contains("@")).toList(),
+        names.stream().filter(name -> name.contains("@")).toList(),
+        image.at("/Metadata/LastTagTime").asText());
+  }
+
+  @Override
+  public Set<String> inUse() {
+    return api.get("/containers/json", QueryString.of("all", 1))
+        .valueStream()
+        .map(each -> each.path("ImageID").asText())
+        .collect(Collectors.toSet());
+  }
+
+  /** Without force, the engine takes an image with several names only name by name. */
+  @Override
+  public void remove(LocalImage image) {
+    try {
+      delete(image.id());
+    } catch (EngineException e) {
+      if (!e.words().contains("multiple repositories") || inUse().contains(image.id())) {
+        throw e;
+      }
+      for (String name : Stream.concat(image.tags().stream(), image.digests().stream()).toList()) {
+        if (find(name).filter(now -> now.id().equals(image.id())).isPresent()) {
+          delete(name);
+        }
+      }
+      if (find(image.id()).isPresent()) {
+        throw e;
+      }
+    }
+  }
+
+  private void delete(String reference) {
+    api.delete("/images/" + reference, QueryString.of("noprune", 1));
+  }
+
+  @Override
+  public Optional<Path> directory() {
+    return local
+        ? Optional.of(Path.of(api.get("/info", QueryString.NONE).path("DockerRootDir").asText()))
+            .filter(Path::isAbsolute)
+        : Optional.empty();
+  }
+
+  @Override
+  public void watch(BiConsumer<String, Instant> replaced) {
+    QueryString query = QueryString.of("filters", EVENTS).and("since", 1);
+    try (Response response = api.stream(Method.GET, "/events", query, Map.of())) {
+      MappingIterator<JsonNode> events = EngineApi.values(response);
+      while (events.hasNextValue()) {
+        JsonNode event = events.nextValue();
+        replaced.accept(
+            event.at("/Actor/ID").asText(),
+            Instant.EPOCH.plusNanos(event.path("timeNano").asLong()));
+      }
+    } catch (IOException e) {
+      throw api.broken(e);
+    }
+  }
+}

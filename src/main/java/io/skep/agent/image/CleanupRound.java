@@ -1,0 +1,124 @@
+package io.skep.agent.image;
+
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.ImageStore;
+import io.skep.model.image.CleanupRule.Candidate;
+import io.skep.model.image.CleanupRule.Verdict;
+import io.skep.model.image.DiskUse;
+import io.skep.model.image.LocalImage;
+import io.skep.model.image.PulledImage;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One look at the disk, and the removals that the {@link CleanupRule} chooses then. Blocks. */
+record CleanupRound(
+    CleanupSettings settings,
+    NodeImages images,
+    ImageStore store,
+    CleanupSwarm swarm,
+    Supplier<DiskUse> disk) {
+  private static final Logger LOG = LoggerFactory.getLogger(CleanupRound.class);
+
+  /** Returns why the disk is still full; empty if it is not. */
+  Optional<String> run(Instant now) throws InterruptedException {
+    Set<String> inUse = store.inUse();
+    images.ledger().seenInUse(inUse, now);
+    try {
+      return settings.rule().isFull(disk.get()) ? ifFull(clean(inUse)) : Optional.empty();
+    } catch (IOException e) {
+      return ifFull("no image is removed without an answer from the leader: " + e.getMessage());
+    } finally {
+      images.ledger().save();
+    }
+  }
+
+  private Optional<String> ifFull(String why) {
+    return Optional.of(disk.get())
+        .filter(settings.rule()::isFull)
+        .map(use -> "The engine's disk is %d%% full, and %s.".formatted(use.percent(), why));
+  }
+
+  /** Returns why the other images stay. */
+  private String clean(Set<String> inUse) throws IOException, InterruptedException {
+    Map<String, String> parents = store.parents();
+    List<Candidate> left = candidates(Set.copyOf(parents.values()), inUse);
+    int unknown = Math.max(0, parents.size() - left.size());
+    Set<String> needed =
+        new HashSet<>(
+            swarm.needed(
+                left.stream()
+                    .filter(each -> each.verdict(Set.of()) == Verdict.REMOVABLE)
+                    .map(Candidate::image)
+                    .toList(),
+                settings.keep()));
+    String refusal = "";
+    Candidate next;
+    while ((next = settings.rule().next(disk.get(), left, needed).orElse(null)) != null) {
+      try {
+        if (!remove(next)) {
+          needed.add(next.image().id());
+          continue;
+        }
+      } catch (EngineException e) {
+        if (e.isTemporary()) {
+          throw e;
+        }
+        refusal = ". The engine refuses a removal: " + e.words();
+      }
+      left.remove(next);
+    }
+    List<Verdict> verdicts = left.stream().map(each -> each.verdict(needed)).toList();
+    return ("no image may be removed (used by containers: %d, needed by services: %d, not Skep's: %d)."
+            + " See \"docker system df\" and docs/image-cleanup.md%s")
+        .formatted(
+            Collections.frequency(verdicts, Verdict.IN_USE),
+            Collections.frequency(verdicts, Verdict.NEEDED),
+            Collections.frequency(verdicts, Verdict.FOREIGN) + unknown,
+            refusal);
+  }
+
+  private List<Candidate> candidates(Set<String> builtUpon, Set<String> inUse) {
+    List<Candidate> all = new ArrayList<>();
+    for (PulledImage pull : images.ledger().all()) {
+      store
+          .find(pull.id())
+          .ifPresentOrElse(
+              image ->
+                  all.add(
+                      new Candidate(
+                          pull, image, builtUpon.contains(pull.id()), inUse.contains(pull.id()))),
+              () -> images.ledger().forget(pull.id(), pull.pulled()));
+    }
+    return all;
+  }
+
+  /** Returns false if a service, a task or a user has taken to the image since it was chosen. */
+  private boolean remove(Candidate chosen) throws IOException, InterruptedException {
+    LocalImage image = chosen.image();
+    images.gate().open(image);
+    try {
+      if (!swarm.needed(List.of(image), settings.keep()).isEmpty()
+          || !images.gate().claim()
+          || !store.find(image.id()).equals(Optional.of(image))
+          || images.ledger().get(image.id()).isEmpty()) {
+        return false;
+      }
+      swarm.record(chosen.pull(), disk.get(), () -> store.remove(image));
+      images.ledger().forget(image.id(), Instant.MAX);
+      LOG.info("removed the unused image {}", String.join(", ", chosen.pull().references()));
+      return true;
+    } finally {
+      images.gate().close();
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.skep.agent.image;
+
+import com.typesafe.config.Config;
+import io.skep.model.image.CleanupRule;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The settings of {@code skep.image-cleanup}.
+ *
+ * @param keep how many distinct images of each service stay
+ * @param path a directory on the disk with the images; empty for the engine's data directory
+ */
+public record CleanupSettings(
+    boolean enabled, CleanupRule rule, int keep, Duration interval, Optional<Path> path) {
+  private static final String SECTION = "skep.image-cleanup";
+
+  /**
+   * Reads them from the daemon's settings.
+   *
+   * @throws IllegalArgumentException with the value and what was expected
+   */
+  public static CleanupSettings of(Config all) {
+    Config own = all.getConfig(SECTION);
+    int high = count(own, "high-percent", 99, "");
+    int low = count(own, "low-percent", high, ", which is high-percent");
+    String path = own.getString("path");
+    require(path.isEmpty() || path.startsWith("/"), own, "path", "an absolute path");
+    return new CleanupSettings(
+        own.getBoolean("enabled"),
+        new CleanupRule(high, low),
+        count(own, "keep", CleanupRule.MOST_KEPT, ""),
+        own.getDuration("interval"),
+        path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path)));
+  }
+
+  private static int count(Config own, String key, int most, String remark) {
+    double value = own.getDouble(key);
+    require(
+        value >= 1 && value <= most && value == Math.rint(value),
+        own,
+        key,
+        "a whole number from 1 to " + most + remark);
+    return (int) value;
+  }
+
+  private static void require(boolean holds, Config own, String key, String expected) {
+    if (!holds) {
+      throw new IllegalArgumentException(
+          "%s.%s: %s (expected: %s)".formatted(SECTION, key, own.getString(key), expected));
+    }
+  }
+}

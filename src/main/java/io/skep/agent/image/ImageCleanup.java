@@ -1,0 +1,118 @@
+package io.skep.agent.image;
+
+import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.ImageStore;
+import io.skep.model.image.DiskUse;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a {@link CleanupRound} at an interval and after pulls. Exists only if it is switched on. */
+public final class ImageCleanup implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ImageCleanup.class);
+
+  /** Ends a round whose engine hangs, as tasks may wait for its removal. */
+  private static final Duration ROUND = Duration.ofMinutes(5);
+
+  private static final Duration RECONNECT = Duration.ofSeconds(5);
+
+  private final CleanupSettings settings;
+  private final NodeImages images;
+  private final ImageStore store;
+  private final CleanupSwarm swarm;
+  private final InstantSource clock;
+  private final EngineCalls calls = new EngineCalls(1, 1);
+  private final Semaphore due = new Semaphore(0);
+  private volatile Optional<String> trouble = Optional.empty();
+  private volatile boolean closed;
+
+  /** Starts it; the first round is after one interval. */
+  public ImageCleanup(
+      CleanupSettings settings,
+      NodeImages images,
+      ImageStore store,
+      CleanupSwarm swarm,
+      InstantSource clock) {
+    this.settings = settings;
+    this.images = images;
+    this.store = store;
+    this.swarm = swarm;
+    this.clock = clock;
+    images.onGrowth(due::release);
+    var _ = calls.free(this::watch);
+    var _ = calls.free(this::rounds);
+  }
+
+  /** Why the last round has left the disk full, or has failed; for {@code skep health}. */
+  public Optional<String> trouble() {
+    return trouble;
+  }
+
+  private @Nullable Void rounds() throws InterruptedException {
+    while (!closed) {
+      var _ = due.tryAcquire(settings.interval().toMillis(), TimeUnit.MILLISECONDS);
+      due.drainPermits();
+      Optional<String> found;
+      try {
+        found = swarm.isMember() ? calls.run(ROUND, this::round).get() : Optional.empty();
+      } catch (ExecutionException e) {
+        Throwable why = e.getCause();
+        found =
+            Optional.of(
+                "Old images are not removed: "
+                    + (why instanceof EngineException known ? known.words() : why));
+      }
+      if (trouble.isEmpty() && !closed) {
+        found.ifPresent(words -> LOG.warn("{}", words));
+      }
+      trouble = found;
+    }
+    return null;
+  }
+
+  private Optional<String> round() throws InterruptedException {
+    File folder = settings.path().or(store::directory).map(Path::toFile).orElse(null);
+    if (folder == null || folder.getTotalSpace() == 0) {
+      return Optional.of(
+          ("Old images are not removed, as the daemon cannot see %s: set"
+                  + " skep.image-cleanup.path to a directory on the disk with the images.")
+              .formatted(folder == null ? "the engine's disk" : folder));
+    }
+    Supplier<DiskUse> disk =
+        () -> new DiskUse(folder.getTotalSpace() - folder.getFreeSpace(), folder.getUsableSpace());
+    return new CleanupRound(settings, images, store, swarm, disk).run(clock.instant());
+  }
+
+  /** Loading or tagging an image under its own name may leave no trace but an event. */
+  private @Nullable Void watch() throws InterruptedException {
+    while (!closed) {
+      try {
+        store.watch(
+            (id, time) -> {
+              images.ledger().forget(id, time);
+              images.ledger().save();
+            });
+      } catch (EngineException e) {
+        LOG.debug("the events of images have ended: {}", e.words());
+      }
+      Thread.sleep(RECONNECT);
+    }
+    return null;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    calls.close();
+  }
+}

@@ -1,0 +1,125 @@
+package io.skep.agent.image;
+
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.ImageStore;
+import io.skep.model.image.LocalImage;
+import io.skep.model.image.PulledImage;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sees how the agent pulls and uses images. It does so also while the cleanup is off, which can
+ * then be switched on when a disk is full already. It has no thread. Thread-safe.
+ */
+public final class NodeImages {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeImages.class);
+
+  private final Optional<ImageStore> store;
+  private final PullLedger ledger;
+  private final InstantSource clock;
+  private final RemovalGate gate = new RemovalGate();
+  private volatile Runnable grown = () -> {};
+
+  /** Reads what the daemon with this data directory has pulled before. */
+  public NodeImages(Optional<ImageStore> store, Path dataDir, InstantSource clock) {
+    this.store = store;
+    this.ledger = new PullLedger(dataDir.resolve("pulled-images.json"));
+    this.clock = clock;
+  }
+
+  /** Must be called before the agent looks for an image, or creates a container from it. */
+  public void beforeUse(String reference) {
+    gate.want(reference);
+    ledger.used(reference, clock.instant());
+  }
+
+  /**
+   * Runs a pull, and remembers the image if it is new. A new name may turn out to mean an image
+   * that is just being removed, so a pull that has met a removal is checked, and repeated if need
+   * be.
+   */
+  public void pull(String reference, Runnable pull) {
+    gate.want(reference);
+    if (store.isEmpty()) {
+      pull.run();
+      return;
+    }
+    long removals = gate.settled();
+    try {
+      if (noted(store.get(), reference, pull) || gate.settled() == removals) {
+        return;
+      }
+    } catch (EngineException e) {
+      if (e.words().contains("no space left")) {
+        grown.run();
+      }
+      if (e.isTemporary() || gate.settled() == removals) {
+        throw e;
+      }
+    }
+    noted(store.get(), reference, pull);
+  }
+
+  /** Returns whether the image is there afterwards. */
+  private boolean noted(ImageStore images, String reference, Runnable pull) {
+    Optional<Set<String>> before = unlessRefused(() -> Optional.of(survey(images, reference)));
+    pull.run();
+    gate.settled();
+    Optional<LocalImage> after = unlessRefused(() -> images.find(reference));
+    if (before.isPresent() && after.isPresent()) {
+      boolean isNew = !before.get().contains(after.get().id());
+      ledger.pulled(after.get(), reference, isNew, clock.instant());
+      if (isNew) {
+        grown.run();
+      }
+    }
+    ledger.save();
+    return after.isPresent();
+  }
+
+  /** Returns the ids of all images, and forgets what the coming pull would wrongly explain. */
+  private Set<String> survey(ImageStore images, String reference) {
+    List<PulledImage> known = ledger.all();
+    Set<String> ids = images.parents().keySet();
+    Optional<LocalImage> named = known.isEmpty() ? Optional.empty() : images.find(reference);
+    for (PulledImage each : known) {
+      if (!ids.contains(each.id())
+          || named.filter(it -> it.id().equals(each.id()) && !each.explains(it)).isPresent()) {
+        ledger.forget(each.id(), each.pulled());
+      }
+    }
+    return ids;
+  }
+
+  /** A proxy before the engine may forbid these routes, which must not stop a task. */
+  private static <T> Optional<T> unlessRefused(Supplier<Optional<T>> question) {
+    try {
+      return question.get();
+    } catch (EngineException e) {
+      if (e.isTemporary()) {
+        throw e;
+      }
+      LOG.debug("a pull is not remembered: {}", e.words());
+      return Optional.empty();
+    }
+  }
+
+  /** Sets what runs when a pull has taken space, or has found none. */
+  void onGrowth(Runnable listener) {
+    grown = listener;
+  }
+
+  PullLedger ledger() {
+    return ledger;
+  }
+
+  RemovalGate gate() {
+    return gate;
+  }
+}

@@ -1,0 +1,121 @@
+package io.skep.agent.image;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.model.image.LocalImage;
+import io.skep.model.image.PulledImage;
+import io.skep.model.spec.container.ImageName;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The images that this node has pulled, kept in a file. What is not in here is never removed, so a
+ * lost entry costs only space. Thread-safe.
+ */
+final class PullLedger {
+  private static final Logger LOG = LoggerFactory.getLogger(PullLedger.class);
+
+  private final ObjectMapper json =
+      JsonMapper.builder()
+          .addModule(new JavaTimeModule())
+          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .build();
+  private final Path file;
+  private final Map<String, PulledImage> images = new TreeMap<>();
+  private Set<String> inUse = Set.of();
+  private boolean unsaved;
+
+  PullLedger(Path file) {
+    this.file = file;
+    try {
+      if (Files.exists(file)) {
+        Stream.ofNullable(json.readValue(file.toFile(), PulledImage[].class))
+            .flatMap(Stream::of)
+            .filter(Objects::nonNull)
+            .forEach(each -> images.put(each.id(), each));
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot read {}, so the images that were pulled until now stay: {}", file, e.toString());
+    }
+  }
+
+  synchronized List<PulledImage> all() {
+    return List.copyOf(images.values());
+  }
+
+  synchronized Optional<PulledImage> get(String id) {
+    return Optional.ofNullable(images.get(id));
+  }
+
+  /** Notes a pull; an image that was there before counts only if it is known. */
+  synchronized void pulled(LocalImage image, String reference, boolean isNew, Instant now) {
+    PulledImage known = images.get(image.id());
+    if (known != null || isNew) {
+      PulledImage next =
+          known == null
+              ? PulledImage.of(image, reference, now)
+              : known.pulledAgain(image, reference, now);
+      images.put(image.id(), next);
+      unsaved |= known == null || !known.usedAt(now).equals(next);
+    }
+  }
+
+  /** Notes a container that may be gone again before {@link #seenInUse} is next called. */
+  synchronized void used(String reference, Instant now) {
+    String name = ImageName.familiar(reference);
+    images.values().stream()
+        .filter(each -> each.references().contains(name))
+        .max(Comparator.comparing(PulledImage::pulled))
+        .ifPresent(newest -> images.put(newest.id(), newest.usedAt(now)));
+  }
+
+  /** Notes the images of all containers. The times are saved only when that set changes. */
+  synchronized void seenInUse(Set<String> ids, Instant now) {
+    ids.forEach(id -> images.computeIfPresent(id, (_, known) -> known.usedAt(now)));
+    unsaved |= !ids.equals(inUse);
+    inUse = Set.copyOf(ids);
+  }
+
+  /** Forgets an image, unless the node has pulled it anew after this time. */
+  synchronized void forget(String id, Instant asOf) {
+    if (get(id).filter(known -> !known.pulled().isAfter(asOf)).isPresent()) {
+      images.remove(id);
+      unsaved = true;
+    }
+  }
+
+  /** Writes what has changed. If the disk is full, the next call tries again. */
+  synchronized void save() {
+    if (!unsaved) {
+      return;
+    }
+    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    try (FileOutputStream out = new FileOutputStream(fresh.toFile())) {
+      out.write(json.writeValueAsBytes(all()));
+      out.getFD().sync();
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+      unsaved = false;
+    } catch (IOException e) {
+      LOG.warn("cannot write {}: {}", file, e.toString());
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package io.skep.model.image;
+
+/**
+ * How full a file system is, in bytes.
+ *
+ * @param available without the reserve for root
+ */
+public record DiskUse(long used, long available) {
+  /** Rounded up, as {@code df} shows it. */
+  public int percent() {
+    return used == 0 ? 0 : (int) Math.ceilDiv(used * 100, used + available);
+  }
+}

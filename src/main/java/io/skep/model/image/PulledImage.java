@@ -1,0 +1,59 @@
+package io.skep.model.image;
+
+import io.skep.model.spec.container.ImageName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * What a node remembers of an image that came with one of its own pulls.
+ *
+ * @param references under which it was pulled, in the familiar form
+ * @param tagged {@link LocalImage#tagged} after the last pull
+ * @param pulled when the first pull ended
+ * @param used when it was last pulled, or seen with a container
+ */
+public record PulledImage(
+    String id, List<String> references, String tagged, Instant pulled, Instant used) {
+  /** Copies the list, and refuses an incomplete entry of a damaged file. */
+  public PulledImage {
+    references = List.copyOf(references);
+    Stream.of(id, tagged, pulled, used).forEach(Objects::requireNonNull);
+  }
+
+  /** An image that a pull has just brought. */
+  public static PulledImage of(LocalImage image, String reference, Instant now) {
+    return new PulledImage(
+        image.id(), List.of(ImageName.familiar(reference)), image.tagged(), now, now);
+  }
+
+  /** Returns it after a further pull, perhaps under another name. */
+  public PulledImage pulledAgain(LocalImage image, String reference, Instant now) {
+    List<String> all =
+        Stream.concat(references.stream(), Stream.of(ImageName.familiar(reference)))
+            .distinct()
+            .toList();
+    return new PulledImage(id, all, image.tagged(), pulled, now);
+  }
+
+  public PulledImage usedAt(Instant now) {
+    return new PulledImage(id, references, tagged, pulled, now);
+  }
+
+  /** Whether the node's own pulls explain all that the engine shows of the image. */
+  public boolean explains(LocalImage image) {
+    if (image.digests().isEmpty()) {
+      // A pull leaves a digest and a load does not, but containerd drops it when the tag moves on.
+      return image.tags().isEmpty() && references.stream().noneMatch(name -> name.contains("@"));
+    }
+    List<String> repositories = references.stream().map(PulledImage::repository).toList();
+    return references.containsAll(image.tags())
+        && image.digests().stream().map(PulledImage::repository).allMatch(repositories::contains)
+        && (image.tags().isEmpty() || image.tagged().equals(tagged));
+  }
+
+  private static String repository(String reference) {
+    return reference.replaceFirst("(:[^:/@]*)?(@.*)?$", "");
+  }
+}
