@@ -5,6 +5,7 @@ import io.skep.agent.engine.ContainerLogs;
 import io.skep.api.control.AddressChangeRoute;
 import io.skep.api.control.ContainerAttachmentRoute;
 import io.skep.api.control.ManagerPromotion;
+import io.skep.api.control.NeededImagesRoute;
 import io.skep.api.control.NetworkCheckRoute;
 import io.skep.api.control.OutputExchange;
 import io.skep.api.control.RecordsRoute;
@@ -353,6 +354,7 @@ public final class SwarmManager implements AutoCloseable {
         .and(new AddressChangeRoute(system, context.clock(), ids).routes())
         .and(new ContainerAttachmentRoute(system, context.clock(), ids).routes())
         .and(new RecordsRoute(system, context.clock()).routes())
+        .and(new NeededImagesRoute(system.view(), journal, readers).routes())
         .and(abandoned.routes())
         .with(
             "*",

@@ -1,0 +1,95 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.api.forwarding.ForwardedRequest;
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.history.NeededImages;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.ControlJson;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.entity.request.RequestServed;
+import io.skep.journal.SwarmJournal;
+import io.skep.model.image.CleanupRule;
+import io.skep.model.image.LocalImage;
+import io.skep.state.LiveView;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The route by which a node with a full disk asks the leader which of its images must stay. */
+public final class NeededImagesRoute {
+  public static final String PATH = "/control/v1/needed-images";
+
+  /** The status while removals could not be recorded, and that of an older manager. */
+  public static final int HELD = 404;
+
+  /** The most images in one question. */
+  public static final int MOST_IMAGES = 200;
+
+  /** Images of the sender, and how many distinct ones of each service it keeps. */
+  public record Question(List<LocalImage> images, int keep) {}
+
+  /** The ids of those that must stay. */
+  public record Needed(List<String> ids) {}
+
+  private final LiveView view;
+  private final SwarmJournal journal;
+  private final NeededImages needed;
+  private final Executor readers;
+
+  /** Creates the route; the executor must allow blocking. */
+  public NeededImagesRoute(LiveView view, SwarmJournal journal, Executor readers) {
+    this.view = view;
+    this.journal = journal;
+    this.needed = new NeededImages(new EventHistory(journal.log())::eventsOf);
+    this.readers = readers;
+  }
+
+  public ControlRoutes routes() {
+    return ControlRoutes.none()
+        .with(
+            "POST",
+            PATH,
+            Access.MEMBER,
+            request -> request.json(Question.class).thenCompose(this::whenCurrent));
+  }
+
+  /** A majority confirms the leadership first, as a deposed leader misses the newest services. */
+  private CompletionStage<HttpResponse> whenCurrent(Question question) {
+    if (question.images().size() > MOST_IMAGES
+        || question.keep() < 1
+        || question.keep() > CleanupRule.MOST_KEPT) {
+      throw new ControlException(
+          400,
+          "%d images, keep %d (expected: at most %d, and 1 to %d)"
+              .formatted(
+                  question.images().size(), question.keep(), MOST_IMAGES, CleanupRule.MOST_KEPT));
+    }
+    return journal
+        .lengthIfLeading()
+        .thenCompose(
+            length ->
+                view.reached(
+                    length.orElseThrow(
+                        () ->
+                            new ControlException(
+                                ForwardedRequest.NOT_HERE, "this manager does not lead"))))
+        .thenApplyAsync(_ -> answer(view.current(), question), readers);
+  }
+
+  private HttpResponse answer(SwarmView now, Question question) {
+    if (now.format() < RequestServed.FORMAT) {
+      return ControlJson.refusal(HELD, "the upgrade is not finished");
+    }
+    Set<String> references = needed.in(now, question.keep());
+    return ControlJson.ok(
+        new Needed(
+            question.images().stream()
+                .filter(image -> references.stream().anyMatch(image::answersTo))
+                .map(LocalImage::id)
+                .toList()));
+  }
+}

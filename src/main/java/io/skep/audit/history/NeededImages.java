@@ -1,0 +1,99 @@
+package io.skep.audit.history;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Finds the images that no node may remove: those of the last revisions of each service, wherever
+ * it runs, and those of tasks that have not ended. May read from disk. Thread-safe.
+ */
+public final class NeededImages {
+  private static final int PAGE = 16;
+
+  private record Key(ServiceId service, int keep) {}
+
+  /** The last distinct images up to a revision, the newest first. */
+  private record Recent(long revision, List<String> images) {}
+
+  private final Function<String, EntityEvents> events;
+
+  /** A service may have had one image for thousands of revisions, which are read only once. */
+  private final Map<Key, Recent> known = new HashMap<>();
+
+  /** Creates it for a log, which gives the events of an entity by its persistence id. */
+  public NeededImages(Function<String, EntityEvents> events) {
+    this.events = events;
+  }
+
+  /**
+   * Returns the images as specs name them.
+   *
+   * @param keep how many distinct images of each service count, including its present one
+   */
+  public synchronized Set<String> in(SwarmView view, int keep) {
+    known.keySet().removeIf(key -> view.service(key.service()).isEmpty());
+    Set<String> images = new HashSet<>();
+    view.services()
+        .forEach(
+            (id, entry) -> {
+              Service service = entry.value();
+              images.add(service.spec().image());
+              images.addAll(recent(view, new Key(id, keep), service.revision()));
+              if (service.previousSpec() != null && !service.hasSettled()) {
+                images.add(service.previousSpec().image());
+              }
+            });
+    for (Versioned<Task> task : view.tasks().values()) {
+      ContainerSpec container = task.value().spec().containerSpec();
+      if (!task.value().state().isTerminal() && container != null && container.image() != null) {
+        images.add(container.image());
+      }
+    }
+    return images;
+  }
+
+  /** Two tags with the same digest are one image. */
+  private static String identity(String image) {
+    return image.contains("@") ? image.substring(image.indexOf('@')) : ImageName.familiar(image);
+  }
+
+  private List<String> recent(SwarmView view, Key key, long revision) {
+    Recent earlier =
+        Optional.ofNullable(known.get(key))
+            .filter(it -> it.revision() <= revision)
+            .orElse(new Recent(0, List.of()));
+    if (earlier.revision() == revision) {
+      return earlier.images();
+    }
+    ServiceId id = key.service();
+    Optional<ServiceRevisions> revisions =
+        ServiceRevisions.of(events.apply(EntityKind.SERVICE.persistenceId(id.value())), view, id);
+    Map<String, String> found = new LinkedHashMap<>();
+    Consumer<String> add = image -> found.putIfAbsent(identity(image), image);
+    long before = revision + 1;
+    while (revisions.isPresent() && found.size() < key.keep() && before > earlier.revision() + 1) {
+      RevisionPage page = revisions.get().page(before, PAGE, true);
+      page.lines().map(line -> line.revision().spec().image()).toList().reversed().forEach(add);
+      before = page.next().orElse(0);
+    }
+    earlier.images().forEach(add);
+    List<String> images = found.values().stream().limit(key.keep()).toList();
+    known.put(key, new Recent(revision, images));
+    return images;
+  }
+}
