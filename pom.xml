@@ -835,6 +835,7 @@
                     <include>io/skep/e2e/DevicesTest.java</include>
                     <include>io/skep/e2e/DockerJavaTest.java</include>
                     <include>io/skep/e2e/EngineRestartTest.java</include>
+                    <include>io/skep/e2e/ImageCleanupTest.java</include>
                     <include>io/skep/e2e/OneNodeTest.java</include>
                     <include>io/skep/e2e/SecretsTest.java</include>
                     <include>io/skep/e2e/StackTest.java</include>

@@ -1,6 +1,7 @@
 package io.skep.daemon;
 
 import com.typesafe.config.Config;
+import io.skep.agent.image.ImageCleanup;
 import io.skep.api.NativeRoutes;
 import io.skep.api.SwarmApi;
 import io.skep.api.audit.Audit;
@@ -37,6 +38,7 @@ import io.skep.daemon.rehearsal.JoinWarmup;
 import io.skep.daemon.rehearsal.WarmupRunner;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.socket.MountedSockets;
+import io.skep.daemon.swarm.CleanupConnection;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.diagnosis.doctor.CassandraChecks;
@@ -83,6 +85,7 @@ public final class Daemon implements AutoCloseable {
   private final DaemonOptions options;
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
   private volatile Runnable entered = () -> {};
+  private volatile Optional<ImageCleanup> cleanup = Optional.empty();
   private Router routes = Router.builder().build();
 
   private Daemon(DaemonOptions options) {
@@ -206,6 +209,8 @@ public final class Daemon implements AutoCloseable {
     host.restore(); // before the API opens, or clients would see no swarm
     started.push(clients.records());
     clients.records().resume();
+    cleanup = CleanupConnection.start(options, host, clients.records(), clock);
+    cleanup.ifPresent(started::push);
     sockets.serveBy(listen(system, engineProxy, clients));
     started.push(
         WarmupRunner.begin(
@@ -310,9 +315,10 @@ public final class Daemon implements AutoCloseable {
     return routes.build();
   }
 
-  private static Map<String, String> components(SwarmHost host, ClientAccess clients) {
+  private Map<String, String> components(SwarmHost host, ClientAccess clients) {
     Map<String, String> parts = new TreeMap<>(ComponentHealth.of(host.membership(), Instant.now()));
     clients.records().trouble().ifPresent(words -> parts.put("records", words));
+    cleanup.flatMap(ImageCleanup::trouble).ifPresent(words -> parts.put("images", words));
     return parts;
   }
 

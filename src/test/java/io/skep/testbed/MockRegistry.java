@@ -106,6 +106,8 @@ public final class MockRegistry implements AutoCloseable {
       var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
       int first = in.read();
       if (first < 0 || first == HANDSHAKE) {
+        // containerd falls back to plain HTTP only after this answer.
+        socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(ISO_8859_1));
         return;
       }
       Request request = read((char) first + in.readLine(), in);

@@ -9,6 +9,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
+import io.skep.agent.image.NodeImages;
 import io.skep.ca.Credentials;
 import io.skep.model.Release;
 import io.skep.model.spec.Ending;
@@ -26,13 +27,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds the node's own facts to the engine's description: its address for the traffic of containers,
  * and the issuer of its certificate. A root rotation only finishes when the descriptions of all
- * nodes show a certificate of the new root.
+ * nodes show a certificate of the new root. Also shows the agent's use of images to {@link
+ * NodeImages}.
  */
 final class CertifiedEngine implements Engine {
   private final Engine engine;
   private final Credentials credentials;
   private final @Nullable String dataPath;
   private final ContainerNetworks networks;
+  private final NodeImages images;
   private volatile @Nullable EngineWatcher watcher;
 
   /**
@@ -45,7 +48,9 @@ final class CertifiedEngine implements Engine {
       Engine engine,
       Credentials credentials,
       @Nullable String dataPath,
-      ContainerNetworks networks) {
+      ContainerNetworks networks,
+      NodeImages images) {
+    this.images = images;
     this.networks = networks;
     this.dataPath = dataPath;
     this.engine = engine;
@@ -89,7 +94,7 @@ final class CertifiedEngine implements Engine {
 
   @Override
   public void pull(String image, @Nullable String registryAuth, Runnable answered) {
-    engine.pull(image, registryAuth, answered);
+    images.pull(image, () -> engine.pull(image, registryAuth, answered));
   }
 
   @Override
@@ -104,6 +109,7 @@ final class CertifiedEngine implements Engine {
 
   @Override
   public boolean hasImage(String image) {
+    images.beforeUse(image);
     return engine.hasImage(image);
   }
 
@@ -119,6 +125,7 @@ final class CertifiedEngine implements Engine {
 
   @Override
   public String create(ContainerRequest request) {
+    images.beforeUse(Objects.requireNonNullElse(request.spec().image(), ""));
     return engine.create(request);
   }
 

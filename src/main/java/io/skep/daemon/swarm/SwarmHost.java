@@ -2,6 +2,7 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.ApiSockets;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.image.NodeImages;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ContainerAttachments;
 import io.skep.api.gate.LocalNodeState;
@@ -54,6 +55,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("swarm-change").factory());
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
   private final SwarmListeners swarmListeners = new SwarmListeners();
+  private final NodeImages images;
   private volatile @Nullable SwarmNode swarmNode;
   private volatile @Nullable LockedSwarm locked;
   private volatile @Nullable SwarmState changing;
@@ -69,6 +71,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     this.options = options;
     this.data = data;
     this.clock = clock;
+    this.images = new NodeImages(options.containers().images(), options.dataDir(), clock);
     this.swarmJoiner =
         new SwarmJoiner(
             options,
@@ -107,6 +110,10 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     entering = started;
   }
 
+  NodeImages images() {
+    return images;
+  }
+
   private SwarmNode.Surroundings around() {
     return new SwarmNode.Surroundings(
         options,
@@ -115,6 +122,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         Objects.requireNonNull(api, "answerBy was not called"),
         outside,
         sockets,
+        images,
         role -> later(() -> takeRole()));
   }
 

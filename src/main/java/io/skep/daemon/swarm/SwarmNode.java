@@ -6,6 +6,7 @@ import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.image.NodeImages;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
@@ -101,6 +102,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
       ForwardedApi api,
       Duties.Outside outside,
       @Nullable ApiSockets sockets,
+      NodeImages images,
       Consumer<NodeRole> renewed) {}
 
   /** Starts a node. */
@@ -132,7 +134,8 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
               Agent.create(
                   state.nodeId(),
                   settings.agent(),
-                  new CertifiedEngine(engine, credentials, state.dataPathAddress(), networks),
+                  new CertifiedEngine(
+                      engine, credentials, state.dataPathAddress(), networks, around.images()),
                   networks,
                   around.sockets(),
                   new UsageSampler(UsageSettings.of(settings.all()), engine::usage, around.clock()),

@@ -183,6 +183,10 @@ public final class SwarmMember implements AutoCloseable {
         .until(() -> manager().system().isSettled());
   }
 
+  SwarmHost host() {
+    return host;
+  }
+
   SwarmNode membership() {
     return host.membership().orElseThrow();
   }

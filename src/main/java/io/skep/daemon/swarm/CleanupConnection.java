@@ -1,0 +1,165 @@
+package io.skep.daemon.swarm;
+
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.image.CleanupSettings;
+import io.skep.agent.image.CleanupSwarm;
+import io.skep.agent.image.ImageCleanup;
+import io.skep.api.control.NeededImagesRoute;
+import io.skep.api.control.NeededImagesRoute.Needed;
+import io.skep.api.control.NeededImagesRoute.Question;
+import io.skep.audit.record.RequestLog;
+import io.skep.audit.record.RequestRecord;
+import io.skep.ca.control.ControlClient;
+import io.skep.ca.control.ControlException;
+import io.skep.daemon.settings.DaemonOptions;
+import io.skep.entity.request.RequestServed;
+import io.skep.model.IdSource;
+import io.skep.model.Principal;
+import io.skep.model.image.DiskUse;
+import io.skep.model.image.LocalImage;
+import io.skep.model.image.PulledImage;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Connects this node's cleanup of images to the leader and to the log. */
+public final class CleanupConnection implements CleanupSwarm {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private final SwarmHost host;
+  private final RequestLog records;
+  private final InstantSource clock;
+  private final IdSource ids = new IdSource(new SecureRandom());
+
+  /** The manager that was asked last, which is the leader if the question had an answer. */
+  private volatile @Nullable InetSocketAddress asked;
+
+  CleanupConnection(SwarmHost host, RequestLog records, InstantSource clock) {
+    this.host = host;
+    this.records = records;
+    this.clock = clock;
+  }
+
+  /** Starts the cleanup, if it is switched on. */
+  public static Optional<ImageCleanup> start(
+      DaemonOptions options, SwarmHost host, RequestLog records, InstantSource clock) {
+    CleanupSettings settings = CleanupSettings.of(options.settings().all());
+    return options
+        .containers()
+        .images()
+        .filter(_ -> settings.enabled())
+        .map(
+            store ->
+                new ImageCleanup(
+                    settings,
+                    host.images(),
+                    store,
+                    new CleanupConnection(host, records, clock),
+                    clock));
+  }
+
+  @Override
+  public boolean isMember() {
+    return host.membership().isPresent();
+  }
+
+  @Override
+  public Set<String> needed(List<LocalImage> images, int keep)
+      throws IOException, InterruptedException {
+    Set<String> needed = new HashSet<>();
+    for (List<LocalImage> some :
+        images.stream().gather(Gatherers.windowFixed(NeededImagesRoute.MOST_IMAGES)).toList()) {
+      needed.addAll(ask(new Question(some, keep)).ids());
+    }
+    return needed;
+  }
+
+  private Needed ask(Question question) throws IOException, InterruptedException {
+    SwarmNode node =
+        host.membership().orElseThrow(() -> new IOException("this node is in no swarm"));
+    ControlClient client = node.context().client();
+    List<String> managers =
+        Stream.concat(
+                node.manager().map(_ -> node.state().advertised()).stream(),
+                node.state().managers().stream())
+            .distinct()
+            .sorted(Comparator.comparing(each -> !ControlClient.address(each).equals(asked)))
+            .toList();
+    try {
+      return new LeaderRequests(client)
+          .first(
+              managers,
+              to -> {
+                asked = to;
+                return client.post(to, NeededImagesRoute.PATH, question, Needed.class);
+              },
+              PATIENCE);
+    } catch (ControlException e) {
+      throw new IOException(
+          e.status() == NeededImagesRoute.HELD
+              ? "it waits for 'skep upgrade finish'"
+              : e.getMessage(),
+          e);
+    }
+  }
+
+  @Override
+  public void record(PulledImage image, DiskUse disk, Runnable removal) {
+    String id = ids.next();
+    Instant now = clock.instant();
+    // Without its digest, as users search for it.
+    List<String> names =
+        image.references().stream().map(name -> name.replaceFirst("@.*", "")).toList();
+    List<String> details =
+        new ArrayList<>(
+            List.of(
+                "disk " + disk.percent() + "% full",
+                "unused since " + image.used().truncatedTo(ChronoUnit.SECONDS)));
+    image.references().stream()
+        .filter(name -> !name.equals(names.getFirst()))
+        .forEach(name -> details.add("image " + name));
+    IntFunction<RequestRecord> withStatus =
+        status ->
+            new RequestRecord(
+                id,
+                Principal.system("image-cleanup"),
+                "DELETE /images/" + image.id(),
+                new RequestServed(
+                    "remove",
+                    "image",
+                    names.getFirst(),
+                    image.id(),
+                    "",
+                    "",
+                    "",
+                    details,
+                    "",
+                    now,
+                    status,
+                    null),
+                null,
+                null);
+    RequestLog.Begun begun = records.begin(withStatus.apply(0));
+    try {
+      removal.run();
+      begun.end(Optional.of(withStatus.apply(200)));
+    } catch (EngineException e) {
+      begun.end(e.isTemporary() ? Optional.of(withStatus.apply(0)) : Optional.empty());
+      throw e;
+    }
+  }
+}
