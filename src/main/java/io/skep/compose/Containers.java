@@ -3,6 +3,7 @@ package io.skep.compose;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.Healthcheck;
+import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.Ulimit;
 import java.util.List;
@@ -33,7 +34,7 @@ final class Containers {
     }
     Value score = service.get("oom_score_adj");
     return new ContainerSpec(
-        service.get("image").text(),
+        ImageName.familiar(service.get("image").text()),
         labels,
         Omitted.ifEmpty(entrypoint),
         Omitted.ifEmpty(command),

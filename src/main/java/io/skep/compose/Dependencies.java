@@ -122,7 +122,7 @@ final class Dependencies {
 
   private static void reject(Edge edge, String fault, String expected) {
     if (edge.isShort()) {
-      edge.origin().ignore(fault);
+      edge.origin().warn("ignored: " + fault);
     } else {
       edge.origin().refuse(fault, expected);
     }

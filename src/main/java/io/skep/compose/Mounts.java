@@ -47,7 +47,7 @@ final class Mounts {
   void skipUnused() {
     project.model().get("volumes").entries().stream()
         .filter(volume -> !used.contains(volume.key()))
-        .forEach(Value::skip);
+        .forEach(Value::skipUnused);
   }
 
   private static void addUnlessMounted(List<Mount> mounts, Mount mount, Value origin) {

@@ -63,7 +63,7 @@ final class Networks {
   List<NetworkRequest> used() {
     declarations.entries().stream()
         .filter(network -> !used.contains(network.key()))
-        .forEach(Value::skip);
+        .forEach(Value::skipUnused);
     Map<String, NetworkRequest> requests = new TreeMap<>();
     for (String key : used) {
       Value network = declarations.get(key);

@@ -236,6 +236,12 @@ final class Value {
     settled = true;
   }
 
+  /** Passes over a declaration that no service uses. */
+  void skipUnused() {
+    expect(isMapping(), "a mapping");
+    skip();
+  }
+
   /** Whether the value asks for nothing: null, false or empty. */
   boolean isBlank() {
     return json.isContainerNode() ? json.isEmpty() : !isSet() || json.asText().matches("|false");
@@ -267,7 +273,9 @@ final class Value {
       return "missing";
     }
     boolean nested = isMapping() || json.valueStream().anyMatch(JsonNode::isContainerNode);
-    if (nested || path.matches("(?s).*\\.(environment|content|command|entrypoint|test)\\b.*")) {
+    if (nested
+        || (!json.toString().equals("[]")
+            && path.matches("(?s).*\\.(environment|content|command|entrypoint|test)\\b.*"))) {
       return isMapping() ? "a mapping" : isList() ? "a list" : "a single value";
     }
     String text = json.toString();
