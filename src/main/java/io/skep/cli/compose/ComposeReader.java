@@ -104,6 +104,10 @@ final class ComposeReader {
     keepEmpty(model, composed, variables.keySet());
     if (composed.isObject() && !compose.orElseThrow().legacy()) {
       Disagreements.report(model, composed, warn);
+    } else {
+      survey
+          .lostInStacks()
+          .forEach(path -> warn.accept(path + ": ignored, as by docker stack deploy"));
     }
     return model.put(FileFormat.KEY, FileFormat.STACK.word());
   }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
   static final String INSTALL =
-      "install Docker Compose 2.24 or later, such as Docker's package docker-compose-plugin";
+      "install Docker Compose 2 or later, such as Docker's package docker-compose-plugin";
 
   private static final ObjectMapper JSON = new ObjectMapper();
 

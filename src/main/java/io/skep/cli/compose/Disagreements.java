@@ -2,64 +2,67 @@ package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.compose.FileFormat;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Names the keys that Compose reads differently from {@code docker stack deploy}. */
 final class Disagreements {
-  /** Keys whose meaning is the same, though the tools print them in different shapes. */
+  /** Keys that the tools print in different shapes. */
   private static final Set<String> SHAPES =
-      Set.of("build", "depends_on", "devices", "shm_size", "extra_hosts");
+      Set.of("build", "depends_on", "devices", "shm_size", "extra_hosts", "ports");
 
   /** Defaults and spellings of only one tool. */
   private static final Pattern NOISE =
       Pattern.compile(
-          "(?s)ports\\.(mode=ingress|protocol=tcp|published=.*)|(secrets|configs)\\.mode=.*|.*\\.create_host_path=.*|.*\\.x-.*|x-.*");
+          "(?s)(secrets|configs)\\.mode=.*|volumes\\.bind\\.create_host_path=.*|([^=]*\\.)?x-.*");
 
   private Disagreements() {}
 
   static void report(JsonNode stack, JsonNode composed, Consumer<String> warn) {
-    List<String> paths = new ArrayList<>();
-    stack
-        .path("services")
-        .forEachEntry(
-            (name, service) -> {
-              Set<String> ours = facts(service);
-              Set<String> theirs = facts(composed.path("services").path(name));
-              Stream.concat(ours.stream(), theirs.stream())
-                  .filter(fact -> ours.contains(fact) != theirs.contains(fact))
-                  .map(fact -> "services." + name + "." + fact.split("=", 2)[0])
-                  .distinct()
-                  .sorted()
-                  .forEach(paths::add);
-            });
+    Set<String> paths = new TreeSet<>();
+    for (String section : List.of("services", "networks", "volumes", "secrets", "configs")) {
+      for (Map.Entry<String, JsonNode> object : composed.path(section).properties()) {
+        String key = object.getKey();
+        Set<String> ours = facts(key, stack.path(section).path(key));
+        Set<String> theirs = facts(key, object.getValue());
+        Stream.concat(ours.stream(), theirs.stream())
+            .filter(fact -> ours.contains(fact) != theirs.contains(fact))
+            .forEach(fact -> paths.add(section + "." + key + "." + fact.split("=", 2)[0]));
+      }
+    }
     if (!paths.isEmpty()) {
       warn.accept(
-          "%s: read as by docker stack deploy; Compose reads this differently. For its reading, add \"%s: compose\" to the file"
-              .formatted(String.join(", ", paths), FileFormat.KEY));
+          String.join(", ", paths)
+              + ": read as by docker stack deploy, which differs from Compose here;"
+              + " for Compose's reading, add \"%s: compose\" to the file"
+                  .formatted(FileFormat.KEY));
     }
   }
 
   /** Returns {@code path=value} for each value, regardless of the order of lists. */
-  private static Set<String> facts(JsonNode service) {
+  private static Set<String> facts(String key, JsonNode object) {
     Set<String> facts = new HashSet<>();
-    service
+    object
         .propertyStream()
         .filter(entry -> !SHAPES.contains(entry.getKey()))
         .forEach(entry -> collect(entry.getKey(), entry.getValue(), facts));
-    service
-        .path("secrets")
-        .forEach(
-            secret ->
-                facts.remove("secrets.target=/run/secrets/" + secret.path("source").asText()));
-    if (service.path("entrypoint").isArray()) {
+    for (JsonNode port : object.path("ports")) {
+      StackConfig.published(port)
+          .forEach(number -> facts.add("ports=" + number + ":" + StackConfig.target(port)));
+    }
+    for (JsonNode secret : object.path("secrets")) {
+      facts.remove("secrets.target=/run/secrets/" + secret.path("source").asText());
+    }
+    if (object.path("entrypoint").isArray()) {
       facts.add("entrypoint");
     }
+    facts.remove("name=" + key);
     facts.removeIf(NOISE.asMatchPredicate());
     return facts;
   }
@@ -69,6 +72,8 @@ final class Disagreements {
       json.forEachEntry((key, value) -> collect(path + "." + key, value, facts));
     } else if (json.isArray()) {
       json.forEach(item -> collect(path, item, facts));
+    } else if (path.matches("volumes\\.(source|target)")) {
+      facts.add(path + "=" + json.asText().replaceFirst("/$", ""));
     } else if (!json.isNull()) {
       facts.add(
           path + "=" + (path.endsWith(".cpus") ? String.valueOf(json.asDouble()) : json.asText()));

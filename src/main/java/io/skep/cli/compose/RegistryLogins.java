@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.spec.container.ImageName;
 import io.skep.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -144,10 +145,8 @@ final class RegistryLogins {
   }
 
   private static String registry(String image) {
-    String first = image.substring(0, Math.max(0, image.indexOf('/')));
-    return first.matches("localhost|.*[.:A-Z].*") && !first.matches("(index\\.)?docker\\.io")
-        ? first
-        : HUB;
+    String host = ImageName.registry(image);
+    return host.isEmpty() ? HUB : host;
   }
 
   private static String host(String address) {

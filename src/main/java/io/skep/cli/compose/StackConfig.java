@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A run of {@code docker stack config}, which reads files as {@code docker stack deploy} does. */
 final class StackConfig {
+  private static final int LAST_PORT = 65_535;
   private static final Pattern DROPPED_ADDRESS =
       Pattern.compile("ignoring IP-address \\((.*)\\).*");
 
@@ -88,14 +90,19 @@ final class StackConfig {
   }
 
   private static ArrayNode withAddresses(JsonNode ports, JsonNode written) {
-    Map<String, List<JsonNode>> byTarget =
-        written.valueStream().collect(Collectors.groupingBy(StackConfig::target));
+    Map<String, List<JsonNode>> byPort = new HashMap<>();
+    for (JsonNode port : written) {
+      published(port)
+          .forEach(
+              number ->
+                  byPort
+                      .computeIfAbsent(number + ":" + target(port), _ -> new ArrayList<>())
+                      .add(port));
+    }
     Set<JsonNode> result = new LinkedHashSet<>();
     for (JsonNode port : ports) {
       List<JsonNode> same =
-          byTarget.getOrDefault(target(port), List.of()).stream()
-              .filter(each -> publishes(each, port.path("published").asInt()))
-              .toList();
+          byPort.getOrDefault(port.path("published").asInt() + ":" + target(port), List.of());
       // In a stack, a later file's port replaces an earlier one's, which Compose keeps beside it.
       if (same.isEmpty() || !same.getLast().has("host_ip")) {
         result.add(port);
@@ -119,15 +126,16 @@ final class StackConfig {
     return port.path("host_ip").asText().contains(":") ? 6 : 4;
   }
 
-  private static String target(JsonNode port) {
+  static String target(JsonNode port) {
     return port.path("target").asText() + "/" + port.path("protocol").asText("tcp");
   }
 
-  private static boolean publishes(JsonNode port, int published) {
+  /** Returns the published ports of an entry, which may name a range; 0 if it names none. */
+  static IntStream published(JsonNode port) {
     List<Integer> range =
         Stream.of(port.path("published").asText().split("-", 2))
             .map(end -> TextNode.valueOf(end).asInt())
             .toList();
-    return published >= range.getFirst() && published <= range.getLast();
+    return IntStream.rangeClosed(range.getFirst(), Math.min(range.getLast(), LAST_PORT));
   }
 }

@@ -25,6 +25,7 @@ final class Survey {
 
   private final Map<Path, String> texts = new LinkedHashMap<>();
   private final Set<String> absolute = new TreeSet<>();
+  private final Set<String> lostInStacks = new TreeSet<>();
   private String declaredFormat = "";
   private boolean needsCompose;
 
@@ -46,6 +47,11 @@ final class Survey {
   /** Whether the files have syntax that {@code docker stack config} would refuse or misread. */
   boolean needsCompose() {
     return needsCompose;
+  }
+
+  /** Returns the paths of what {@code docker stack config} leaves out without a word. */
+  Set<String> lostInStacks() {
+    return lostInStacks;
   }
 
   void addEnv(Path file, String text) {
@@ -71,7 +77,23 @@ final class Survey {
           document.has("name")
               || document.has("include")
               || NESTED_VARIABLE.matcher(document.toString().replace("$$", "")).find();
+      document.path("services").forEachEntry(this::noteLosses);
       follow(document, directory);
+    }
+  }
+
+  private void noteLosses(String name, JsonNode service) {
+    if (service.has("oom_score_adj")) {
+      lostInStacks.add("services." + name + ".oom_score_adj");
+    }
+    if (Set.of("[]", "\"\"").contains(service.path("entrypoint").toString())) {
+      lostInStacks.add("services." + name + ".entrypoint");
+    }
+    if (service
+        .path("volumes")
+        .valueStream()
+        .anyMatch(each -> each.asText().matches(".*[:,][zZ](,.*)?"))) {
+      lostInStacks.add("services." + name + ".volumes.bind.selinux");
     }
   }
 
