@@ -36,6 +36,7 @@ run_tests() {
   if is_root; then
     [ "$tier" != all ] || want sshd openssh-server
     [ "$tier" != all ] || want dnsmasq dnsmasq-base
+    [ "$tier" != all ] || want docker-compose docker-compose
     want shellcheck shellcheck
     want npm npm
   fi
@@ -61,6 +62,12 @@ $linted"
   elif [ "$tier" != fast ] && [ -n "${CI:-}" ]; then
     die "CI needs the current Docker Engine"
   fi
+  case $tier in
+    integration | all)
+      ! command -v micromamba >/dev/null || "$home/.ci/compose-tools" "$home/target/compose-tools" ||
+        die "Docker Compose could not be installed from conda-forge"
+      ;;
+  esac
   case $tier in
     fast) set -- "-Dgroups=!($heavy | exhaustive)" -Dskep.simulation.seeds=200 "$@" ;;
     integration) set -- "-Dgroups=($heavy) & !exhaustive" -Dskep.crashes=6 "$@" ;;
