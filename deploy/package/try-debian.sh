@@ -7,6 +7,6 @@ folder=${1:?usage: try-debian.sh FOLDER}
 mkdir -p "$(dirname "$folder")"
 rm -rf --one-file-system "$folder.new"
 mmdebstrap --quiet --variant=apt --format=directory \
-  --include=systemd-sysv,dbus,docker.io,busybox,curl,man-db,iproute2,nftables,wireguard-tools,wireguard-go \
+  --include=systemd-sysv,dbus,docker.io,docker-compose,busybox,curl,man-db,iproute2,nftables,wireguard-tools,wireguard-go \
   bookworm "$folder.new"
 mv "$folder.new" "$folder"
