@@ -158,7 +158,7 @@ final class RoomsTest {
 
   @Test
   void decisionsAreMadeOnTypedSpecs() {
-    assertThat(using(TREES, in("migration.compose").negate().and(RoomsTest::isPure)))
+    assertThat(using(TREES, in("migration.compose.*").negate().and(RoomsTest::isPure)))
         .as("these read files, find unknown keys, or compare and merge whole specs")
         .containsOnly(
             "audit.proof.ExportReader",

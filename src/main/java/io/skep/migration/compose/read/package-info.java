@@ -1,5 +1,5 @@
 /** Converts the model that Docker's tools make of Compose files into the objects of a stack. */
 @NullMarked
-package io.skep.compose;
+package io.skep.migration.compose.read;
 
 import org.jspecify.annotations.NullMarked;

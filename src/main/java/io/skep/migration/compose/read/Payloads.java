@@ -1,4 +1,4 @@
-package io.skep.compose;
+package io.skep.migration.compose.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

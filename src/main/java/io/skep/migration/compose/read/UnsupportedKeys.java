@@ -1,4 +1,4 @@
-package io.skep.compose;
+package io.skep.migration.compose.read;
 
 import io.skep.model.Spelling;
 import java.util.HashMap;

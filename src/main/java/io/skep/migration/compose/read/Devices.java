@@ -1,6 +1,7 @@
-package io.skep.compose;
+package io.skep.migration.compose.read;
 
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.DeviceLabel;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -10,7 +11,6 @@ import java.util.regex.Pattern;
 
 /** Converts devices into the container label that agents obey. */
 final class Devices {
-  private static final String LABEL = "io.skep.devices";
   private static final Pattern CDI_NAME = Pattern.compile("[\\w.-]+/[\\w.-]+=[\\w.:-]+");
   private static final Pattern PATHS =
       Pattern.compile("(/[^:,]+)(?::(/[^:,]+))?(?::([rwm]{1,3}))?");
@@ -33,10 +33,10 @@ final class Devices {
     }
     if (!devices.isEmpty()) {
       String listed = String.join(",", devices);
-      if (!labels.getOrDefault(LABEL, listed).equals(listed)) {
-        service.get("devices").ignore("the label " + LABEL + " takes precedence");
+      if (!labels.getOrDefault(DeviceLabel.LABEL, listed).equals(listed)) {
+        service.get("devices").ignore("the label " + DeviceLabel.LABEL + " takes precedence");
       }
-      labels.putIfAbsent(LABEL, listed);
+      labels.putIfAbsent(DeviceLabel.LABEL, listed);
     }
   }
 

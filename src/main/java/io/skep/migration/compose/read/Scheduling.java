@@ -1,4 +1,4 @@
-package io.skep.compose;
+package io.skep.migration.compose.read;
 
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PlacementPreference;

@@ -1,4 +1,4 @@
-package io.skep.compose;
+package io.skep.migration.compose.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.display.PlainText;

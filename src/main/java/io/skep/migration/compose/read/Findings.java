@@ -1,4 +1,4 @@
-package io.skep.compose;
+package io.skep.migration.compose.read;
 
 import io.skep.model.display.PlainText;
 import java.util.Collection;
