@@ -7,6 +7,8 @@ import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.model.DeploymentId;
 import io.skep.model.LeftData;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.orchestrator.Forecast;
 import io.skep.state.checkpoint.ViewFormat;
@@ -192,5 +194,25 @@ final class StackCasesTest {
     assertThat(known.underWay().values()).singleElement().matches(done -> done.size() == 1);
     assertThat(ViewFormat.read(new ByteArrayInputStream(out.toByteArray())).shared().deployments())
         .isEqualTo(known);
+  }
+
+  @Test
+  void anotherOrderOfPortsIsNoChange() {
+    String two =
+        "a: {image: 'web:1', ports: [{target: 80, published: '80'}, {target: 81, published: '81'}]}";
+    bench.deploy(two);
+    bench.edit(
+        "a",
+        it ->
+            new ServiceSpec(
+                it.name(),
+                it.labels(),
+                it.taskTemplate(),
+                it.mode(),
+                null,
+                null,
+                null,
+                new EndpointSpec("vip", it.endpointSpec().ports().reversed())));
+    assertThat(bench.draft(two).changes().any()).isFalse();
   }
 }

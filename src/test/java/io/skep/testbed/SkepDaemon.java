@@ -176,7 +176,7 @@ public final class SkepDaemon implements AutoCloseable {
     ProcessBuilder prepared = new ProcessBuilder(command);
     prepared.environment().put("SKEP_HOST", uri().toString());
     prepared.environment().put("SKEP_NO_BUILD", "1");
-    return Ran.of(limit, prepared);
+    return Ran.of(limit, arguments[0].equals("deploy") ? ComposeTools.onPath(prepared) : prepared);
   }
 
   /** Returns the data directory of the daemon. */

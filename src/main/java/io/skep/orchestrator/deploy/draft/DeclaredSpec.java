@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.model.EntityKind;
+import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -12,9 +13,11 @@ import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.SecretReference;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.stack.StackSpec;
+import io.skep.state.Endpoints;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,30 @@ final class DeclaredSpec {
         : withPlatforms(
             spec.withImage(name.contains("@") ? name : name + "@" + resolved.digest()),
             resolved.platforms());
+  }
+
+  /**
+   * Keeps the order of the same ports. Docker's clients differ in it, which would replace tasks.
+   */
+  static ServiceSpec inOrderOf(ServiceSpec present, ServiceSpec spec) {
+    EndpointSpec was = present.endpointSpec();
+    EndpointSpec next = spec.endpointSpec();
+    boolean isSame =
+        was != null
+            && next != null
+            && Objects.equals(was.mode(), next.mode())
+            && Set.copyOf(Endpoints.ports(present)).equals(Set.copyOf(Endpoints.ports(spec)));
+    return isSame
+        ? new ServiceSpec(
+            spec.name(),
+            spec.labels(),
+            spec.taskTemplate(),
+            spec.mode(),
+            spec.updateConfig(),
+            spec.rollbackConfig(),
+            spec.networks(),
+            was)
+        : spec;
   }
 
   private static ServiceSpec withPlatforms(ServiceSpec spec, @Nullable List<Platform> platforms) {

@@ -220,7 +220,11 @@ public final class StackDraft {
                         service.name(),
                         Action.UPDATE,
                         version(present),
-                        new Version(restarted(service, present, spec), auth, 0),
+                        new Version(
+                            restarted(
+                                service, present, DeclaredSpec.inOrderOf(present.spec(), spec)),
+                            auth,
+                            0),
                         service.dependencies(),
                         null));
   }
