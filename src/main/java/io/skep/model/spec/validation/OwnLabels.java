@@ -4,6 +4,7 @@ import io.skep.model.Immutable;
 import io.skep.model.Spelling;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LastOutputLabel;
 import io.skep.model.spec.Schedule;
@@ -32,7 +33,8 @@ public final class OwnLabels {
   private static final String CPU = "io.skep.autoscale.cpu";
   private static final String MEMORY = "io.skep.autoscale.memory";
 
-  private static final List<String> OPTIONS = List.of(Autoscaling.PREFIX, Schedule.LABEL + ".");
+  private static final List<String> OPTIONS =
+      List.of(Autoscaling.PREFIX, Schedule.LABEL + ".", CanaryPolicy.LABEL + ".");
 
   private static final List<String> ALSO_ON_CONTAINERS =
       List.of(DataPolicy.LABEL, SocketLabels.SOCKET, SocketLabels.ROLE);
@@ -47,6 +49,9 @@ public final class OwnLabels {
                   CPU,
                   MEMORY,
                   UpdateDeadline.LABEL,
+                  CanaryPolicy.LABEL,
+                  CanaryPolicy.PROMOTE_AFTER,
+                  CanaryPolicy.DEADLINE,
                   LastOutputLabel.LABEL,
                   PublishLabels.ADDRESS,
                   "io.skep.autoscale.cooldown",
@@ -90,7 +95,8 @@ public final class OwnLabels {
             key ->
                 OPTIONS.stream().filter(key::startsWith).map(prefix -> unknownOption(key, prefix)))
         .findFirst()
-        .or(() -> lastOutput(before, spec));
+        .or(() -> lastOutput(before, spec))
+        .or(() -> CanaryPolicy.fault(before, spec));
   }
 
   private static Optional<SpecFault> lastOutput(@Nullable ServiceSpec before, ServiceSpec spec) {

@@ -1,0 +1,111 @@
+package io.skep.model.spec;
+
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a service tries an update, by its labels.
+ *
+ * @param count how many new tasks run beside the old ones
+ * @param promoteAfter how long all must be healthy to be promoted; null if only a user promotes
+ * @param deadline how long after the update they are taken back; null for no limit
+ */
+public record CanaryPolicy(
+    long count, @Nullable Duration promoteAfter, @Nullable Duration deadline) {
+  /** The label with the number of canaries; 0 means none. */
+  public static final String LABEL = "io.skep.canary";
+
+  /** The label with {@link #promoteAfter}. */
+  public static final String PROMOTE_AFTER = "io.skep.canary.promote-after";
+
+  /** The label with the {@link #deadline}. */
+  public static final String DEADLINE = "io.skep.canary.deadline";
+
+  /** The first format of a swarm that has canaries. */
+  public static final int FORMAT = 3;
+
+  private static final long MOST = 1_000;
+
+  /** Returns the policy of a spec; empty if it asks for no canaries, or has a fault. */
+  public static Optional<CanaryPolicy> of(ServiceSpec spec) {
+    return count(spec)
+        .filter(count -> count > 0 && fault(spec).isEmpty())
+        .map(
+            count ->
+                new CanaryPolicy(count, duration(spec, PROMOTE_AFTER), duration(spec, DEADLINE)));
+  }
+
+  /** Returns a fault that the spec before it lacks, as an earlier release took any label. */
+  public static Optional<SpecFault> fault(@Nullable ServiceSpec before, ServiceSpec spec) {
+    Optional<String> fault = fault(spec);
+    return fault
+        .filter(_ -> before == null || !fault.equals(fault(before)))
+        .map(SpecFault::unreadable);
+  }
+
+  private static Optional<String> fault(ServiceSpec spec) {
+    if (spec.label(LABEL).isPresent() && count(spec).isEmpty()) {
+      return expected(spec, LABEL, "a number of tasks from 0 to " + MOST);
+    }
+    for (String key : List.of(PROMOTE_AFTER, DEADLINE)) {
+      if (spec.label(key).isPresent() && duration(spec, key) == null) {
+        return expected(spec, key, "a duration beyond 0, such as 90s, 10m or 24h");
+      }
+    }
+    Duration after = duration(spec, PROMOTE_AFTER);
+    Duration deadline = duration(spec, DEADLINE);
+    if (after != null && deadline != null && deadline.compareTo(after) <= 0) {
+      return expected(spec, DEADLINE, "longer than " + PROMOTE_AFTER);
+    }
+    return count(spec)
+        .filter(count -> count > 0)
+        .flatMap(_ -> unfit(spec))
+        .map(why -> "label " + LABEL + ": " + why);
+  }
+
+  private static Optional<String> unfit(ServiceSpec spec) {
+    ServiceMode mode = spec.mode();
+    if (mode != null && mode.replicated() == null) {
+      return Optional.of(
+          (spec.runsToCompletion() ? "a job" : "a global service")
+              + " cannot have canaries (expected: mode replicated)");
+    }
+    return Optional.ofNullable(spec.taskTemplate())
+        .filter(_ -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
+        .flatMap(task -> LocalVolumes.of(task).stream().findFirst())
+        .map(
+            volume ->
+                ("a canary and an old task would both write to volume %s (expected: a read-only"
+                        + " mount, or %s=freely if tasks can share and lose its data)")
+                    .formatted(SpecFaults.quoted(volume), DataPolicy.LABEL));
+  }
+
+  private static Optional<String> expected(ServiceSpec spec, String key, String what) {
+    return spec.label(key)
+        .map(value -> "label %s: %s (expected: %s)".formatted(key, SpecFaults.quoted(value), what));
+  }
+
+  private static Optional<Long> count(ServiceSpec spec) {
+    return spec.label(LABEL)
+        .filter(text -> text.matches("\\d{1,9}"))
+        .map(Long::valueOf)
+        .filter(count -> count <= MOST);
+  }
+
+  private static @Nullable Duration duration(ServiceSpec spec, String key) {
+    return spec.label(key).flatMap(GoDuration::parse).filter(Duration::isPositive).orElse(null);
+  }
+
+  /** Returns warnings about options that have no effect. */
+  public static List<String> warnings(ServiceSpec spec) {
+    return Stream.of(PROMOTE_AFTER, DEADLINE)
+        .filter(key -> spec.label(key).isPresent() && spec.label(LABEL).isEmpty())
+        .map(key -> "label " + key + " has no effect without " + LABEL)
+        .toList();
+  }
+}
