@@ -113,6 +113,7 @@ final class EventManifests {
               entry(ServiceEvent.ServiceCreated.class, "service-created", 1),
               entry(ServiceEvent.ServiceUpdated.class, "service-updated", 1),
               entry(ServiceEvent.ServiceRolledBack.class, "service-rolled-back", 1),
+              entry(ServiceEvent.CanariesPromoted.class, "canaries-promoted", 1),
               entry(ServiceEvent.UpdateStatusChanged.class, "update-status-changed", 1),
               entry(ServiceEvent.ServiceRemoved.class, "service-removed", 1));
       case TASK ->

@@ -160,6 +160,7 @@ public record Changes(
           case ServiceUpdated updated ->
               input.automation() == null || input.automation() == Automatic.Kind.RUN ? null : input;
           case ServiceRolledBack back -> null;
+          case ServiceEvent.CanariesPromoted promoted -> input;
           case UpdateStatusChanged progress -> null;
         };
   }

@@ -134,6 +134,7 @@ final class EventDerivation {
           case ServiceEvent.ServiceRemoved removed -> "remove";
           case ServiceEvent.ServiceUpdated updated -> "update";
           case ServiceEvent.ServiceRolledBack back -> "update";
+          case ServiceEvent.CanariesPromoted promoted -> "update";
           case ServiceEvent.UpdateStatusChanged changed -> "update";
         };
     return event("service", action, logged, attributes);

@@ -309,6 +309,11 @@ public record EventSummary(
     }
     List<Difference> changed = specs.between(old.spec(), now.spec());
     return switch (event) {
+      case ServiceEvent.CanariesPromoted it ->
+          new EventSummary(by, subject, "promoted", "revision " + now.revision())
+              .because(it.status().message());
+      case ServiceEvent.UpdateStatusChanged it when now.awaitsPromotion() ->
+          new EventSummary(by, subject, "holds", String.valueOf(it.status().message()));
       case ServiceEvent.UpdateStatusChanged status ->
           change(by, subject, state(old.updateStatus()), state(status.status()))
               .because(status.status().message());

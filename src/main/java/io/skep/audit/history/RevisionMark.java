@@ -34,7 +34,7 @@ record RevisionMark(@Nullable Automatic automatic, @Nullable Kind kind, boolean 
         Automatic automatic = updated.automatic();
         Kind kind =
             automatic == null ? UNMARKED.get(recorded.meta().principal()) : automatic.kind();
-        yield Optional.of(new RevisionMark(automatic, kind, updated.changesApplication()));
+        yield Optional.of(new RevisionMark(automatic, kind, updated.movesPrevious()));
       }
       default -> Optional.empty();
     };

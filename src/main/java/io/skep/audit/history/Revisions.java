@@ -1,6 +1,7 @@
 package io.skep.audit.history;
 
 import io.skep.audit.history.Revision.Origin;
+import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
@@ -78,6 +79,7 @@ public final class Revisions {
   private static Revision amended(Revision revision, Object event) {
     String state = revision.outcome() == null ? null : revision.outcome().state();
     return switch (event) {
+      case ServiceEvent.CanariesPromoted it -> revision.with(it.status(), revision.registryAuth());
       case UpdateStatusChanged changed -> revision.with(changed.status(), revision.registryAuth());
       case ServiceRolledBack back
           when UpdateState.UPDATING.is(state) || UpdateState.PAUSED.is(state) ->

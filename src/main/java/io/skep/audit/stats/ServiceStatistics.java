@@ -201,6 +201,7 @@ public final class ServiceStatistics {
         service.specify(back.spec());
         service.updated(back.status(), time);
       }
+      case ServiceEvent.CanariesPromoted promoted -> service.updated(promoted.status(), time);
       case ServiceEvent.UpdateStatusChanged changed -> service.updated(changed.status(), time);
       case ServiceEvent.ServiceRemoved removed -> {
         service.remove();

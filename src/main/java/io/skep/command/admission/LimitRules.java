@@ -57,6 +57,7 @@ public final class LimitRules {
           // The orchestrator has checked the spec. It could do nothing about a full swarm.
           case ServiceCommand.FallBackService back -> Claim.NOTHING;
           case ServiceCommand.SetUpdateStatus status -> null;
+          case ServiceCommand.PromoteCanaries promote -> null;
           case ServiceCommand other -> {
             ServiceSpec spec = ServiceRules.specAfter(view, new ServiceId(id), other);
             yield spec == null ? Claim.NOTHING : service(limits, view, new ServiceId(id), spec);

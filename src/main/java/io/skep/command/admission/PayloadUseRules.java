@@ -90,7 +90,8 @@ public final class PayloadUseRules {
     List<String> users =
         view.services().values().stream()
             .map(Versioned::value)
-            .filter(service -> isUsedBy.test(service.spec()))
+            .filter(
+                service -> isUsedBy.test(service.spec()) || isUsedBy.test(service.stable().spec()))
             .map(Service::name)
             .sorted()
             .toList();

@@ -28,6 +28,7 @@ import io.skep.model.spec.fault.SpecFault;
 import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,16 @@ public final class ServiceRules {
   /** Returns the rule for a command to a service. */
   public static AdmissionRule of(SwarmView view, ServiceId id, ServiceCommand command) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
-    return of(view, id, before, next(before, command), command instanceof CreateService);
+    if (command instanceof ServiceCommand.PromoteCanaries promote && !promote.needless()) {
+      return new AdmissionRule(Map.of(), now -> CanaryRules.againstPromotion(now, id));
+    }
+    ServiceSpec next = next(before, command);
+    AdmissionRule rule = of(view, id, before, next, command instanceof CreateService);
+    return next == null
+        ? rule
+        : new AdmissionRule(
+            rule.locks(),
+            now -> rule.against(now).or(() -> CanaryRules.against(now, id, command, next)));
   }
 
   /** Returns the command in the form whose events the format of the swarm allows. */
@@ -114,6 +124,7 @@ public final class ServiceRules {
       case Plain plain -> next(before, plain.command());
       case Addressed addressed -> next(before, addressed.command());
       case SetUpdateStatus set -> null;
+      case ServiceCommand.PromoteCanaries promote -> null;
       case RemoveService remove -> null;
     };
   }

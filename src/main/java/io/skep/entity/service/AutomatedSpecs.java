@@ -146,7 +146,7 @@ public final class AutomatedSpecs {
    * Leaves out what no stack file says: the mark of a rebalance, and the platforms of the image,
    * which the Docker CLI adds only when it asks the registry.
    */
-  private static ServiceSpec comparable(ServiceSpec spec) {
+  static ServiceSpec comparable(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     Placement was = task == null || task.placement() == null ? ANYWHERE : task.placement();
     Placement placement =

@@ -7,6 +7,7 @@ import io.skep.model.spec.UpdateOrder;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param registryAuth the registry credentials for its image, null if none are needed
  * @param previousRegistryAuth the registry credentials of the previous spec
  * @param automation what automation remembers about it
+ * @param canaries those of its present update; null if that has none
  */
 public record Service(
     ServiceSpec spec,
@@ -30,7 +32,67 @@ public record Service(
     boolean removed,
     @Nullable Sealed registryAuth,
     @Nullable Sealed previousRegistryAuth,
-    AutomationState automation) {
+    AutomationState automation,
+    @Nullable CanaryPhase canaries) {
+  /** A service without canaries. */
+  public Service(
+      ServiceSpec spec,
+      @Nullable ServiceSpec previousSpec,
+      long revision,
+      @Nullable UpdateStatus updateStatus,
+      Instant createdAt,
+      Instant updatedAt,
+      boolean removed,
+      @Nullable Sealed registryAuth,
+      @Nullable Sealed previousRegistryAuth,
+      AutomationState automation) {
+    this(
+        spec,
+        previousSpec,
+        revision,
+        updateStatus,
+        createdAt,
+        updatedAt,
+        removed,
+        registryAuth,
+        previousRegistryAuth,
+        automation,
+        null);
+  }
+
+  /** Returns the canaries unless they have been promoted. */
+  public Optional<CanaryPhase> waitingCanaries() {
+    return Optional.ofNullable(canaries).filter(phase -> phase.promotedAt() == null);
+  }
+
+  /** Whether only canaries may have the present spec. */
+  public boolean awaitsPromotion() {
+    return waitingCanaries().isPresent();
+  }
+
+  /** Whether a task of this revision is a canary that has not been promoted. */
+  public boolean isCanary(long taskRevision) {
+    return waitingCanaries().filter(phase -> taskRevision > phase.stable()).isPresent();
+  }
+
+  /** Returns the service as it is for all tasks but canaries; this one if none wait. */
+  public Service stable() {
+    if (canaries == null || previousSpec == null || !awaitsPromotion()) {
+      return this;
+    }
+    return new Service(
+        AutomatedSpecs.restored(this, previousSpec),
+        null,
+        canaries.stable(),
+        null,
+        createdAt,
+        updatedAt,
+        removed,
+        previousRegistryAuth,
+        null,
+        automation);
+  }
+
   /** The name; empty if the spec has none. */
   public String name() {
     String name = spec.name();

@@ -97,6 +97,20 @@ public sealed interface ServiceCommand {
    */
   record FallBackService(long revision, UpdateStatus status) implements ServiceCommand {}
 
+  /**
+   * Promotes the canaries, unless an update after {@code revision} has replaced them.
+   *
+   * @param message that of the update's status from now on
+   * @param needless whether the update replaces no task, so that no canary has to run
+   */
+  record PromoteCanaries(long revision, String message, boolean needless)
+      implements ServiceCommand {
+    /** A promotion at a user's request. */
+    public PromoteCanaries(long revision) {
+      this(revision, "canaries promoted on request", false);
+    }
+  }
+
   /** Records the progress of the update to {@code revision}. */
   record SetUpdateStatus(long revision, UpdateStatus status) implements ServiceCommand {}
 

@@ -6,11 +6,13 @@ import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.FallBackService;
 import io.skep.entity.service.ServiceCommand.Plain;
+import io.skep.entity.service.ServiceCommand.PromoteCanaries;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.service.ServiceCommand.RevertService;
 import io.skep.entity.service.ServiceCommand.RollBackService;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceEvent.CanariesPromoted;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRemoved;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
@@ -22,6 +24,7 @@ import io.skep.entity.service.ServiceRejection.ModeChangeUnsupported;
 import io.skep.entity.service.ServiceRejection.NameTaken;
 import io.skep.entity.service.ServiceRejection.NoPreviousSpec;
 import io.skep.entity.service.ServiceRejection.NoSuchRevision;
+import io.skep.entity.service.ServiceRejection.NotPromotable;
 import io.skep.entity.service.ServiceRejection.RenameUnsupported;
 import io.skep.model.Decision;
 import io.skep.model.EntityKind;
@@ -33,6 +36,7 @@ import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import java.util.Objects;
 import java.util.function.Function;
@@ -68,6 +72,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
       case RollBackService rollBack -> rollBack(state, rollBack);
       case RevertService revert -> revert(state, revert);
       case FallBackService fallBack -> fallBack(state, fallBack);
+      case PromoteCanaries promote -> promote(state, promote);
       case SetUpdateStatus set -> setStatus(state, set);
       case RemoveService remove -> Decision.accept(new ServiceRemoved());
     };
@@ -92,7 +97,13 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
           new ServiceCreated(it.spec(), it.registryAuth(), addresses, it.declared());
       case ServiceUpdated it ->
           new ServiceUpdated(
-              it.spec(), it.registryAuth(), addresses, it.automatic(), it.declared(), it.minor());
+              it.spec(),
+              it.registryAuth(),
+              addresses,
+              it.automatic(),
+              it.declared(),
+              it.minor(),
+              it.canaries());
       case ServiceRolledBack it ->
           new ServiceRolledBack(
               it.spec(),
@@ -102,6 +113,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
               it.previousRegistryAuth(),
               it.toRevision(),
               addresses);
+      case CanariesPromoted it -> it;
       case UpdateStatusChanged it -> it;
       case ServiceRemoved it -> it;
     };
@@ -192,8 +204,33 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
                 spec, null, command.status(), state.previousRegistryAuth(), null));
   }
 
+  private static Decision<ServiceEvent> promote(Service state, PromoteCanaries command) {
+    CanaryPhase phase = state.canaries();
+    if (phase == null || state.hasPaused()) {
+      UpdateStatus status = state.updateStatus();
+      String last = status == null ? "" : " (" + status.message() + ")";
+      return Decision.refuse(new NotPromotable(state.name(), "it has no canaries" + last));
+    }
+    if (command.revision() < phase.since() || command.revision() > state.revision()) {
+      return Decision.refuse(
+          new NotPromotable(
+              state.name(),
+              "its canaries are of revision " + phase.since() + ", not " + command.revision()));
+    }
+    return state.awaitsPromotion()
+        ? Decision.accept(new CanariesPromoted(phase.status(command.message())))
+        : Decision.nothing();
+  }
+
   private static Decision<ServiceEvent> setStatus(Service state, SetUpdateStatus command) {
-    return command.revision() != state.revision() || command.status().equals(state.updateStatus())
+    // A promotion makes no revision, and may overtake a report of what the canaries wait for.
+    boolean overtaken =
+        state.canaries() != null
+            && !state.awaitsPromotion()
+            && UpdateState.UPDATING.is(command.status().state());
+    return overtaken
+            || command.revision() != state.revision()
+            || command.status().equals(state.updateStatus())
         ? Decision.nothing()
         : Decision.accept(new UpdateStatusChanged(command.status()));
   }
@@ -236,25 +273,38 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
       case ServiceUpdated updated ->
           updated.minor() == Minor.NOTE ? noted(before, updated) : updated(before, updated, meta);
       case ServiceRolledBack back -> rolledBack(before, back, meta);
-      case UpdateStatusChanged changed -> same(before, changed.status(), meta, false);
-      case ServiceRemoved removed -> same(before, before.updateStatus(), meta, true);
+      case CanariesPromoted promoted ->
+          before
+              .waitingCanaries()
+              .map(
+                  phase ->
+                      same(before, promoted.status(), phase.promoted(meta.time()), meta, false))
+              .orElse(before);
+      case UpdateStatusChanged changed ->
+          same(before, changed.status(), before.canaries(), meta, false);
+      case ServiceRemoved removed -> same(before, before.updateStatus(), null, meta, true);
     };
   }
 
   private static Service updated(Service before, ServiceUpdated event, Meta meta) {
     Automatic automatic = event.automatic();
-    boolean changes = event.changesApplication();
+    boolean waited = before.awaitsPromotion();
+    boolean changes = event.changesApplication() && !waited;
+    ServiceSpec kept = waited ? CanaryPhase.stableAfter(before, event) : before.previousSpec();
+    long revision = automatic == null ? before.revision() + 1 : automatic.revision();
+    CanaryPhase canaries = CanaryPhase.after(before, event.canaries(), revision, meta.time());
     return new Service(
         event.spec(),
-        changes ? before.spec() : before.previousSpec(),
-        automatic == null ? before.revision() + 1 : automatic.revision(),
-        null,
+        changes ? before.spec() : kept,
+        revision,
+        canaries == null ? null : canaries.status("waiting for canaries"),
         before.createdAt(),
         meta.time(),
         false,
         event.registryAuth(),
         changes ? before.registryAuth() : before.previousRegistryAuth(),
-        before.automation().after(before.spec(), event, meta));
+        before.automation().after(before.spec(), event, meta),
+        canaries);
   }
 
   private static Service noted(Service before, ServiceUpdated event) {
@@ -268,7 +318,8 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         false,
         event.registryAuth(),
         before.previousRegistryAuth(),
-        before.automation().declaring(event.declared()));
+        before.automation().declaring(event.declared()),
+        before.canaries());
   }
 
   private static Service rolledBack(Service before, ServiceRolledBack event, Meta meta) {
@@ -286,7 +337,11 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   }
 
   private static Service same(
-      Service before, @Nullable UpdateStatus status, Meta meta, boolean removed) {
+      Service before,
+      @Nullable UpdateStatus status,
+      @Nullable CanaryPhase canaries,
+      Meta meta,
+      boolean removed) {
     return new Service(
         before.spec(),
         before.previousSpec(),
@@ -297,6 +352,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
         removed,
         before.registryAuth(),
         before.previousRegistryAuth(),
-        before.automation());
+        before.automation(),
+        canaries);
   }
 }

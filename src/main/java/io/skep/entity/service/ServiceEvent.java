@@ -44,8 +44,8 @@ public sealed interface ServiceEvent {
   }
 
   /**
-   * The spec was replaced, and the update status is cleared. If this {@link #changesApplication},
-   * the old spec becomes the previous one, together with its credentials.
+   * The spec was replaced, and the update status is cleared. If this {@link #movesPrevious}, the
+   * old spec becomes the previous one, together with its credentials.
    *
    * @param registryAuth the registry credentials for the new image, null if none are needed
    * @param automatic null for a user's update, and for all updates before format 3
@@ -53,6 +53,7 @@ public sealed interface ServiceEvent {
    *     other services, for automatic updates, and in events of earlier releases
    * @param minor set if a user's update of an automated service is no change of the application;
    *     null before format 3
+   * @param canaries null if the update has nothing to do with canaries, and before format 3
    */
   record ServiceUpdated(
       ServiceSpec spec,
@@ -60,7 +61,8 @@ public sealed interface ServiceEvent {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ServiceAddresses addresses,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Automatic automatic,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Replicated declared,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Minor minor)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Minor minor,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CanaryStep canaries)
       implements ServiceEvent {
     /** The ways in which a user's update can leave the application as it is. */
     public enum Minor {
@@ -71,6 +73,17 @@ public sealed interface ServiceEvent {
        * the time of the last update stay.
        */
       NOTE
+    }
+
+    /** An update without canaries. */
+    public ServiceUpdated(
+        ServiceSpec spec,
+        @Nullable Sealed registryAuth,
+        @Nullable ServiceAddresses addresses,
+        @Nullable Automatic automatic,
+        @Nullable Replicated declared,
+        @Nullable Minor minor) {
+      this(spec, registryAuth, addresses, automatic, declared, minor, null);
     }
 
     /** An update of a service without automation. */
@@ -84,7 +97,12 @@ public sealed interface ServiceEvent {
       this(spec, null, null);
     }
 
-    /** Whether this is the update that the next rollback takes back. */
+    /** Whether the next rollback returns to the spec before it; never to one of canaries alone. */
+    public boolean movesPrevious() {
+      return changesApplication() && (canaries == null || canaries == CanaryStep.START);
+    }
+
+    /** Whether the next rollback takes this update back. */
     public boolean changesApplication() {
       return minor == null && (automatic == null || automatic.kind().changesApplication());
     }
@@ -134,6 +152,9 @@ public sealed interface ServiceEvent {
       this(spec, previousSpec, status, null, null, null);
     }
   }
+
+  /** The canaries were promoted, so the update goes on to replace the old tasks. From format 3. */
+  record CanariesPromoted(UpdateStatus status) implements ServiceEvent {}
 
   /** The update made progress, or ended. */
   record UpdateStatusChanged(UpdateStatus status) implements ServiceEvent {}

@@ -2,6 +2,7 @@ package io.skep.entity.service;
 
 import io.skep.model.EntityKind;
 import io.skep.model.Rejection;
+import io.skep.model.Rejection.Code;
 import java.util.List;
 
 /** Reasons why a command to a service is refused. */
@@ -68,6 +69,19 @@ public sealed interface ServiceRejection extends Rejection {
     @Override
     public String message() {
       return "service " + id + " is at revision " + revision + " already";
+    }
+  }
+
+  /** There are no canaries that could be promoted now. */
+  record NotPromotable(String name, String why) implements ServiceRejection {
+    @Override
+    public Code code() {
+      return Code.FAILED_PRECONDITION;
+    }
+
+    @Override
+    public String message() {
+      return "service " + name + " cannot be promoted: " + why;
     }
   }
 

@@ -16,14 +16,19 @@ import org.jspecify.annotations.Nullable;
 final class ServiceUpdates {
   private ServiceUpdates() {}
 
-  /** Returns the event of a user's update; empty if it leaves an automated service as it is. */
+  /**
+   * Returns the event of a user's update; empty if it leaves as it is a service that is automated
+   * or has canaries.
+   */
   static Optional<ServiceUpdated> of(Service service, UpdateService update) {
     ServiceSpec now = service.spec();
     ServiceSpec next = AutomatedSpecs.updated(service, update);
     Replicated declared = AutomatedSpecs.declared(service, update);
     Minor minor = null;
     boolean automated =
-        AutomatedSpecs.isAutomated(now) || AutomatedSpecs.meetsRebalance(service, update);
+        AutomatedSpecs.isAutomated(now)
+            || AutomatedSpecs.meetsRebalance(service, update)
+            || service.awaitsPromotion();
     if (automated && next.equals(now)) {
       // An edit resumes a paused update, as in Swarm. A deploy is often repeated unattended.
       // It also clears a finished rollback, which a waiting client would take for its own outcome.
@@ -36,8 +41,9 @@ final class ServiceUpdates {
     } else if (AutomatedSpecs.isScaled(now, next) || AutomatedSpecs.isForced(now, next)) {
       minor = Minor.OPERATION;
     }
+    CanaryStep step = minor == Minor.NOTE ? null : CanaryStep.of(service, next);
     return Optional.of(
-        new ServiceUpdated(next, update.registryAuth(), null, null, declared, minor));
+        new ServiceUpdated(next, update.registryAuth(), null, null, declared, minor, step));
   }
 
   /** Returns the event of an automatic change. */
@@ -54,8 +60,9 @@ final class ServiceUpdates {
             series != null && kind == Kind.RUN ? series.version() : change.version(),
             change.due(),
             kind == Kind.SCALING ? service.spec().replicas().orElse(null) : null);
+    ServiceSpec next = AutomatedSpecs.bounded(change.spec());
     return new ServiceUpdated(
-        AutomatedSpecs.bounded(change.spec()), service.registryAuth(), null, mark, null, null);
+        next, service.registryAuth(), null, mark, null, null, CanaryStep.of(service, next));
   }
 
   /**

@@ -45,12 +45,14 @@ components:
         minor:
           description: >-
             set if a user's update of an automated service leaves the application as it is
+        canaries: { description: "whether it starts, keeps, replaces or ends canaries" }
     ServiceRolledBackData:
       description: A service went back to an earlier spec.
       properties:
         toRevision:
           description: the revision that a user has named; missing for the previous spec
     UpdateStatusChangedData: { description: "A rolling update has begun, paused or ended." }
+    CanariesPromotedData: { description: The canaries of an update were promoted. }
     ServiceRemovedData: { description: A service was removed. }
     TaskCreatedData:
       description: A task was created, and waits for a node.

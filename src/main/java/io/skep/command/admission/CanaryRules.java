@@ -1,0 +1,94 @@
+package io.skep.command.admission;
+
+import io.skep.entity.service.CanaryStep;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.service.ServiceCommand.CreateService;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceRejection;
+import io.skep.model.EntityKind;
+import io.skep.model.NetworkId;
+import io.skep.model.Rejection;
+import io.skep.model.Release;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.state.CanaryProgress;
+import io.skep.state.Endpoints;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Checks that canaries can run beside the old tasks, and are healthy when they are promoted. */
+public final class CanaryRules {
+  private CanaryRules() {}
+
+  /** Returns why a command to a service must be refused. */
+  static Optional<Rejection> against(
+      SwarmView view, ServiceId id, ServiceCommand command, ServiceSpec next) {
+    Service before = view.service(id).map(Versioned::value).orElse(null);
+    boolean declares = command instanceof CreateService || command instanceof UpdateService;
+    if (!declares || CanaryPolicy.of(next).isEmpty()) {
+      return Optional.empty();
+    }
+    if (view.cluster() != null && view.format() < CanaryPolicy.FORMAT) {
+      return before != null && CanaryPolicy.of(before.spec()).isPresent()
+          ? Optional.empty()
+          : Optional.of(
+              SpecFault.unreadable(
+                  "label %s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
+                      .formatted(CanaryPolicy.LABEL, Release.SECOND.version())));
+    }
+    CanaryStep step = before == null ? null : CanaryStep.of(before, next);
+    if (before == null || step == null || step == CanaryStep.END) {
+      return Optional.empty();
+    }
+    return lost(view, before.stable().spec(), next)
+        .map(
+            what ->
+                SpecFault.unreadable(
+                    ("canaries cannot try a change of %s, as the old tasks would lose it at once"
+                            + " (expected: %s=0 for this update)")
+                        .formatted(what, CanaryPolicy.LABEL)));
+  }
+
+  /** The routing mesh and the virtual addresses follow the service's spec, not those of tasks. */
+  private static Optional<String> lost(SwarmView view, ServiceSpec stable, ServiceSpec next) {
+    Set<PortConfig> ports = Set.copyOf(Endpoints.ports(next));
+    List<NetworkId> networks = networks(view, next);
+    return Stream.concat(
+            Endpoints.ports(stable).stream()
+                .filter(port -> Endpoints.isIngress(port) && !ports.contains(port))
+                .map(port -> "port " + port.publishedPort() + ":" + port.targetPort()),
+            networks(view, stable).stream()
+                .filter(id -> !networks.contains(id))
+                .map(
+                    id ->
+                        "network "
+                            + view.shared()
+                                .nameOf(EntityKind.NETWORK, id.value())
+                                .orElse(id.value())))
+        .findFirst();
+  }
+
+  private static List<NetworkId> networks(SwarmView view, ServiceSpec spec) {
+    return Endpoints.networks(spec).stream()
+        .flatMap(each -> Stream.ofNullable(Endpoints.idOf(each.target(), view.shared())))
+        .toList();
+  }
+
+  /** Refuses a promotion that would stop old tasks in favour of canaries that do not serve. */
+  public static Optional<Rejection> againstPromotion(SwarmView view, ServiceId id) {
+    return CanaryProgress.of(view, id)
+        .filter(progress -> !progress.isReady())
+        .map(
+            progress ->
+                new ServiceRejection.NotPromotable(
+                    view.service(id).orElseThrow().value().name(), progress.words()));
+  }
+}

@@ -1,0 +1,52 @@
+package io.skep.entity.service;
+
+import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.PublishMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Tells a user what an update waits for, since the Docker CLI's progress does not. */
+public final class CanaryNotices {
+  private CanaryNotices() {}
+
+  /** Returns the notices for a service that has just been updated. */
+  public static List<String> of(Service service) {
+    ServiceSpec spec = service.spec();
+    if (!service.awaitsPromotion()) {
+      return List.of();
+    }
+    String waits =
+        "service %s runs canaries first: its old tasks stay until 'skep promote %s'%s"
+            .formatted(
+                service.name(),
+                service.name(),
+                spec.label(CanaryPolicy.PROMOTE_AFTER)
+                    .map(time -> ", or until the canaries have been healthy for " + time)
+                    .orElse(""));
+    return Stream.concat(
+            Stream.of(waits), room(spec).map(what -> "each canary needs a node " + what).stream())
+        .toList();
+  }
+
+  private static Optional<String> room(ServiceSpec spec) {
+    return Optional.ofNullable(spec.endpointSpec())
+        .map(EndpointSpec::ports)
+        .orElse(List.of())
+        .stream()
+        .filter(port -> PublishMode.HOST.is(port.publishMode()) && port.publishedPort() != 0)
+        .findFirst()
+        .map(port -> "on which host port " + port.publishedPort() + " is free")
+        .or(
+            () ->
+                Optional.ofNullable(spec.taskTemplate())
+                    .map(TaskSpec::placement)
+                    .map(Placement::maxReplicas)
+                    .filter(most -> most > 0)
+                    .map(most -> "below the limit of replicas per node, " + most));
+  }
+}

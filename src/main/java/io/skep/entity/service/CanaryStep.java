@@ -1,0 +1,53 @@
+package io.skep.entity.service;
+
+import io.skep.model.address.PublishLabels;
+import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.SocketLabels;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What an update means for the canaries of its service. */
+public enum CanaryStep {
+  /** Canaries try the new spec, and the one before it is the stable spec. */
+  START,
+  /** The canaries that wait go on, as the update leaves their tasks alone. */
+  KEEP,
+  /** Canaries of the new spec take the place of those that wait. */
+  REPLACE,
+  /** The wait ends: the new spec asks for no canaries, or has the tasks of the stable one. */
+  END;
+
+  /** Returns the step of an update to this spec; null if it has nothing to do with canaries. */
+  public static @Nullable CanaryStep of(Service service, ServiceSpec next) {
+    boolean needed = CanaryPolicy.of(next).isPresent() && !sameTasks(service.stable().spec(), next);
+    if (!service.awaitsPromotion()) {
+      return needed && hasTasks(service.spec()) && hasTasks(next) ? START : null;
+    }
+    if (!needed) {
+      return END;
+    }
+    return sameTasks(service.spec(), next) && !service.hasPaused() ? KEEP : REPLACE;
+  }
+
+  private static boolean hasTasks(ServiceSpec spec) {
+    return spec.replicas().orElse(1L) > 0;
+  }
+
+  private static boolean sameTasks(ServiceSpec one, ServiceSpec other) {
+    return Objects.equals(
+            AutomatedSpecs.comparable(one).taskTemplate(),
+            AutomatedSpecs.comparable(other).taskTemplate())
+        && ports(one).equals(ports(other))
+        && SocketLabels.of(one).equals(SocketLabels.of(other))
+        && PublishLabels.of(one.labels()).bindsLike(PublishLabels.of(other.labels()), ports(one));
+  }
+
+  private static List<PortConfig> ports(ServiceSpec spec) {
+    return Optional.ofNullable(spec.endpointSpec()).map(EndpointSpec::ports).orElse(List.of());
+  }
+}

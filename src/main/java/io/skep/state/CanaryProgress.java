@@ -1,0 +1,111 @@
+package io.skep.state;
+
+import io.skep.entity.service.CanaryPhase;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.TaskState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How far the canaries of a service are while they wait for promotion.
+ *
+ * @param wanted how many there should be: at most one for each replica
+ * @param tasks those that have not been told to stop, by slot and age
+ */
+public record CanaryProgress(
+    CanaryPhase phase, CanaryPolicy policy, long wanted, List<Canary> tasks) {
+  /**
+   * One canary.
+   *
+   * @param healthy whether it runs, which includes its health check, on a node that answers
+   */
+  public record Canary(TaskId id, Versioned<Task> entry, boolean healthy) {
+    /** Returns its state. */
+    public Task task() {
+      return entry.value();
+    }
+  }
+
+  /** Copies the list. */
+  public CanaryProgress {
+    tasks = List.copyOf(tasks);
+  }
+
+  /** Returns that of a service; empty unless it awaits a promotion. */
+  public static Optional<CanaryProgress> of(SwarmView view, ServiceId id) {
+    Service service = view.service(id).map(Versioned::value).orElse(null);
+    CanaryPhase phase = service == null ? null : service.waitingCanaries().orElse(null);
+    if (service == null || phase == null) {
+      return Optional.empty();
+    }
+    List<Canary> tasks = new ArrayList<>();
+    for (TaskId task : view.tasksOf(id)) {
+      view.task(task)
+          .filter(entry -> entry.value().revision() >= phase.since())
+          .filter(entry -> !entry.value().desired().isAfter(TaskState.RUNNING))
+          .ifPresent(entry -> tasks.add(new Canary(task, entry, isHealthy(view, entry.value()))));
+    }
+    tasks.sort(
+        Comparator.comparingLong((Canary each) -> each.task().slot())
+            .thenComparingLong(each -> each.entry().createdIndex()));
+    long replicas =
+        Math.min(
+            service.spec().replicas().orElse(1L), service.stable().spec().replicas().orElse(1L));
+    return CanaryPolicy.of(service.spec())
+        .map(
+            policy -> new CanaryProgress(phase, policy, Math.min(policy.count(), replicas), tasks));
+  }
+
+  private static boolean isHealthy(SwarmView view, Task task) {
+    return task.state() == TaskState.RUNNING
+        && Optional.ofNullable(task.nodeId())
+            .flatMap(view::node)
+            .filter(node -> node.value().isReady())
+            .isPresent();
+  }
+
+  /** Returns how many are healthy. */
+  public long healthy() {
+    return tasks.stream().filter(Canary::healthy).count();
+  }
+
+  /** Whether all are there and healthy, so that they may be promoted. */
+  public boolean isReady() {
+    return tasks.size() >= wanted && healthy() == tasks.size();
+  }
+
+  /** Returns when they promote themselves if they stay healthy; empty if not, or not known yet. */
+  public Optional<Instant> promotesAt() {
+    Duration after = policy.promoteAfter();
+    return after == null || !isReady()
+        ? Optional.empty()
+        : tasks.stream()
+            .flatMap(each -> Stream.ofNullable(each.task().runningAt()))
+            .max(Instant::compareTo)
+            .map(last -> last.plus(after));
+  }
+
+  /** Returns when they are taken back unless promoted; empty if there is no limit. */
+  public Optional<Instant> deadline() {
+    return Optional.ofNullable(policy.deadline()).map(phase.startedAt()::plus);
+  }
+
+  /** Says how many are healthy, and what keeps one from starting. */
+  public String words() {
+    return "%s of %s %s healthy".formatted(healthy(), wanted, wanted == 1 ? "canary" : "canaries")
+        + tasks.stream()
+            .flatMap(each -> Stream.ofNullable(each.task().status().err()))
+            .findFirst()
+            .map(error -> ": " + error)
+            .orElse("");
+  }
+}
