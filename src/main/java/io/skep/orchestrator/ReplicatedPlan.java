@@ -8,12 +8,14 @@ import java.util.Set;
 
 /** Plans a replicated service: as many slots with a running task as it has replicas. */
 final class ReplicatedPlan {
+  private final CanaryPlan canaries;
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
   private final RollingUpdate rollingUpdate;
 
-  ReplicatedPlan(ServiceContext service) {
-    this.service = service;
+  ReplicatedPlan(ServiceContext whole) {
+    this.canaries = new CanaryPlan(whole);
+    this.service = whole.stable();
     this.restartSupervisor = new RestartSupervisor(service);
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
@@ -22,7 +24,7 @@ final class ReplicatedPlan {
   List<SlotTasks> draft() {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
-    for (SlotTasks slot : SlotTasks.byNumber(service.view(), service.id())) {
+    for (SlotTasks slot : canaries.setApart(SlotTasks.byNumber(service.view(), service.id()))) {
       (rollingUpdate.isOccupied(slot) ? occupied : vacant).add(slot);
     }
     long asked = service.service().spec().replicas().orElse(1L);
@@ -41,6 +43,11 @@ final class ReplicatedPlan {
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
     kept.forEach(slot -> restartSupervisor.tend(slot, rollingUpdate.isStartFirst()));
+    if (canaries.holdsUpdate()) {
+      rollingUpdate.tidy(kept);
+      canaries.draft(kept, added);
+      return List.of();
+    }
     rollingUpdate.draft(kept, refilled);
     return kept;
   }

@@ -199,8 +199,11 @@ final class RollingUpdate {
 
   private List<SlotTask> madeIn(SlotTasks slot) {
     return slot.tasks().stream()
-        .filter(SlotTask::isMadeByUpdate)
-        .filter(task -> task.task().revision() == service.service().revision())
+        .filter(
+            task ->
+                task.isMadeByUpdate()
+                    ? task.task().revision() == service.service().revision()
+                    : CanaryOutcome.isPromoted(service.service(), task))
         .toList();
   }
 
@@ -344,7 +347,7 @@ final class RollingUpdate {
             back ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
             status == null ? null : status.startedAt(),
             service.now(),
-            back ? "rollback completed" : "update completed"),
+            back ? "rollback completed" + CanaryOutcome.epilogue(status) : "update completed"),
         service.desiredIndex());
   }
 

@@ -43,6 +43,13 @@ record ServiceContext(
     return new ServiceContext(view, id, entry, now, () -> TRIAL, limits, new Plan.Draft());
   }
 
+  /** Returns the input for all tasks but canaries, with the same draft. */
+  ServiceContext stable() {
+    var stable =
+        new Versioned<>(service().stable(), entry.createdIndex(), entry.index(), desiredIndex());
+    return new ServiceContext(view, id, stable, now, ids, limits, draft);
+  }
+
   Service service() {
     return entry.value();
   }
@@ -128,16 +135,25 @@ record ServiceContext(
 
   /** Creates a task that starts at once. */
   void createFirst(long slot, @Nullable NodeId node, long cause) {
-    draft.create(ids.get(), task(slot, node, goal(), null, null), cause);
+    draft.create(ids.get(), task(service().stable(), slot, node, goal(), null, null), cause);
   }
 
   /** Creates a task that waits in state READY until it is due. */
   void createWaiting(
       long slot, @Nullable NodeId node, Instant notBefore, @Nullable TaskId replaces, long cause) {
-    draft.create(ids.get(), task(slot, node, TaskState.READY, notBefore, replaces), cause);
+    draft.create(
+        ids.get(),
+        task(service().stable(), slot, node, TaskState.READY, notBefore, replaces),
+        cause);
+  }
+
+  /** Creates a canary. No other task gets the present spec until the canaries are promoted. */
+  void createCanary(long slot, long cause) {
+    draft.create(ids.get(), task(service(), slot, null, goal(), null, null), cause);
   }
 
   private TaskCreated task(
+      Service of,
       long slot,
       @Nullable NodeId node,
       TaskState desired,
@@ -146,12 +162,12 @@ record ServiceContext(
     return new TaskCreated(
         id,
         service().name(),
-        Immutable.sortedOrEmpty(service().spec().labels()),
+        Immutable.sortedOrEmpty(of.spec().labels()),
         slot,
         node,
-        service().revision(),
-        template(),
-        service().spec().endpointSpec(),
+        of.revision(),
+        template(of),
+        of.spec().endpointSpec(),
         desired,
         notBefore,
         replaces);

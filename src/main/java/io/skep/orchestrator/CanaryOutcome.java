@@ -1,0 +1,112 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.service.CanaryPhase;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.UpdateDeadline;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.state.CanaryProgress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether canaries have failed, and what they still mean to the update afterwards. */
+final class CanaryOutcome {
+  /** How long a canary may take to become healthy if its service sets no deadline for updates. */
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  private static final String TAKEN_BACK = "canaries taken back: ";
+
+  private CanaryOutcome() {}
+
+  /** Why canaries are taken back, and the event that says so. */
+  record Failure(String reason, long cause) {
+    String message() {
+      return TAKEN_BACK + reason;
+    }
+  }
+
+  /** Returns the failure of the canaries. If there is none, requests to plan at their deadlines. */
+  static Optional<Failure> failure(ServiceContext service, CanaryProgress progress) {
+    ServiceSpec spec = service.service().spec();
+    Duration patience = UpdateDeadline.of(spec).orElse(PATIENCE);
+    for (CanaryProgress.Canary canary : progress.tasks()) {
+      Task task = canary.task();
+      if (hasFailed(task)) {
+        return of(canary, task.state() == TaskState.COMPLETE ? "exited with code 0" : "failed");
+      }
+      if (task.runningAt() == null && hasCome(service, task.createdAt().plus(patience))) {
+        String limit = UpdateDeadline.text(spec).orElse(PATIENCE.toMinutes() + "m");
+        return of(canary, "was not healthy within " + limit + " (" + UpdateDeadline.LABEL + ")");
+      }
+    }
+    String tasks =
+        progress.tasks().stream()
+            .findFirst()
+            .map(first -> "task " + first.id() + " was ")
+            .orElse("");
+    return progress
+        .deadline()
+        .filter(end -> progress.promotesAt().orElse(Instant.MAX).isAfter(end))
+        .filter(end -> hasCome(service, end))
+        .flatMap(_ -> spec.label(CanaryPolicy.DEADLINE))
+        .map(
+            limit ->
+                new Failure(
+                    tasks + "not promoted within " + limit + " (" + CanaryPolicy.DEADLINE + ")",
+                    service.desiredIndex()));
+  }
+
+  private static Optional<Failure> of(CanaryProgress.Canary canary, String what) {
+    String error = canary.task().status().err();
+    return Optional.of(
+        new Failure(
+            "task " + canary.id() + " " + what + (error == null ? "" : ": " + error),
+            canary.entry().index()));
+  }
+
+  /** Whether the time has come. If not, requests to plan again then. */
+  static boolean hasCome(ServiceContext service, Instant time) {
+    if (service.now().isBefore(time)) {
+      service.draft().wakeAt(time);
+      return false;
+    }
+    return true;
+  }
+
+  /** What happens to a task's node says nothing about its spec. */
+  private static boolean hasFailed(Task task) {
+    return task.hasRunOut()
+        && task.state() != TaskState.SHUTDOWN
+        && task.state() != TaskState.ORPHANED
+        && !TaskStatus.EVICTED.equals(task.status().message());
+  }
+
+  /** Whether the task is a promoted canary, which the update monitors like its other tasks. */
+  static boolean isPromoted(Service service, SlotTask slotTask) {
+    CanaryPhase phase = service.canaries();
+    Instant promoted = phase == null ? null : phase.promotedAt();
+    Task task = slotTask.task();
+    return phase != null
+        && promoted != null
+        && task.revision() >= phase.since()
+        && task.runningAt() != null
+        && !task.runningAt().isAfter(promoted)
+        && (slotTask.isWanted()
+            || (hasFailed(task) && task.endedAt() != null && task.endedAt().isAfter(promoted)));
+  }
+
+  /**
+   * Returns what to add to the message of a completed rollback. Taking canaries back is over before
+   * a waiting client looks again, so the reason has to stay.
+   */
+  static String epilogue(@Nullable UpdateStatus rollback) {
+    String message = rollback == null ? null : rollback.message();
+    return message != null && message.startsWith(TAKEN_BACK) ? "; " + message : "";
+  }
+}
