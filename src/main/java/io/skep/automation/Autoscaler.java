@@ -120,7 +120,7 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
 
   /** Starts the cooldown anew if the service has changed, or is still being updated. */
   private List<Step<LoadQuestion>> follow(Watch watch, Service service) {
-    if (!watch.scaled && service.hasSettled() && service.spec().equals(watch.spec)) {
+    if (!watch.scaled && service.stable().hasSettled() && service.spec().equals(watch.spec)) {
       return List.of();
     }
     Autoscaling scaling = Autoscaling.of(service.spec()).orElse(null);
@@ -151,7 +151,9 @@ public final class Autoscaler implements ControlLoop<LoadQuestion, Load> {
       return List.of();
     }
     List<Step<LoadQuestion>> pause = watch.troubles.followPause(service);
-    if (watch.executing != null || !service.hasSettled() || time.compareTo(watch.nextLook) < 0) {
+    if (watch.executing != null
+        || !service.stable().hasSettled()
+        || time.compareTo(watch.nextLook) < 0) {
       return pause;
     }
     if (scaling.within(replicas) != replicas) {

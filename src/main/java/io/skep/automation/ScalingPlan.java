@@ -72,7 +72,7 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
     if (service == null
         || scaling == null
         || service.revision() != question.revision()
-        || !service.hasSettled()
+        || !service.stable().hasSettled()
         || question.running() == 0) {
       return NOTHING;
     }
