@@ -1,6 +1,7 @@
 package io.skep.orchestrator;
 
 import io.skep.entity.node.NodeEvent;
+import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
@@ -20,6 +21,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.scheduler.Scheduler;
+import io.skep.state.CanaryProgress;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Predicts the effect of a change to a service. It runs the managers' own planner, scheduler and
  * deciders on a copy of the view, with simulated agents that react at once and tasks that never
- * fail. Nothing is written to the journal.
+ * fail. Canaries are promoted and never taken back. Nothing is written to the journal.
  */
 public final class Forecast {
   /**
@@ -84,6 +86,7 @@ public final class Forecast {
    *
    * @param after the time since the change
    * @param leftBehind the volumes that a new task starts without
+   * @param canary whether the task is a canary at that time
    */
   public record Move(
       Kind kind,
@@ -91,7 +94,8 @@ public final class Forecast {
       long slot,
       @Nullable NodeId node,
       Duration after,
-      List<LeftData> leftBehind) {
+      List<LeftData> leftBehind,
+      boolean canary) {
     /** The kind of action. */
     public enum Kind {
       /** A task is created and assigned. */
@@ -147,7 +151,7 @@ public final class Forecast {
     Forecast forecast = new Forecast(view, id, planner, meta.time(), effort);
     change.forEach(
         event -> forecast.swarm.append(EntityKind.SERVICE.persistenceId(id.value()), event, meta));
-    boolean whole = forecast.run();
+    boolean whole = forecast.run(!change.isEmpty());
     return new Outcome(
         forecast.swarm.view(),
         forecast.moves,
@@ -186,8 +190,12 @@ public final class Forecast {
     return outcomes;
   }
 
-  /** Runs until there is nothing left to do; returns false if that takes too long. */
-  private boolean run() {
+  /**
+   * Runs until there is nothing left to do; returns false if that takes too long.
+   *
+   * @param promotes false if the question is not about a change of the service, as for a drain
+   */
+  private boolean run(boolean promotes) {
     long asked = ServiceLimits.tasks(swarm.view().service(id).orElseThrow().value().spec());
     long tasks = Math.min(asked, effort.limits().most(Limit.TASKS)) + touched.size();
     long most = MOST_ROUNDS + ROUNDS_PER_TASK * tasks;
@@ -201,6 +209,9 @@ public final class Forecast {
 
       swarm.carryOut(scheduler.place(now), now);
       runTasks();
+      if (promotes && swarm.view().index() == before) {
+        promoteByHand();
+      }
       if (swarm.view().index() == before) {
         Instant wake =
             Stream.concat(Stream.ofNullable(plan.wakeAt()), scheduler.wakeAt(id).stream())
@@ -218,7 +229,19 @@ public final class Forecast {
     return false;
   }
 
+  private void promoteByHand() {
+    CanaryProgress.of(swarm.view(), id)
+        .filter(canaries -> canaries.isReady() && canaries.policy().promoteAfter() == null)
+        .map(canaries -> new ServiceCommand.PromoteCanaries(canaries.phase().since()))
+        .ifPresent(
+            promote -> carryOut(new PlannedCommand.ToService(id, promote, swarm.view().index())));
+  }
+
   private void carryOut(PlannedCommand plannedCommand) {
+    if (plannedCommand instanceof PlannedCommand.ToService(_, ServiceCommand.FallBackService _, _)
+        && swarm.view().service(id).orElseThrow().value().awaitsPromotion()) {
+      return; // The outcome shows the canary that finds no node, and why.
+    }
     swarm.carryOut(plannedCommand, ServicePlanner.NAME, now);
   }
 
@@ -261,7 +284,8 @@ public final class Forecast {
 
   private void move(
       Move.Kind kind, TaskId task, Task state, @Nullable NodeId node, List<LeftData> left) {
-    moves.add(new Move(kind, task, state.slot(), node, Duration.between(start, now), left));
+    boolean canary = swarm.view().service(id).orElseThrow().value().isCanary(state.revision());
+    moves.add(new Move(kind, task, state.slot(), node, Duration.between(start, now), left, canary));
   }
 
   /** Moves each task to its next state. Tasks on nodes that are not ready stay as they are. */

@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +146,14 @@ public final class DryRun {
     }
     json.put("seconds", seconds(outcome.length()));
     json.put("whole", outcome.whole());
-    json.put("assumes", "nodes stay as they are; tasks start and stop at once and do not fail");
+    boolean promotes =
+        after.canaries() != null
+            && !after.awaitsPromotion()
+            && (before == null || !Objects.equals(before.canaries(), after.canaries()));
+    json.put(
+        "assumes",
+        "nodes stay as they are; tasks start and stop at once and do not fail"
+            + (promotes ? "; the canaries are promoted" : ""));
     return json;
   }
 
@@ -161,6 +169,9 @@ public final class DryRun {
       json.put("after", seconds(move.after()));
       json.put("action", start ? "start" : "stop");
       json.put("slot", move.slot());
+      if (move.canary()) {
+        json.put("canary", true);
+      }
       if (view.tasks().containsKey(move.task())) {
         json.put("task", move.task().value());
       }
@@ -199,6 +210,9 @@ public final class DryRun {
     boolean stays = view.tasks().containsKey(task);
     boolean waits = end.state() == TaskState.PENDING;
     json.put("slot", end.slot());
+    if (outcome.end().service(id).orElseThrow().value().isCanary(end.revision())) {
+      json.put("canary", true);
+    }
     json.put("action", waits ? "wait" : stays ? "keep" : "start");
     if (stays) {
       json.put("task", task.value());

@@ -43,6 +43,10 @@ final class PlanText {
     out.println("nothing was changed");
   }
 
+  private static String mark(JsonNode task) {
+    return task.path("canary").asBoolean() ? " (canary)" : "";
+  }
+
   /** Prints what happens to the tasks of a service, and returns how many stay. */
   private static int effects(PrintWriter out, JsonNode plan) {
     if (!plan.path("moves").isEmpty()) {
@@ -54,7 +58,7 @@ final class PlanText {
           move.path("after").asText() + "s",
           move.path("action").asText(),
           move.path("slot").asText(),
-          move.path("name").asText("-"));
+          move.path("name").asText("-") + mark(move));
     }
     for (JsonNode move : plan.path("moves")) {
       if (move.has("warning")) {
@@ -64,7 +68,10 @@ final class PlanText {
     int kept = 0;
     for (JsonNode task : plan.path("tasks")) {
       if (task.path("action").asText().equals("wait")) {
-        out.printf("slot %s waits: %s%n", task.path("slot"), task.path("error").asText());
+        out.printf(
+            "slot %s waits: %s%n",
+            task.path("slot") + mark(task),
+            task.path("error").asText() + (task.has("canary") ? "; it would be taken back" : ""));
       }
       kept += task.path("action").asText().equals("keep") ? 1 : 0;
     }

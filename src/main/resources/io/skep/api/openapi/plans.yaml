@@ -96,6 +96,7 @@ components:
       properties:
         after: { type: number, format: double, description: seconds since the change }
         action: { type: string, enum: [start, stop] }
+        canary: { type: boolean, description: only for a canary }
         slot: { type: integer }
         task: { type: string, description: missing for a task that does not exist yet }
         node: { type: string }
@@ -112,6 +113,7 @@ components:
       properties:
         slot: { type: integer }
         action: { type: string, enum: [keep, start, wait] }
+        canary: { type: boolean, description: only for a canary }
         task: { type: string }
         error: { type: string, description: why it would wait }
         node: { type: string }
