@@ -6,6 +6,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.address.PublishLabels;
+import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
@@ -13,6 +14,7 @@ import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ResolutionMode;
 import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.HashMap;
@@ -61,6 +63,18 @@ public final class SpecDrift {
     }
     return !wanted.withPlacement(null).equals(task.spec().withPlacement(null))
         || !nodeMeets(view, task.nodeId(), wanted.placement());
+  }
+
+  /**
+   * Whether a waiting client must not count the task. With a running canary in each slot, the
+   * Docker CLI would report that the update has converged.
+   */
+  public static boolean feignsConvergence(Service service, Task task) {
+    return service.isCanary(task.revision())
+        && task.state() == TaskState.RUNNING
+        && CanaryPolicy.of(service.spec())
+            .filter(policy -> policy.count() >= service.spec().replicas().orElse(1L))
+            .isPresent();
   }
 
   private static boolean nodeMeets(

@@ -44,7 +44,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
     }
     return new ServiceStatus(
         running,
-        desired(service.spec().mode(), wanted),
+        desired(service.stable().spec().mode(), wanted),
         service.spec().runsToCompletion() ? completed : 0);
   }
 

@@ -2,9 +2,11 @@ package io.skep.api.service;
 
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.service.CanaryNotices;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.SecretId;
+import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.SocketLabels;
@@ -56,6 +58,11 @@ final class ServiceWarnings {
               why ->
                   warnings.add("Skep cannot expand the template of secret " + each.secretName()));
     }
+    warnings.addAll(CanaryPolicy.warnings(spec));
+    Optional.ofNullable(spec.name())
+        .flatMap(view::serviceNamed)
+        .flatMap(view::service)
+        .ifPresent(entry -> warnings.addAll(CanaryNotices.of(entry.value())));
     warnings.addAll(notices);
     return warnings.isEmpty() ? null : warnings;
   }

@@ -116,6 +116,7 @@ public final class TaskRoutes {
         .map(Versioned::value)
         .filter(service -> !JobRuns.isSuperseded(service, task))
         .filter(service -> !SpecDrift.isOn(view, service, task))
+        .filter(service -> !SpecDrift.feignsConvergence(service, task))
         .isPresent();
   }
 
