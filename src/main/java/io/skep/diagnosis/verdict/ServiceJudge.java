@@ -55,8 +55,7 @@ final class ServiceJudge {
 
   ServiceHealth judge() {
     List<SlotHistory> slots =
-        SlotHistory.of(view, id, global, task -> !job || task.revision() == service.revision())
-            .stream()
+        SlotHistory.of(view, id, global, this::isJudged).stream()
             .filter(slot -> !global || counts(slot))
             .toList();
     SlotVerdicts verdicts = new SlotVerdicts(view, service, time);
@@ -72,6 +71,11 @@ final class ServiceJudge {
                 .orElseGet(
                     () -> job ? ofJob(completed, desired) : ofService(judged, running, desired));
     return new ServiceHealth(verdict, running, desired, completed, time.next());
+  }
+
+  /** Canaries would hide the faults of the old tasks; the update's message speaks for them. */
+  private boolean isJudged(Task task) {
+    return job ? task.revision() == service.revision() : !service.isCanary(task.revision());
   }
 
   /** Whether the slot of a global service is on a node that should have a task. */
@@ -101,7 +105,7 @@ final class ServiceJudge {
     if (!global) {
       ReplicatedJob run = mode.replicatedJob();
       if (run == null) {
-        return service.spec().replicas().orElse(1L);
+        return service.stable().spec().replicas().orElse(1L);
       }
       long concurrent = Math.max(1, Objects.requireNonNullElse(run.maxConcurrent(), 1L));
       return Objects.requireNonNullElse(run.totalCompletions(), concurrent);
@@ -166,7 +170,8 @@ final class ServiceJudge {
           ? new HealthVerdict(State.DEGRADED, "update-paused", words)
           : hasFallenBack(update)
               ? new HealthVerdict(State.DEGRADED, "rolled-back", words)
-              : new HealthVerdict(State.CHANGING, "updating", words);
+              : new HealthVerdict(
+                  State.CHANGING, service.awaitsPromotion() ? "canaries" : "updating", words);
     }
     Instant completed = update == null ? null : update.completedAt();
     if (update != null
