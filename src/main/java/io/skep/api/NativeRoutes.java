@@ -14,6 +14,7 @@ import io.skep.api.node.AddressRoutes;
 import io.skep.api.node.DrainPlanRoutes;
 import io.skep.api.output.OutputRoutes;
 import io.skep.api.revision.RevisionRoutes;
+import io.skep.api.service.PromotionRoutes;
 import io.skep.api.service.RebalanceRoutes;
 import io.skep.api.subscription.SubscriptionRoutes;
 import io.skep.api.swarm.TokenRoutes;
@@ -50,6 +51,7 @@ public final class NativeRoutes {
     new UpgradeRoutes(gate).addTo(routes);
     new AccessRoutes(gate).addChanges(routes);
     new RebalanceRoutes(gate).addTo(routes);
+    new PromotionRoutes(gate).addTo(routes);
     new DrainPlanRoutes(gate).addTo(routes);
     new TokenRoutes(gate).addTo(routes);
     new SubscriptionRoutes(gate).addTo(routes);

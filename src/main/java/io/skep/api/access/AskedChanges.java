@@ -7,6 +7,7 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.json.DockerMapper;
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
+import io.skep.entity.service.Service;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.state.SwarmView;
@@ -54,5 +55,11 @@ final class AskedChanges {
     return Masking.ON.commandLine(Objects.requireNonNullElse(exec.cmd(), List.of()))
         + (variables.isEmpty() ? "" : " with the variables " + String.join(", ", variables))
         + (told.isEmpty() ? "" : " " + told);
+  }
+
+  /** What the canaries of a service have that its old tasks lack. */
+  static List<String> ofPromotion(SwarmView view, Service service) {
+    return between(
+        view, DockerMapper.tree(service.stable().spec()), DockerMapper.tree(service.spec()));
   }
 }

@@ -23,6 +23,7 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.model.Immutable;
 import io.skep.model.ObjectRejection.OutOfSequence;
+import io.skep.model.ServiceId;
 import io.skep.model.json.DockerJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
@@ -196,7 +197,17 @@ final class RequestActions {
     }
   }
 
+  private void promotion(PromotionRequest wanted) {
+    wanted.actions().stream().filter(each -> !actions.contains(each)).forEach(actions::add);
+    changes = wanted.changes();
+    detail = String.join(", ", changes);
+  }
+
   private void all(Rights rights) throws IOException {
+    if (rule.operation().equals("promote")) {
+      promotion(PromotionRequest.ofStack(request, view, rights));
+      return;
+    }
     if (rule.operation().equals("rebalance")) {
       actions.addAll(RebalanceRequest.judge(request, view, rights, names));
     } else {
@@ -345,6 +356,10 @@ final class RequestActions {
   record Named(@Nullable String name, @Nullable Map<String, String> labels) {}
 
   private void service(@Nullable String id) throws IOException {
+    if (id != null && rule.operation().equals("promote")) {
+      promotion(PromotionRequest.of(request, view, List.of(new ServiceId(id))));
+      return;
+    }
     sentBody = request.body().utf8String();
     ServiceRequest wanted = ServiceRequest.read(request, rule, swarm, view, id);
     judgedBody = wanted.body();

@@ -33,6 +33,7 @@ public final class OpenApi {
           "services",
           "tasks",
           "plans",
+          "canaries",
           "overview",
           "health",
           "output",

@@ -75,6 +75,7 @@ final class AnswersTest {
         tasks();
         terminal();
         nodes(address);
+        canaries();
         subscriptions();
         operations();
         access();
@@ -93,6 +94,25 @@ final class AnswersTest {
     }
     assertThat(String.join("\n", api.faults())).isEmpty();
     assertThat(contract.neverSeen()).as("responses that this test must get too").isEmpty();
+  }
+
+  private void canaries() {
+    String spec =
+        "{'Name':'tried','Labels':{'io.skep.canary':'1','com.docker.stack.namespace':'trial'},"
+            + "'TaskTemplate':{'ForceUpdate':%d,'ContainerSpec':{'Image':'a:1'}}}";
+    api.post("/services/create", spec.formatted(0));
+    api.refused(400, "POST", SKEP + "/services/tried/promote", "");
+    api.refused(404, "POST", SKEP + "/stacks/trial/promote", "");
+    int forced = 0;
+    for (String object : List.of("/services/tried", "/stacks/trial")) {
+      String update =
+          "/services/tried/update?version=" + api.get("/services/tried").at("/Version/Index");
+      api.post(update + "&dryRun=true", spec.formatted(++forced));
+      api.post(update, spec.formatted(forced));
+      until(() -> api.get("/services/tried").toString().contains("skep promote"));
+      api.post(SKEP + object + "/promote");
+    }
+    api.delete("/services/tried");
   }
 
   private void theRoutesAreTheDaemons() {
