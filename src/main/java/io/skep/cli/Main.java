@@ -24,6 +24,7 @@ import io.skep.cli.output.Terminal;
 import io.skep.cli.service.ExplainCommand;
 import io.skep.cli.service.MoveCommand;
 import io.skep.cli.service.PlanCommand;
+import io.skep.cli.service.PromoteCommand;
 import io.skep.cli.service.PsCommand;
 import io.skep.cli.service.RebalanceCommand;
 import io.skep.cli.service.RevisionsCommand;
@@ -71,6 +72,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       VerifyCommand.class,
       SubscriptionCommand.class,
       StatsCommand.class,
+      PromoteCommand.class,
       RebalanceCommand.class,
       AccessCommand.class,
       TokenCommand.class,

@@ -1,0 +1,68 @@
+package io.skep.cli.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.Paths;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep promote}. */
+@Command(
+    name = "promote",
+    description = "Accept the canaries of an update, so that it replaces the old tasks.")
+public final class PromoteCommand implements Runnable {
+  @Mixin private final ApiClientOptions options = new ApiClientOptions();
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(paramLabel = "SERVICE", arity = "0..1", description = "the service's name or ID")
+  String service = "";
+
+  @Option(
+      names = "--stack",
+      paramLabel = "NAME",
+      description = "promote all services of this stack whose canaries wait")
+  String stack = "";
+
+  @Option(
+      names = "--revision",
+      paramLabel = "N",
+      description = "refuse if the service's canaries are not those of this revision")
+  @Nullable Long revision;
+
+  @Override
+  public void run() {
+    if (service.isEmpty() == stack.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "expected: either SERVICE or --stack NAME");
+    }
+    if (revision != null && service.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--revision is for one service, not for --stack");
+    }
+    String object =
+        stack.isEmpty() ? "services/" + Paths.part(service) : "stacks/" + Paths.part(stack);
+    try (ApiClient api = ApiClient.streaming(options.uri(System.getenv()), System.getenv())) {
+      JsonNode result =
+          api.post(
+              "/skep/v1/" + object + "/promote" + (revision == null ? "" : "?revision=" + revision),
+              ApiClient.JSON.createObjectNode());
+      options.print(
+          spec,
+          result,
+          out ->
+              result
+                  .path("promoted")
+                  .forEach(
+                      each ->
+                          out.printf(
+                              "%s: revision %s is promoted%n",
+                              each.path("name").asText(), each.path("revision").asText())));
+    }
+  }
+}
