@@ -14,6 +14,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.scheduler.NodeReservations;
+import io.skep.state.CanaryProgress;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -113,7 +114,10 @@ record Overview(
     }
     Service service = now.service(id).orElseThrow().value();
     ServiceHealth health = ServiceHealth.of(now, id, time);
-    String json = OverviewRows.service(service, health).put("id", id.value()).toString();
+    ObjectNode row = OverviewRows.service(service, health).put("id", id.value());
+    CanaryProgress.of(now, id)
+        .ifPresent(progress -> row.set("canaries", OverviewRows.canaries(progress)));
+    String json = row.toString();
     return new Judged(
         basis, service, health, new Row(basis, read(Kind.SERVICE, service.spec().labels()), json));
   }

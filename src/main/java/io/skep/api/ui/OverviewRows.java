@@ -21,6 +21,7 @@ import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Resources;
 import io.skep.scheduler.NodeReservations;
+import io.skep.state.CanaryProgress;
 import io.skep.state.SwarmView;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,6 +72,19 @@ final class OverviewRows {
     return update == null
         ? row
         : row.put("update", update.state()).put("message", update.message());
+  }
+
+  static ObjectNode canaries(CanaryProgress progress) {
+    ObjectNode json =
+        Json.object()
+            .put("revision", progress.phase().since())
+            .put("stableRevision", progress.phase().stable())
+            .put("wanted", progress.wanted())
+            .put("healthy", progress.healthy())
+            .put("ready", progress.isReady());
+    progress.promotesAt().ifPresent(time -> json.put("promotesAt", time.toEpochMilli()));
+    progress.deadline().ifPresent(time -> json.put("deadline", time.toEpochMilli()));
+    return json;
   }
 
   private static String mode(ServiceSpec spec) {

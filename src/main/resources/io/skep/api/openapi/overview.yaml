@@ -91,6 +91,7 @@ components:
         replicas: { type: integer }
         nextRun: { type: integer, description: in milliseconds since the epoch }
         update: { type: string, description: the state of its last update }
+        canaries: { $ref: "#/components/schemas/Canaries" }
         message: { type: [string, "null"] }
         health: { $ref: "#/components/schemas/Verdict" }
         stack: { type: string }

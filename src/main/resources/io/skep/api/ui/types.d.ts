@@ -27,6 +27,16 @@ export interface Task {
   exitCode?: number;
 }
 
+export interface Canaries {
+  revision: number;
+  stableRevision: number;
+  wanted: number;
+  healthy: number;
+  ready: boolean;
+  promotesAt?: number;
+  deadline?: number;
+}
+
 export interface Service {
   kind: "service";
   id: string;
@@ -42,6 +52,7 @@ export interface Service {
   completed?: number;
   nextRun?: number;
   update?: string;
+  canaries?: Canaries;
   health: Verdict;
   /** Added by the page, the newest first. */
   tasks: Task[];
@@ -206,7 +217,7 @@ export interface Plan {
   service: { name: string };
   differences?: Change[];
   seconds: number;
-  moves: { action: string; slot: number; name?: string; warning?: string }[];
+  moves: { action: string; slot: number; name?: string; warning?: string; canary?: boolean }[];
   tasks: { slot: number; error?: string }[];
 }
 

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -111,6 +112,36 @@ final class DashboardTest {
     browser.see("aside", "volume", "alpha");
     browser.click("aside .entry a");
     browser.see("#configuration", "shop_data → /var/lib/postgresql", "node.role==manager");
+  }
+
+  @Test
+  void canariesAreShownTakenBackAndPromoted() throws IOException {
+    swarm.service("trial_web", "postgres:17", ",'Env':['V=1']", "", ShopSwarm.replicas(3));
+    browser.go("services/trial_web?tab=tasks");
+    browser.see("[data-service=trial_web]", "3/3");
+    UnaryOperator<String> release =
+        spec ->
+            spec.replace("V=1", "V=2")
+                .replaceFirst(
+                    "\"Labels\":\\{",
+                    "$0'io.skep.canary':'2','io.skep.canary.promote-after':'1h',");
+    swarm.update("trial_web", release);
+    browser.see("#canaries", "2 of 2 healthy", "trial_web.1", "Promotion");
+    browser.see("#tasks", "canary");
+    browser.photograph("canaries");
+    browser.click("#take-back");
+    browser.see("dialog", "2 steps", "stop slot 1");
+    browser.click("#apply");
+    browser.miss("#canaries");
+    browser.see("aside .verdict", "healthy");
+    swarm.update("trial_web", release);
+    browser.see("#canaries", "2 of 2 healthy");
+    browser.click("#promote");
+    browser.click("#apply");
+    browser.miss("#canaries");
+    assertThat(swarm.root().skep("log", "--service", "trial_web").orThrow())
+        .containsPattern("adam.*promoted");
+    swarm.root().skep("api", "DELETE", "/services/trial_web").orThrow();
   }
 
   @Test

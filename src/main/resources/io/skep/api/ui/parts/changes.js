@@ -29,7 +29,10 @@ export function steps({ moves, tasks }) {
     .slice(0, MOST_MOVES)
     .map(
       (move) =>
-        html`<div>${move.action} ${slot(move.slot)} ${move.name && `on ${move.name}`}</div>`,
+        html`<div>
+          ${move.action} ${move.canary && "the canary of"} ${slot(move.slot)}
+          ${move.name && `on ${move.name}`}
+        </div>`,
     )}
   ${more(moves.length - MOST_MOVES)}`;
 }

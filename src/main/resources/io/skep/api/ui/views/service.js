@@ -10,6 +10,7 @@ import { heading, replicas, verdict } from "../parts/controls.js";
 import { proposeForService } from "../parts/proposal.js";
 import { usageCharts } from "../parts/usage.js";
 import { heldNotices } from "./approvals.js";
+import { canaryPanel } from "./canaries.js";
 import { configuration, constraints } from "./configuration.js";
 import { runs } from "./runs.js";
 import { lastOutput, story } from "./story.js";
@@ -44,7 +45,7 @@ export function details(service) {
     ${heading(name, linkWith({ tab: null }, ""), beside)} ${verdict(health)}
     ${unmet ? html`<div id="unmet">${constraints(service)}</div>` : ""}
     ${nextRun && html`<p id="next-run">Scheduled: next run ${clock(nextRun)}</p>`}
-    ${heldNotices(service.id)} ${actions(service)}
+    ${heldNotices(service.id)} ${canaryPanel(service)} ${actions(service)}
     <nav class="tabs" aria-label="Details">
       ${Object.keys(tabs).map(
         (tab) =>

@@ -4,7 +4,8 @@ import { address, linkTo, linkWith, nodeLink } from "../core/address.js";
 import { compare } from "../core/overview.js";
 import { may } from "../core/session.js";
 import { html, repeat } from "../libraries.js";
-import { age, sign } from "../parts/controls.js";
+import { age, badge, sign } from "../parts/controls.js";
+import { isCanary } from "./canaries.js";
 import { allows } from "./service.js";
 import { keptOutputs, lastLines } from "./story.js";
 
@@ -33,6 +34,7 @@ export function tasks(service) {
     const output = outputs.get(task.id);
     return html` <div class="line">
         <b>${task.name}</b>
+        ${isCanary(service, task) ? badge({ state: "changing" }, "canary") : ""}
         <span class="grow">
           ${
             task.host && may("read", "node", "some")
