@@ -36,6 +36,8 @@ final class CommandTypes {
               TaskCommand.DesireTaskState.class,
               TaskCommand.RemoveTask.class,
               ClusterCommand.FinishRootRotation.class),
+          "the orchestrator, and the users of a CanaryStory",
+          Set.of(ServiceCommand.PromoteCanaries.class),
           "the agents",
           Set.of(
               TaskCommand.ReportTaskStatus.class,

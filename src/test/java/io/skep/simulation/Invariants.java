@@ -49,7 +49,8 @@ final class Invariants {
               Task task = entry.value();
               if (task.desired() != TaskState.RUNNING
                   || task.state().isTerminal()
-                  || isStartFirst(view, task)) {
+                  || isStartFirst(view, task)
+                  || CanaryLaws.mayBeOne(task)) {
                 return;
               }
               NodeId node = task.slot() == 0 ? task.nodeId() : null;

@@ -35,6 +35,10 @@ final class RolloutLaws {
     if (service == null || service.spec().mode().replicated() == null) {
       return;
     }
+    CanaryLaws.plan(view, id, plan, now);
+    if (service.awaitsPromotion()) {
+      return;
+    }
     UpdateConfig asked = ServicePlanLaws.config(service);
     UpdateConfig config = asked == null ? DEFAULT : asked;
     List<Task> made = madeByUpdate(view, id, service);
@@ -161,6 +165,12 @@ final class RolloutLaws {
         || node == null
         || node.isDown()
         || node.isDrained()
+        || (CanaryLaws.mayBeOne(task)
+            && ServicePlanLaws.slot(view, task.serviceId(), task.slot(), null).stream()
+                .anyMatch(
+                    old ->
+                        old.value().revision() < task.revision()
+                            && !old.value().desired().isAfter(TaskState.RUNNING)))
         || !SpecDrift.isOn(view, service, task)) {
       return;
     }
@@ -186,9 +196,11 @@ final class RolloutLaws {
       Laws.hold(
           "an update stops for a failure of its own tasks alone",
           entry != null
-              && entry.value().revision() == service.revision()
-              && entry.value().replaces() == null
-              && entry.value().notBefore() != null
+              && (entry.value().isMadeByUpdate()
+                  ? entry.value().revision() == service.revision()
+                  : service.canaries() != null
+                      && entry.value().revision() >= service.canaries().since()
+                      && CanaryLaws.mayBeOne(entry.value()))
               && entry.value().endedAt() != null,
           status,
           entry);

@@ -89,7 +89,11 @@ final class ServicePlanLaws {
     if (task.notBefore() != null) {
       return;
     }
+    Service service = view.services().get(task.serviceId()).value();
     for (Versioned<Task> entry : slot(view, task.serviceId(), task.slot(), task.nodeId())) {
+      if (service.isCanary(task.revision()) != service.isCanary(entry.value().revision())) {
+        continue;
+      }
       Laws.hold(
           "at most one runnable task in a slot",
           !entry.value().isRunnable() || stopped.contains(entry),
@@ -146,7 +150,7 @@ final class ServicePlanLaws {
 
   static boolean isStartFirst(SwarmView view, Task task) {
     Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
-    UpdateConfig config = service == null ? null : config(service);
+    UpdateConfig config = service == null ? null : config(service.stable());
     return config != null && "start-first".equals(config.order());
   }
 

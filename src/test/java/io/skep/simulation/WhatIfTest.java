@@ -3,9 +3,12 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.entity.service.ServiceCommand;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.limit.Limits;
+import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
@@ -69,6 +72,22 @@ final class WhatIfTest extends LawBench {
     assertThat(report.waits()).isEmpty();
     assertThat(report.shortages()).isEmpty();
     assertThat(report.omitted()).isZero();
+  }
+
+  @Test
+  void canariesAndTheirPromotionAreReplayed() {
+    swarm.join("n1", 4, Map.of());
+    int start = swarm.commands().size();
+    ServiceSpec spec = Specs.replicated("web", 3).build().withLabel(CanaryPolicy.LABEL, "1");
+    ServiceId web = swarm.create(spec);
+    pass(LONG);
+    swarm.update(web, spec.withImage("alpine:2"));
+    pass(LONG);
+    swarm.commands().service(web, new ServiceCommand.PromoteCanaries(2), swarm.user());
+    pass(LONG);
+    Report report = ask(start, Changes.NONE);
+    assertThat(report.fidelity()).isEqualTo(new Report.Fidelity(6, 6));
+    assertThat(report.shortages()).isEmpty();
   }
 
   @Test
