@@ -22,6 +22,7 @@ import io.skep.entity.node.NodeCommand.UpdateNode;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.json.ApiString;
+import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
@@ -144,6 +145,7 @@ public final class NodeRoutes {
     SwarmView view = swarm.view().current();
     Found<NodeId, Node> found = ObjectLookup.node(view, asked);
     Versions.require(found.entry(), version);
+    ErrorResponses.require(DrainDeadline.check(found.value().spec(), sent));
     UpdateNode command = new UpdateNode(sent, found.value().revision());
     return swarm
         .commands()

@@ -4,12 +4,14 @@ import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a node.
  *
  * @param revision counts the changes of its spec, from 1
+ * @param drainedAt since when its availability is drain; null if it is another
  */
 public record Node(
     NodeSpec spec,
@@ -19,6 +21,7 @@ public record Node(
     long revision,
     Instant createdAt,
     Instant updatedAt,
+    @Nullable Instant drainedAt,
     boolean removed) {
   /** Whether the node is ready: it responds and can run tasks. */
   public boolean isReady() {
@@ -51,23 +54,30 @@ public record Node(
   }
 
   Node describedAs(NodeDescription now, Instant time) {
-    return new Node(spec, now, status, managerStatus, revision, createdAt, time, removed);
+    return new Node(
+        spec, now, status, managerStatus, revision, createdAt, time, drainedAt, removed);
   }
 
   Node seenAs(NodeStatus now, Instant time) {
-    return new Node(spec, description, now, managerStatus, revision, createdAt, time, removed);
+    return new Node(
+        spec, description, now, managerStatus, revision, createdAt, time, drainedAt, removed);
   }
 
   Node managing(@Nullable ManagerStatus now, Instant time) {
-    return new Node(spec, description, status, now, revision, createdAt, time, removed);
+    return new Node(spec, description, status, now, revision, createdAt, time, drainedAt, removed);
   }
 
   Node specifiedAs(NodeSpec now, Instant time) {
+    Instant since =
+        Availability.DRAIN.is(now.availability())
+            ? Objects.requireNonNullElse(drainedAt, time)
+            : null;
     return new Node(
-        now, description, status, managerStatus, revision + 1, createdAt, time, removed);
+        now, description, status, managerStatus, revision + 1, createdAt, time, since, removed);
   }
 
   Node gone(Instant time) {
-    return new Node(spec, description, status, managerStatus, revision, createdAt, time, true);
+    return new Node(
+        spec, description, status, managerStatus, revision, createdAt, time, drainedAt, true);
   }
 }

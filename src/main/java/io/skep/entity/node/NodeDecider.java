@@ -23,6 +23,8 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.ObjectRejection.OutOfSequence;
+import io.skep.model.spec.DrainDeadline;
+import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.NodeRole;
 import java.time.Instant;
 import java.util.Objects;
@@ -60,7 +62,7 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
               new ManagerStatusChanged(set.managerStatus()));
       case UpdateNode update ->
           update.expectedRevision() == state.revision()
-              ? Decision.accept(new NodeUpdated(update.spec()))
+              ? Decision.accept(new NodeUpdated(DrainDeadline.withoutSpent(update.spec())))
               : Decision.refuse(new OutOfSequence());
       case ReportRepairs report -> Decision.accept(new NetworksRepaired(report.repairs()));
       case RemoveNode remove -> remove(state, remove.force());
@@ -111,6 +113,7 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
         1,
         meta.time(),
         meta.time(),
+        Availability.DRAIN.is(joined.spec().availability()) ? meta.time() : null,
         false);
   }
 }

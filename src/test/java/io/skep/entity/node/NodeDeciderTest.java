@@ -55,7 +55,7 @@ final class NodeDeciderTest {
         .isEqualTo(accepted(new NodeJoined(ACTIVE, null, READY, null)));
 
     assertThat(node.state())
-        .isEqualTo(new Node(ACTIVE, null, READY, null, 1, Life.START, Life.START, false));
+        .isEqualTo(new Node(ACTIVE, null, READY, null, 1, Life.START, Life.START, null, false));
     assertThat(node.state().isReady()).isTrue();
     assertThat(node.state().isDown()).isFalse();
     assertThat(node.state().isActive()).isTrue();
@@ -104,7 +104,8 @@ final class NodeDeciderTest {
 
     assertThat(node.state())
         .isEqualTo(
-            new Node(ACTIVE, HOST, DOWN, null, 1, Life.START, Life.START.plusSeconds(4), false));
+            new Node(
+                ACTIVE, HOST, DOWN, null, 1, Life.START, Life.START.plusSeconds(4), null, false));
   }
 
   @Test
