@@ -92,6 +92,11 @@ final class NodeInfo {
     return activeByService.getOrDefault(service, 0);
   }
 
+  /** Tasks that are leaving must not keep their replacements out of their own zone. */
+  int stayingOf(ServiceId service) {
+    return node.isDrained() ? 0 : activeOf(service);
+  }
+
   boolean uses(HostModePort port) {
     return ports.containsKey(port);
   }

@@ -129,7 +129,7 @@ final class SpreadTree {
     ServiceId service = group.service();
     int number = 0;
     for (NodeInfo node : all) {
-      int ofService = node.activeOf(service);
+      int ofService = node.stayingOf(service);
       Branch leaf = tree.leafFor(node, labels, ofService);
       if (pipeline.fits(node)) {
         leaf.seats.add(new Seat(node, penalty.applyAsInt(node), number, ofService));

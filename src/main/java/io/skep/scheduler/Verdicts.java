@@ -32,7 +32,7 @@ final class Verdicts {
     for (NodeInfo node : nodes) {
       List<String> path = path(node);
       for (int depth = 1; depth <= path.size(); depth++) {
-        tasks.merge(path.subList(0, depth), node.activeOf(group.service()), Integer::sum);
+        tasks.merge(path.subList(0, depth), node.stayingOf(group.service()), Integer::sum);
       }
     }
   }

@@ -65,7 +65,11 @@ public final class NaiveScheduler {
     return branches.values().stream()
         .sorted(
             Comparator.comparingLong(
-                branch -> branch.stream().mapToLong(n -> activeOf(n, task.serviceId())).sum()))
+                branch ->
+                    branch.stream()
+                        .filter(n -> !nodes.get(n).isDrained())
+                        .mapToLong(n -> activeOf(n, task.serviceId()))
+                        .sum()))
         .map(branch -> descend(branch, labels, level + 1, task, now))
         .flatMap(Optional::stream)
         .findFirst();
