@@ -1,6 +1,5 @@
 package io.skep.orchestrator;
 
-import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
@@ -18,7 +17,6 @@ import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
-import io.skep.model.spec.node.NodeSpec;
 import io.skep.scheduler.Scheduler;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -26,7 +24,6 @@ import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +31,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -153,37 +149,6 @@ public final class Forecast {
         forecast.moves,
         Duration.between(forecast.start, forecast.now),
         whole);
-  }
-
-  /**
-   * Predicts the effect of a drain on each service that has a task on the node, in the order of
-   * their names. Each finds the nodes as those before it have left them.
-   */
-  public static Map<ServiceId, Outcome> ofDrain(
-      SwarmView view, NodeId node, Meta meta, Supplier<TaskId> ids, Effort effort) {
-    NodeSpec spec = view.node(node).orElseThrow().value().spec();
-    TrialSwarm drained = new TrialSwarm(view, (before, after, event) -> {});
-    drained.append(
-        EntityKind.NODE.persistenceId(node.value()),
-        new NodeEvent.NodeUpdated(new NodeSpec(spec.name(), spec.labels(), spec.role(), "drain")),
-        meta);
-    Set<ServiceId> concerned =
-        view.tasksOn(node).stream()
-            .flatMap(task -> view.task(task).stream())
-            .map(Versioned::value)
-            .filter(Task::isRunnable)
-            .map(Task::serviceId)
-            .collect(Collectors.toSet());
-    Map<ServiceId, Outcome> outcomes = new LinkedHashMap<>();
-    SwarmView next = drained.view();
-    for (ServiceId service : new TreeMap<>(view.serviceNames()).values()) {
-      if (concerned.contains(service)) {
-        Outcome outcome = of(next, service, List.of(), meta, ids, effort);
-        outcomes.put(service, outcome);
-        next = outcome.end();
-      }
-    }
-    return outcomes;
   }
 
   /** Runs until there is nothing left to do; returns false if that takes too long. */

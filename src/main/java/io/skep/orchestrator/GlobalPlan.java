@@ -25,18 +25,23 @@ final class GlobalPlan {
 
   /**
    * Plans, and returns the slots that an update may change; none while a task on a paused node
-   * waits to start, so that the next plan cannot do without that slot.
+   * waits to start or one on a draining node to stop, so that the next plan cannot do without that
+   * slot.
    */
   List<SlotTasks> draft() {
     Set<NodeId> filled = new HashSet<>();
     List<SlotTasks> kept = new ArrayList<>();
     List<SlotTasks> paused = new ArrayList<>();
     List<SlotTasks> refilled = new ArrayList<>();
-    for (SlotTasks slot : SlotTasks.byNode(service.view(), service.id())) {
+    List<SlotTasks> draining = new ArrayList<>();
+    List<SlotTasks> all = SlotTasks.byNode(service.view(), service.id());
+    for (SlotTasks slot : all) {
       NodeId id = slot.slot().node();
       Node node = service.node(id);
       if (id == null || node == null || !mayStay(id, node)) {
         stop(slot);
+      } else if (node.isDrained()) {
+        draining.add(slot);
       } else if (rollingUpdate.isOccupied(slot)) {
         filled.add(id);
         restartSupervisor.tend(slot, rollingUpdate.isStartFirst());
@@ -55,28 +60,27 @@ final class GlobalPlan {
         });
     rollingUpdate.draft(kept, refilled);
     rollingUpdate.tidy(paused);
+    draining.forEach(new GlobalDrain(service, all)::draft);
+    boolean leaves = draining.stream().anyMatch(SlotTasks::isRunning);
     boolean starts =
         paused.stream()
             .flatMap(slot -> slot.wanted().stream())
             .anyMatch(task -> task.task().desired() == TaskState.READY);
-    return starts ? List.of() : kept;
+    return starts || leaves ? List.of() : kept;
   }
 
   /**
-   * Whether the tasks on the node may stay. That includes paused nodes, which keep their tasks but
-   * get no new ones.
+   * Whether the tasks on the node may stay. That includes paused and draining nodes, which keep
+   * their tasks but get no new ones.
    */
   private boolean mayStay(NodeId id, Node node) {
-    return !node.isDown()
-        && !node.isLeaving()
-        && !node.isDrained()
-        && Eligibility.meets(id, node, service.template().placement());
+    return !service.isInvalid(id) && Eligibility.meets(id, node, service.template().placement());
   }
 
   private void stop(SlotTasks slot) {
     NodeId node = slot.slot().node();
     long cause =
-        node != null && service.isInvalid(node)
+        node != null && (service.isInvalid(node) || service.isDrained(node))
             ? service.causeOfInvalid(node)
             : service.desiredIndex();
     slot.tasks().forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));

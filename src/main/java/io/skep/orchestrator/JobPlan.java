@@ -78,10 +78,10 @@ final class JobPlan {
       if (node != null && isFilled(slot)) {
         filled.add(node);
       }
-      if (service.isInvalid(node)) {
+      if (service.isInvalid(node) || service.isDrained(node)) {
         long cause = node == null ? service.desiredIndex() : service.causeOfInvalid(node);
         slot.tasks().stream()
-            .filter(task -> !task.hasEnded())
+            .filter(task -> !task.hasEnded() && restartSupervisor.mustLeave(task))
             .forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));
       } else {
         restartSupervisor.tend(slot, false);

@@ -9,8 +9,11 @@ import io.skep.model.spec.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +39,28 @@ public record Plan(List<PlannedCommand> orders, @Nullable Instant wakeAt) {
   static final class Draft {
     private final List<PlannedCommand> orders = new ArrayList<>();
     private final Set<TaskId> told = new HashSet<>();
+    private final Set<Long> filled = new HashSet<>();
+    private final Map<TaskId, DrainWait> waits = new HashMap<>();
     private @Nullable Instant wakeAt;
 
     /** Creates a task. */
     void create(TaskId id, TaskCreated task, long cause) {
       orders.add(new PlannedCommand.ToTask(id, new CreateTask(task), cause));
+      filled.add(task.slot());
+    }
+
+    /** Whether this plan already creates a task in the slot with this number. */
+    boolean fills(long slot) {
+      return filled.contains(slot);
+    }
+
+    /** Notes why a task stays on a draining node. */
+    void waits(TaskId task, DrainWait why) {
+      waits.put(task, why);
+    }
+
+    Optional<DrainWait> waitOf(TaskId task) {
+      return Optional.ofNullable(waits.get(task));
     }
 
     /** Sets the desired state of the task, unless it is in that state or a later one already. */

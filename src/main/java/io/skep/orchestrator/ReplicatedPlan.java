@@ -18,11 +18,14 @@ final class ReplicatedPlan {
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
 
-  /** Plans, and returns the slots that stay. */
+  /** Plans, and returns the slots that stay; none while a drain needs plans from all slots. */
   List<SlotTasks> draft() {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
-    for (SlotTasks slot : SlotTasks.byNumber(service.view(), service.id())) {
+    List<Handover> handovers = new ArrayList<>();
+    for (SlotTasks whole : SlotTasks.byNumber(service.view(), service.id())) {
+      handovers.addAll(Handover.in(service, whole));
+      SlotTasks slot = Handover.hidden(service, whole);
       (rollingUpdate.isOccupied(slot) ? occupied : vacant).add(slot);
     }
     long asked = service.service().spec().replicas().orElse(1L);
@@ -41,7 +44,19 @@ final class ReplicatedPlan {
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
     kept.forEach(slot -> restartSupervisor.tend(slot, rollingUpdate.isStartFirst()));
-    rollingUpdate.draft(kept, refilled);
+    handovers.stream()
+        .filter(each -> !keptNumbers.contains(each.old().task().slot()))
+        .forEach(
+            each ->
+                service
+                    .draft()
+                    .desire(each.replacement(), TaskState.REMOVE, service.desiredIndex()));
+    ReplicatedDrain drain = new ReplicatedDrain(service, kept, handovers);
+    rollingUpdate.draft(kept, refilled, drain.load());
+    if (drain.isUnderWay()) {
+      drain.draft();
+      return List.of();
+    }
     return kept;
   }
 

@@ -35,7 +35,7 @@ final class RestartSupervisor {
    */
   void tend(SlotTasks slot, boolean startFirst) {
     for (SlotTask task : slot.wanted()) {
-      if (task.hasEnded() || service.isInvalid(task.task().nodeId())) {
+      if (task.hasEnded() || mustLeave(task)) {
         if (service.isJob() && task.task().state() == TaskState.COMPLETE) {
           continue;
         }
@@ -44,6 +44,19 @@ final class RestartSupervisor {
         promote(slot, task, startFirst);
       }
     }
+  }
+
+  /** Whether the task's node may not keep it. A job that was told to run may finish in a drain. */
+  boolean mustLeave(SlotTask task) {
+    NodeId node = task.task().nodeId();
+    if (!service.isJob() || !service.isDraining(node)) {
+      return service.isInvalid(node);
+    }
+    if (task.task().desired() != TaskState.COMPLETE || task.task().state() == TaskState.PENDING) {
+      return true;
+    }
+    service.keep(task, DrainWait.JOB);
+    return false;
   }
 
   private void replace(SlotTasks slot, SlotTask task) {
@@ -119,7 +132,7 @@ final class RestartSupervisor {
    * The delay before a replacement. There is none for a task that was interrupted or lost its node:
    * the delay is meant for programs that fail repeatedly.
    */
-  private Duration delay(SlotTask task) {
+  Duration delay(SlotTask task) {
     if (!task.task().hasRunOut()) {
       return Duration.ZERO;
     }
@@ -143,7 +156,11 @@ final class RestartSupervisor {
       service.draft().desire(task, service.goal(), causeOfPromotion(slot, task));
       return;
     }
-    Instant latest = task.task().createdAt().plus(LONGEST_WAIT);
+    // In a drain, the replacement may be much older than the order to stop.
+    Instant since = task.task().createdAt();
+    Instant told = blocker.task().updatedAt();
+    Instant latest =
+        (task.task().replaces() != null && told.isAfter(since) ? told : since).plus(LONGEST_WAIT);
     if (blocker.isWanted()) {
       return;
     }
@@ -160,12 +177,16 @@ final class RestartSupervisor {
    */
   private @Nullable SlotTask blocker(SlotTasks slot, SlotTask task, boolean startFirst) {
     return slot.before(task).stream()
-        .filter(
-            other ->
-                task.isMadeByUpdate() ? !startFirst : other.id().equals(task.task().replaces()))
+        .filter(other -> task.isMadeByUpdate() ? !startFirst : precedes(other, task))
         .filter(other -> other.isWanted() || !service.hasStopped(other))
         .max(Comparator.comparing(SlotTask::isWanted))
         .orElse(null);
+  }
+
+  /** A task that leaves a drained node may outlast its first replacement. */
+  private boolean precedes(SlotTask other, SlotTask task) {
+    return other.id().equals(task.task().replaces())
+        || (!other.isWanted() && service.isDrained(other.task().nodeId()));
   }
 
   /**

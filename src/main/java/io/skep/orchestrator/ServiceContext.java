@@ -14,6 +14,7 @@ import io.skep.model.limit.Limits;
 import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -109,7 +110,27 @@ record ServiceContext(
   boolean isInvalid(@Nullable NodeId node) {
     Node there = node(node);
     return node != null
-        && (there == null || there.isDown() || there.isLeaving() || there.isDrained());
+        && (there == null || there.isDown() || there.isLeaving() || hasExpired(node));
+  }
+
+  private boolean hasExpired(NodeId node) {
+    return NodeDrain.of(view, node).filter(drain -> drain.isOver(now)).isPresent();
+  }
+
+  boolean isDrained(@Nullable NodeId node) {
+    Node there = node(node);
+    return there != null && there.isDrained();
+  }
+
+  /** Whether the node is drained, and its tasks still have time to leave. */
+  boolean isDraining(@Nullable NodeId node) {
+    return isDrained(node) && !isInvalid(node);
+  }
+
+  /** Leaves a task on its draining node, until the deadline at most. */
+  void keep(SlotTask task, DrainWait why) {
+    draft.waits(task.id(), why);
+    NodeDrain.of(view, task.task().nodeId()).flatMap(NodeDrain::end).ifPresent(draft::wakeAt);
   }
 
   /**

@@ -18,6 +18,7 @@ import io.skep.state.Versioned;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +110,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
       case TaskEvent.TaskCreated created -> Set.of(created.serviceId());
       case TaskEvent.TaskAssigned assigned ->
           Eligibility.isOutdated(after, assigned) ? serviceOf(before, after, event) : Set.of();
-      case TaskEvent.TaskStatusChanged changed -> byStatus(after, event, changed);
+      case TaskEvent.TaskStatusChanged changed -> byStatus(before, after, event, changed);
       case TaskEvent changed -> serviceOf(before, after, event);
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
@@ -118,10 +119,31 @@ public final class ServicePlanner implements Planner<ServiceId> {
     };
   }
 
-  /** Only some changes matter for plans: that a task runs, has ended, or cannot be placed. */
+  /**
+   * Only some changes matter for plans: that a task runs, has ended, cannot be placed, or is
+   * prepared to replace another.
+   */
   private static Set<ServiceId> byStatus(
-      SwarmView after, LoggedEvent event, TaskEvent.TaskStatusChanged changed) {
+      SwarmView before, SwarmView after, LoggedEvent event, TaskEvent.TaskStatusChanged changed) {
     TaskState state = changed.status().state();
+    Task task = after.task(new TaskId(event.id())).map(Versioned::value).orElse(null);
+    if (state != null && state.isTerminal()) {
+      Set<ServiceId> services = new HashSet<>(serviceOf(after, after, event));
+      // The reaper may have removed the task by now.
+      after
+          .task(new TaskId(event.id()))
+          .or(() -> before.task(new TaskId(event.id())))
+          .ifPresent(ended -> services.addAll(GlobalDrain.after(after, ended.value())));
+      return services;
+    }
+    if (state == TaskState.READY
+        && task != null
+        && Optional.ofNullable(task.replaces())
+            .flatMap(after::task)
+            .filter(old -> old.value().isRunnable())
+            .isPresent()) {
+      return Set.of(task.serviceId());
+    }
     return state == TaskState.PENDING || (state != null && !TaskState.RUNNING.isAfter(state))
         ? serviceOf(after, after, event)
         : Set.of();

@@ -25,6 +25,7 @@ import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
+import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
 import io.skep.testdata.Seeds;
@@ -358,8 +359,9 @@ final class DataLawsTest extends LawBench {
     swarm.settle(LONG);
     IdSource ids = new IdSource(Seeds.generator(1));
     Map<ServiceId, Forecast.Outcome> plan =
-        Forecast.ofDrain(
-            swarm.view(), home, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL);
+        DrainForecast.of(
+                swarm.view(), home, null, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL)
+            .services();
     assertThat(plan).hasSize(3);
     assertThat(plan.get(tied).moves())
         .extracting(Forecast.Move::kind)

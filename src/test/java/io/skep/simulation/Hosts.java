@@ -3,6 +3,7 @@ package io.skep.simulation;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand;
 import io.skep.model.NodeId;
+import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.state.Versioned;
@@ -17,6 +18,8 @@ import java.util.function.UnaryOperator;
 final class Hosts {
   /** The number of things that {@link #fail} can do. */
   static final int FAULTS = 12;
+
+  private static final List<String> DEADLINES = List.of("0", "10s", "2m", "2m");
 
   private final SimulatedSwarm swarm;
   private final Chance chance;
@@ -111,7 +114,7 @@ final class Hosts {
   }
 
   void drain() {
-    any(node -> update(node.id(), spec -> Specs.node("drain", Map.of())));
+    any(node -> update(node.id(), spec -> Specs.node("drain", Map.of(DrainDeadline.LABEL, "2m"))));
   }
 
   void relabel() {
@@ -123,7 +126,13 @@ final class Hosts {
   }
 
   private void available(SimulatedNode node, String to) {
-    update(node.id(), spec -> Specs.node(to, Objects.requireNonNullElse(spec.labels(), Map.of())));
+    String deadline = DEADLINES.get(swarm.log().size() % DEADLINES.size());
+    update(
+        node.id(),
+        spec -> {
+          NodeSpec next = Specs.node(to, Objects.requireNonNullElse(spec.labels(), Map.of()));
+          return to.equals("drain") ? DrainDeadline.draining(next, deadline) : next;
+        });
   }
 
   private void update(NodeId id, UnaryOperator<NodeSpec> how) {

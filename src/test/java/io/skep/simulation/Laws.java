@@ -139,6 +139,7 @@ final class Laws {
       ServicePlanLaws.check(view, service, plan, now);
       data.planned(view, service, plan);
       RolloutLaws.plan(view, service, plan, now);
+      DrainLaws.plan(view, service, plan, now);
     }
   }
 

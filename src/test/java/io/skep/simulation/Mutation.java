@@ -83,8 +83,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "tasks of a dead node are left there",
             "orchestrator/ServiceContext",
-            "there == null || there.isDown() || there.isLeaving() || there.isDrained()",
-            "there == null || there.isLeaving() || there.isDrained()"),
+            "there == null || there.isDown() || there.isLeaving() || hasExpired(node)",
+            "there == null || there.isLeaving() || hasExpired(node)"),
         of(
             "the scheduler ignores max replicas",
             "scheduler/MaxReplicasFilter",
@@ -160,9 +160,29 @@ record Mutation(String name, List<Patch> patches) {
             "|| !isWanted(task)",
             "|| !isWanted(task) || task.slot() >= 0"),
         of(
+            "a drain does not wait for the replacement",
+            "orchestrator/ReplicatedDrain",
+            "if (pace.standsIn(next, old)) {",
+            "if (next.isWanted()) {"),
+        of(
+            "a drain stops the last replica",
+            "orchestrator/ReplicatedDrain",
+            "return alone ||",
+            "return true ||"),
+        of(
+            "a drain ignores the parallelism",
+            "orchestrator/DrainPace",
+            "config.parallelism() == 0",
+            "true"),
+        of(
+            "a drain stops global services first",
+            "orchestrator/GlobalDrain",
+            "hasOthers(service.view(), node)",
+            "false"),
+        of(
             "drained nodes keep their tasks",
             "orchestrator/ServiceContext",
-            "there == null || there.isDown() || there.isLeaving() || there.isDrained()",
+            "there == null || there.isDown() || there.isLeaving() || hasExpired(node)",
             "there == null || there.isDown() || there.isLeaving()"),
         of(
             "tasks of a removed service are left behind",

@@ -6,6 +6,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.TaskState;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,8 +97,8 @@ final class ReplacementLawsTest extends LawBench {
   }
 
   @Test
-  void drainMovesTasksWithoutDelayAndAReturnedNodeGetsNewOnes() {
-    NodeId first = swarm.join("n1", 4, Map.of());
+  void aDeadlineOfZeroMovesTasksAtOnceAndAReturnedNodeGetsNewOnes() {
+    NodeId first = swarm.join("n1", 4, Map.of(DrainDeadline.LABEL, "0"));
     ServiceId id = swarm.create(Specs.replicated("web", 2).build());
     swarm.settle(LONG);
     swarm.join("n2", 4, Map.of());

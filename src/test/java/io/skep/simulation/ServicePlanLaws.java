@@ -107,7 +107,7 @@ final class ServicePlanLaws {
         task.notBefore() == null || !now.isBefore(task.notBefore()),
         task);
     boolean byUpdate = task.replaces() == null;
-    if (byUpdate && isStartFirst(view, task)) {
+    if (byUpdate ? isStartFirst(view, task) : DrainLaws.startsBeside(view, task)) {
       return;
     }
     NodeId node = isGlobal(view, task) ? task.nodeId() : null;

@@ -13,12 +13,17 @@ import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.DryRun;
 import io.skep.audit.history.DisplayNames;
+import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.DrainDeadline;
+import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.Forecast;
 import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.Optional;
 
-/** {@code GET /skep/v1/nodes/{id}/drain-plan}; see {@link Forecast#ofDrain}. */
+/** {@code GET /skep/v1/nodes/{id}/drain-plan}; see {@link DrainForecast}. */
 public record DrainPlanRoutes(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(
@@ -40,13 +45,40 @@ public record DrainPlanRoutes(Gate gate) {
             .put("name", new DisplayNames(view).node(node))
             .put("viewIndex", view.index());
     ArrayNode services = json.putArray("services");
-    Forecast.ofDrain(
+    Optional<String> deadline = request.query().value("deadline");
+    ErrorResponses.require(deadline.flatMap(text -> DrainDeadline.check("deadline", text)));
+    Meta meta = ErrorResponses.meta(request);
+    DrainForecast forecast =
+        DrainForecast.of(
             view,
             node,
-            ErrorResponses.meta(request),
+            deadline.orElse(null),
+            meta,
             () -> new TaskId(swarm.ids().next()),
-            swarm.questions().effort(request))
-        .forEach((id, outcome) -> services.add(DryRun.effects(view, id, outcome)));
+            swarm.questions().effort(request));
+    forecast
+        .drain()
+        .end()
+        .ifPresent(
+            end ->
+                json.put(
+                    "deadlineAfter", Math.max(0, Duration.between(meta.time(), end).toSeconds())));
+    forecast
+        .services()
+        .forEach(
+            (id, outcome) -> {
+              ObjectNode effects = DryRun.effects(view, id, outcome);
+              for (int i = 0; i < outcome.moves().size(); i++) {
+                Forecast.Move move = outcome.moves().get(i);
+                if (node.equals(move.node())
+                    && forecast.drain().isOverdue(meta.time().plus(move.after()))) {
+                  effects
+                      .withObject("/moves/" + i)
+                      .put("warning", "stays until the deadline stops it");
+                }
+              }
+              services.add(effects);
+            });
     return ApiResponse.json(200, json);
   }
 }

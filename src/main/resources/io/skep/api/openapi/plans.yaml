@@ -13,11 +13,18 @@ paths:
           schema: { type: string }
           description: the node's host name or ID
           required: true
+        - name: deadline
+          in: query
+          schema: { type: string }
+          description: a deadline instead of the node's own, such as 5m, 0 or never
         - { $ref: "#/components/parameters/Stale" }
       responses:
         "200":
           description: what would happen to each service, as in a dry run
           content: { application/json: { schema: { $ref: "#/components/schemas/DrainPlan" } } }
+        "400":
+          description: the deadline is invalid
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "404":
           description: there is no such node
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
@@ -124,6 +131,7 @@ components:
         node: { type: string }
         name: { type: string }
         viewIndex: { type: integer }
+        deadlineAfter: { type: integer, description: seconds until the deadline; absent for never }
         services: { type: array, items: { $ref: "#/components/schemas/DrainEffect" } }
     DrainEffect:
       type: object

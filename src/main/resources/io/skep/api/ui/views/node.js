@@ -15,7 +15,7 @@ import { heldNotices } from "./approvals.js";
 import { taskList } from "./tasks.js";
 
 const AVAILABILITIES = {
-  drain: { verb: "Drain", effect: "Its tasks are stopped, and replaced on other nodes." },
+  drain: { verb: "Drain", effect: "Its tasks move to other nodes, at the pace of their updates." },
   pause: { verb: "Pause", effect: "Its tasks stay, and it gets no new ones." },
   active: {
     verb: "Activate",

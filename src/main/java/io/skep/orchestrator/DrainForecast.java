@@ -1,0 +1,104 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.DrainDeadline;
+import io.skep.model.spec.node.NodeSpec;
+import io.skep.orchestrator.Forecast.Move;
+import io.skep.orchestrator.Forecast.Outcome;
+import io.skep.state.NodeDrain;
+import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The predicted effect of a drain on each service that has a task on the node.
+ *
+ * @param services in the order of their names, the global ones last. Each finds the nodes as those
+ *     before it have left them.
+ */
+public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
+  /**
+   * Predicts a drain, or the rest of one.
+   *
+   * @param deadline a valid value of {@link DrainDeadline#ONCE}; null for the node's own
+   */
+  public static DrainForecast of(
+      SwarmView view,
+      NodeId node,
+      @Nullable String deadline,
+      Meta meta,
+      Supplier<TaskId> ids,
+      Effort effort) {
+    NodeSpec spec = DrainDeadline.draining(view.node(node).orElseThrow().value().spec(), deadline);
+    TrialSwarm drained = new TrialSwarm(view, (before, after, event) -> {});
+    drained.append(
+        EntityKind.NODE.persistenceId(node.value()), new NodeEvent.NodeUpdated(spec), meta);
+    Map<ServiceId, Outcome> outcomes = new LinkedHashMap<>();
+    SwarmView next = drained.view();
+    Duration emptied = Duration.ZERO;
+    for (ServiceId service : concerned(view, node)) {
+      boolean global = GlobalDrain.isGlobal(view, service);
+      Duration wait = global ? emptied : Duration.ZERO;
+      Meta then = new Meta(meta.time().plus(wait), meta.principal(), meta.cause());
+      Outcome outcome =
+          timed(Forecast.of(next, service, List.of(), then, ids, effort), meta.time(), wait);
+      outcomes.put(service, outcome);
+      next = outcome.end();
+      for (Move move : outcome.moves()) {
+        if (!global && node.equals(move.node()) && move.after().compareTo(emptied) > 0) {
+          emptied = move.after();
+        }
+      }
+    }
+    return new DrainForecast(NodeDrain.of(drained.view(), node).orElseThrow(), outcomes);
+  }
+
+  private static List<ServiceId> concerned(SwarmView view, NodeId node) {
+    Set<ServiceId> there =
+        GlobalDrain.alive(view, node).map(Task::serviceId).collect(Collectors.toSet());
+    return new TreeMap<>(view.serviceNames())
+        .values().stream()
+            .filter(there::contains)
+            .sorted(Comparator.comparing(id -> GlobalDrain.isGlobal(view, id)))
+            .toList();
+  }
+
+  /**
+   * Counts the times from the start of the forecast. A replacement is placed ahead of its turn, so
+   * its move is dated by when it runs.
+   */
+  private static Outcome timed(Outcome outcome, Instant start, Duration wait) {
+    List<Move> moves = new ArrayList<>();
+    for (Move move : outcome.moves()) {
+      Duration after =
+          outcome
+              .end()
+              .task(move.task())
+              .filter(_ -> move.kind() == Move.Kind.START)
+              .map(entry -> entry.value().runningAt())
+              .map(runs -> Duration.between(start, runs))
+              .orElse(move.after().plus(wait));
+      moves.add(
+          new Move(move.kind(), move.task(), move.slot(), move.node(), after, move.leftBehind()));
+    }
+    moves.sort(
+        Comparator.comparing(Move::after).thenComparing(move -> move.kind() == Move.Kind.START));
+    return new Outcome(outcome.end(), moves, outcome.length().plus(wait), outcome.whole());
+  }
+}

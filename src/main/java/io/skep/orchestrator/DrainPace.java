@@ -1,0 +1,129 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.service.Service;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.UpdateOrder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What the tasks of a service tell about how fast more of them may leave a draining node. */
+final class DrainPace {
+  /**
+   * How long a task must have run before a drain relies on it, unless updates monitor for less.
+   * Without a health check, a task that is about to crash looks healthy at first.
+   */
+  private static final Duration PROOF = Duration.ofSeconds(5);
+
+  private final ServiceContext service;
+  private final UpdateConfig config;
+  private final Duration proof;
+
+  DrainPace(ServiceContext service) {
+    this.service = service;
+    this.config =
+        Objects.requireNonNullElse(service.service().spec().updateConfig(), UpdateConfig.of(0));
+    this.proof = Collections.min(List.of(monitor(config), PROOF));
+  }
+
+  private Duration monitor(UpdateConfig of) {
+    return new UpdateFailures(new UpdateTimeout(service), of).monitor();
+  }
+
+  long places() {
+    return config.parallelism() == 0 ? Long.MAX_VALUE : config.parallelism();
+  }
+
+  /** A slot with data never runs twice, as clients would write to two copies of them. */
+  boolean startsFirst(SlotTask task) {
+    return UpdateOrder.START_FIRST.is(config.order()) && !hasData(task);
+  }
+
+  boolean hasData(SlotTask task) {
+    return !(DataPolicy.of(service.service().spec()) instanceof DataPolicy.Freely)
+        && !service
+            .view()
+            .shared()
+            .homes()
+            .of(task.task())
+            .of(LocalVolumes.of(task.task().spec()))
+            .isEmpty();
+  }
+
+  /** Whether the task runs, and will still do so after this plan. */
+  boolean runs(SlotTask task) {
+    return task.isWanted()
+        && task.task().state() == TaskState.RUNNING
+        && !service.draft().hasTold(task)
+        && !service.isInvalid(task.task().nodeId());
+  }
+
+  /** Whether the task can take the requests of another, which leaves. */
+  boolean standsIn(SlotTask task, SlotTask leaving) {
+    return !task.id().equals(leaving.id())
+        && runs(task)
+        && (!isSilent(task) || isSilent(leaving))
+        && hasRunFor(task, proof);
+  }
+
+  private boolean isSilent(SlotTask task) {
+    Node node = service.node(task.task().nodeId());
+    return node != null && node.isSilent();
+  }
+
+  /** Whether a replacement runs in the slot, for less than the delay so far. */
+  boolean rests(SlotTasks slot) {
+    Duration rest = Collections.max(List.of(proof, Duration.ofNanos(config.delay())));
+    return slot.tasks().stream()
+        .filter(task -> runs(task) && task.task().replaces() != null)
+        .anyMatch(task -> !service.isDraining(task.task().nodeId()) && !hasRunFor(task, rest));
+  }
+
+  /**
+   * Whether the slot is without a running task for now. One that has given up, that found no node
+   * even before the drain, or whose failure has paused an update, is not waited for.
+   */
+  boolean isDown(SlotTasks slot, Instant drainedAt) {
+    return slot.tasks().stream().noneMatch(this::runs)
+        && slot.wanted().stream()
+            .filter(
+                task ->
+                    !service.service().hasPaused()
+                        || task.task().revision() != service.service().revision())
+            .anyMatch(
+                task -> !task.isUnplaceable() || !task.task().createdAt().isBefore(drainedAt));
+  }
+
+  /** Whether an update would count the end of the task as a failure. */
+  boolean isMonitored(SlotTask task) {
+    Service owner = service.service();
+    UpdateConfig rollout = Objects.requireNonNullElse(owner.rolloutConfig(), UpdateConfig.of(0));
+    return task.isMadeByUpdate()
+        && task.task().isRunnable()
+        && task.task().state() != TaskState.PENDING
+        && task.task().revision() == owner.revision()
+        && (owner.updateStatus() == null || !(owner.hasSettled() || owner.hasPaused()))
+        && !hasRunFor(task, monitor(rollout).plusMillis(1));
+  }
+
+  private boolean hasRunFor(SlotTask task, Duration time) {
+    Instant since = task.task().runningAt();
+    return since != null && hasCome(since.plus(time));
+  }
+
+  /** Whether the time has come. If not, requests to plan again then. */
+  boolean hasCome(@Nullable Instant time) {
+    if (time != null && service.now().isBefore(time)) {
+      service.draft().wakeAt(time);
+      return false;
+    }
+    return true;
+  }
+}

@@ -1,0 +1,23 @@
+package io.skep.orchestrator;
+
+/** Why a task is still on a draining node. */
+enum DrainWait {
+  TURN("it waits for its turn, by the service's update parallelism and delay"),
+  REPLACEMENT("it waits for its replacement"),
+  OTHERS("it waits until the service's other tasks are healthy"),
+  LAST("it is the last task of its service that is known to be healthy"),
+  UPDATE("an update is watching its slot"),
+  JOB("it belongs to a job, and may finish"),
+  NO_RESTART("it may finish, as its restart policy allows no replacement"),
+  GLOBAL("global services leave last");
+
+  private final String words;
+
+  DrainWait(String words) {
+    this.words = words;
+  }
+
+  String words() {
+    return words;
+  }
+}

@@ -1,0 +1,85 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.model.ConfigId;
+import io.skep.model.SecretId;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.state.Endpoints;
+import io.skep.state.SharedObjects;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A task that may still run, and the replacement that a drain has created for it. Until the old
+ * task is told to stop, the replacement is the drain's alone: restarts and updates do not see it,
+ * so its failures use up no attempts and pause no update.
+ */
+record Handover(SlotTask old, SlotTask replacement) {
+  /** Returns those of a slot. */
+  static List<Handover> in(ServiceContext service, SlotTasks slot) {
+    List<Handover> all = new ArrayList<>();
+    List<SlotTask> wanted = slot.tasks().size() < 2 ? List.of() : slot.wanted();
+    for (SlotTask task : wanted) {
+      wanted.stream()
+          .filter(old -> old.id().equals(task.task().replaces()))
+          .filter(old -> !old.hasEnded() && !service.isInvalid(old.task().nodeId()))
+          .forEach(old -> all.add(new Handover(old, task)));
+    }
+    return all;
+  }
+
+  /** Returns the slot as restarts and updates see it. */
+  static SlotTasks hidden(ServiceContext service, SlotTasks slot) {
+    List<SlotTask> hidden = in(service, slot).stream().map(Handover::replacement).toList();
+    return hidden.isEmpty()
+        ? slot
+        : new SlotTasks(
+            slot.slot(), slot.tasks().stream().filter(task -> !hidden.contains(task)).toList());
+  }
+
+  /**
+   * Creates the replacement of a task. A drain rolls nothing out: an outdated task keeps its spec,
+   * as the present one may be why an update is paused.
+   */
+  static void begin(ServiceContext service, SlotTask old, Instant notBefore, long cause) {
+    Task task = old.task();
+    if (!SpecDrift.isOn(service.view(), service.service(), task)
+        || !hasAllItNeeds(service.view().shared(), task.spec())) {
+      service.createWaiting(task.slot(), null, notBefore, old.id(), cause);
+      return;
+    }
+    TaskCreated copy =
+        new TaskCreated(
+            task.serviceId(),
+            task.serviceName(),
+            task.serviceLabels(),
+            task.slot(),
+            null,
+            task.revision(),
+            task.spec(),
+            task.endpoint(),
+            TaskState.READY,
+            notBefore,
+            old.id());
+    service.draft().create(service.ids().get(), copy, cause);
+  }
+
+  private static boolean hasAllItNeeds(SharedObjects shared, TaskSpec spec) {
+    Optional<ContainerSpec> container = Optional.ofNullable(spec.containerSpec());
+    return container.map(ContainerSpec::secrets).orElse(List.of()).stream()
+            .map(secret -> new SecretId(String.valueOf(secret.secretId())))
+            .allMatch(shared.secrets()::containsKey)
+        && container.map(ContainerSpec::configs).orElse(List.of()).stream()
+            .map(config -> new ConfigId(String.valueOf(config.configId())))
+            .allMatch(shared.configs()::containsKey)
+        && Stream.ofNullable(spec.networks())
+            .flatMap(List::stream)
+            .allMatch(network -> Endpoints.idOf(network.target(), shared) != null);
+  }
+}

@@ -1,0 +1,242 @@
+package io.skep.orchestrator;
+
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.state.NodeDrain;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Moves the tasks of a replicated service off draining nodes, in the order and at the pace of its
+ * updates. One plan covers all draining nodes, so they share the parallelism.
+ *
+ * <p>No state is kept: a move under way is a {@link Handover}. When a node's deadline passes, or it
+ * goes down, {@link RestartSupervisor} replaces what is left on it.
+ */
+final class ReplicatedDrain {
+  /** Replacements that fail are tried again without limit, so never faster than this. */
+  private static final Duration LEAST_RETRY = Duration.ofSeconds(5);
+
+  private final ServiceContext service;
+  private final RestartSupervisor restarts;
+  private final DrainPace pace;
+  private final List<SlotTasks> slots;
+  private final List<Handover> handovers;
+
+  /** The slots that wait out the delay after a move. */
+  private final Set<Long> resting = new HashSet<>();
+
+  /** Those, and the slots in which nothing runs. */
+  private final Set<Long> unsettled = new HashSet<>();
+
+  /** Takes the slots that stay, without the replacements of the handovers. */
+  ReplicatedDrain(ServiceContext service, List<SlotTasks> slots, List<Handover> handovers) {
+    this.service = service;
+    this.restarts = new RestartSupervisor(service);
+    this.pace = new DrainPace(service);
+    this.slots = slots;
+    this.handovers = handovers;
+  }
+
+  /** Counts the slots that a drain has stopped, so that an update does not stop the rest. */
+  UpdateLoad load() {
+    long down =
+        slots.stream().filter(slot -> isArriving(slot.newest()) && !slot.isRunning()).count();
+    return new UpdateLoad(down, 0, 0, 0);
+  }
+
+  private boolean isArriving(SlotTask task) {
+    TaskId old = task.task().replaces();
+    return old != null
+        && task.task().isRunnable()
+        && !task.isUnplaceable()
+        && service.view().task(old).filter(it -> service.isDrained(it.value().nodeId())).isPresent()
+        && !SpecDrift.isOn(service.view(), service.service(), task.task());
+  }
+
+  /** Whether a drain has a part in the plans of the service. */
+  boolean isUnderWay() {
+    return !handovers.isEmpty() || leaving().findAny().isPresent() || load().busy() > 0;
+  }
+
+  private Stream<SlotTask> tasks() {
+    return slots.stream().flatMap(slot -> slot.tasks().stream());
+  }
+
+  private Stream<SlotTask> leaving() {
+    return tasks().filter(this::isLeaving);
+  }
+
+  private boolean isLeaving(SlotTask task) {
+    return task.task().isRunnable() && service.isDraining(task.task().nodeId());
+  }
+
+  /** Plans after restarts and updates, and leaves alone what they have dealt with. */
+  void draft() {
+    leaving()
+        .flatMap(task -> NodeDrain.of(service.view(), task.task().nodeId()).stream())
+        .map(NodeDrain::since)
+        .min(Instant::compareTo)
+        .ifPresent(this::survey);
+    Map<TaskId, Handover> current = new LinkedHashMap<>();
+    for (Handover each : handovers) {
+      Handover earlier = current.put(each.old().id(), each);
+      if (earlier != null) {
+        stop(earlier.replacement(), earlier.replacement().entry().index());
+      }
+    }
+    current.values().stream().filter(each -> isFree(each.old())).forEach(this::advance);
+    Set<Long> moving = new HashSet<>();
+    handovers.forEach(each -> moving.add(each.old().task().slot()));
+    for (SlotTasks slot : slots) {
+      for (SlotTask task : slot.tasks()) {
+        if (isLeaving(task) && !current.containsKey(task.id()) && isFree(task)) {
+          obstacle(slot, task, moving)
+              .ifPresentOrElse(why -> service.keep(task, why), () -> begin(task, moving));
+        }
+      }
+    }
+  }
+
+  private void survey(Instant drainedAt) {
+    for (SlotTasks slot : slots) {
+      if (pace.rests(slot)) {
+        resting.add(slot.slot().number());
+      } else if (pace.isDown(slot, drainedAt)) {
+        unsettled.add(slot.slot().number());
+      }
+    }
+    unsettled.addAll(resting);
+  }
+
+  private boolean isFree(SlotTask task) {
+    return !service.draft().hasTold(task) && !service.draft().fills(task.task().slot());
+  }
+
+  private Optional<DrainWait> obstacle(SlotTasks slot, SlotTask task, Set<Long> moving) {
+    if (!restarts.mayRestart(slot, task)) {
+      return Optional.of(DrainWait.NO_RESTART);
+    }
+    if (pace.isMonitored(task)
+        || slot.tasks().stream().anyMatch(other -> !pace.runs(other) && pace.isMonitored(other))) {
+      return Optional.of(DrainWait.UPDATE);
+    }
+    if (!pace.runs(task)) {
+      return Optional.empty();
+    }
+    if (isFull(moving, resting)) {
+      return Optional.of(DrainWait.TURN);
+    }
+    if (!pace.startsFirst(task) && isFull(moving, unsettled)) {
+      return Optional.of(DrainWait.OTHERS);
+    }
+    return pace.hasData(task) ? againstStop(task) : Optional.empty();
+  }
+
+  private boolean isFull(Set<Long> moving, Set<Long> others) {
+    return moving.size() + (long) others.size() >= pace.places()
+        && moving.stream().filter(slot -> !others.contains(slot)).count() + others.size()
+            >= pace.places();
+  }
+
+  private void begin(SlotTask task, Set<Long> moving) {
+    Handover.begin(service, task, service.now(), cause(task));
+    moving.add(task.task().slot());
+    service.keep(task, DrainWait.REPLACEMENT);
+  }
+
+  private void advance(Handover handover) {
+    SlotTask old = handover.old();
+    SlotTask next = handover.replacement();
+    NodeId target = next.task().nodeId();
+    if (!isLeaving(old)) {
+      stop(next, cause(old)); // The drain was called off.
+      return;
+    }
+    service.keep(old, DrainWait.REPLACEMENT);
+    if (!pace.runs(old)) {
+      stop(old, cause(old));
+    } else if (service.isInvalid(target) || service.isDraining(target)) {
+      retry(handover, Duration.ZERO, service.causeOfInvalid(Objects.requireNonNull(target)));
+    } else if (pace.hasCome(next.task().notBefore())) {
+      if (next.hasEnded()) {
+        retry(
+            handover,
+            Collections.max(List.of(restarts.delay(next), LEAST_RETRY)),
+            next.entry().index());
+      } else if (pace.startsFirst(old)) {
+        startFirst(old, next);
+      } else if (pace.hasData(old) || isPrepared(next)) {
+        stopFirst(old);
+      }
+    }
+  }
+
+  private void retry(Handover handover, Duration delay, long cause) {
+    Handover.begin(service, handover.old(), service.now().plus(delay), cause(handover.old()));
+    stop(handover.replacement(), cause);
+  }
+
+  private void startFirst(SlotTask old, SlotTask next) {
+    service.draft().desire(next, TaskState.RUNNING, next.entry().createdIndex());
+    if (pace.standsIn(next, old)) {
+      stop(old, cause(old));
+    }
+  }
+
+  private void stopFirst(SlotTask old) {
+    againstStop(old)
+        .ifPresentOrElse(
+            why -> service.keep(old, why),
+            () -> {
+              stop(old, cause(old));
+              unsettled.add(old.task().slot());
+            });
+  }
+
+  /**
+   * Whether waiting would not shorten the slot's outage. Slots that have a place to go to are
+   * first: if one of them stayed as the last that serves, it would stay until the deadline.
+   */
+  private boolean isPrepared(SlotTask next) {
+    return !TaskState.READY.isAfter(next.task().state())
+        || (next.isUnplaceable()
+            && handovers.stream().allMatch(each -> each.replacement().isUnplaceable()));
+  }
+
+  private Optional<DrainWait> againstStop(SlotTask old) {
+    if (unsettled.size() >= pace.places()) {
+      return Optional.of(DrainWait.OTHERS);
+    }
+    boolean alone =
+        slots.size() >= service.service().spec().replicas().orElse(1L)
+            && tasks()
+                .noneMatch(task -> task.isWanted() && task.task().slot() != old.task().slot());
+    return alone || tasks().anyMatch(task -> pace.standsIn(task, old))
+        ? Optional.empty()
+        : Optional.of(DrainWait.LAST);
+  }
+
+  private void stop(SlotTask task, long cause) {
+    service.draft().desire(task, TaskState.SHUTDOWN, cause);
+  }
+
+  /** Returns the last change of the spec of the task's node. */
+  private long cause(SlotTask task) {
+    return Optional.ofNullable(task.task().nodeId())
+        .flatMap(service.view()::node)
+        .map(Versioned::desiredIndex)
+        .orElse(service.desiredIndex());
+  }
+}
