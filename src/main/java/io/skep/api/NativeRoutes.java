@@ -12,6 +12,7 @@ import io.skep.api.http.Router;
 import io.skep.api.idempotency.Idempotency;
 import io.skep.api.node.AddressRoutes;
 import io.skep.api.node.DrainPlanRoutes;
+import io.skep.api.node.DrainRoutes;
 import io.skep.api.output.OutputRoutes;
 import io.skep.api.revision.RevisionRoutes;
 import io.skep.api.service.RebalanceRoutes;
@@ -51,6 +52,7 @@ public final class NativeRoutes {
     new AccessRoutes(gate).addChanges(routes);
     new RebalanceRoutes(gate).addTo(routes);
     new DrainPlanRoutes(gate).addTo(routes);
+    new DrainRoutes(gate).addTo(routes);
     new TokenRoutes(gate).addTo(routes);
     new SubscriptionRoutes(gate).addTo(routes);
     new NetworkCheckRoutes(gate).addTo(routes);

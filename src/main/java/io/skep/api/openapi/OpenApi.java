@@ -33,6 +33,7 @@ public final class OpenApi {
           "services",
           "tasks",
           "plans",
+          "drains",
           "overview",
           "health",
           "output",

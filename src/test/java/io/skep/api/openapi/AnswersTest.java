@@ -222,7 +222,8 @@ final class AnswersTest {
 
   private void nodes(String address) throws IOException {
     String first = api.get("/nodes").at("/0/ID").asText();
-    api.get(SKEP + "/nodes/" + first + "/drain-plan");
+    api.get(SKEP + "/nodes/" + first + "/drain-plan?deadline=1m");
+    api.get(SKEP + "/nodes/" + first + "/drain");
     api.get(SKEP + "/nodes/" + first + "/usage");
     String token =
         api.post(SKEP + "/tokens", "{'ttlSeconds':3600,'uses':2}").path("token").asText();

@@ -1,0 +1,66 @@
+package io.skep.api.node;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.Questions;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.audit.history.DisplayNames;
+import io.skep.model.NodeId;
+import io.skep.orchestrator.DrainProgress;
+import io.skep.state.SwarmView;
+import java.util.Locale;
+import java.util.Optional;
+
+/** {@code GET /skep/v1/nodes/{id}/drain}; see {@link DrainProgress}. */
+public record DrainRoutes(Gate gate) {
+  public void addTo(Router.Builder routes) {
+    routes.get(
+        "/skep/v1/nodes/{id}/drain",
+        gate.reading(
+            request ->
+                gate.manager()
+                    .questions()
+                    .answer(Questions.Kind.PLANS, request, () -> progress(request))));
+  }
+
+  private ApiResponse progress(ApiRequest request) {
+    SwarmView view = gate.manager().view().current();
+    NodeId node = ObjectLookup.node(view, request.variable("id")).id();
+    DisplayNames names = new DisplayNames(view);
+    Optional<DrainProgress> found =
+        DrainProgress.of(view, node, ErrorResponses.meta(request).time());
+    ObjectNode json =
+        Json.object()
+            .put("node", node.value())
+            .put("name", names.node(node))
+            .put("state", found.map(it -> it.isDone() ? "drained" : "draining").orElse("none"))
+            .put("clean", found.map(DrainProgress::isClean).orElse(true));
+    ArrayNode tasks = json.putArray("tasks");
+    found.ifPresent(
+        progress -> {
+          json.put("since", progress.drain().since().toString());
+          progress.drain().end().ifPresent(end -> json.put("deadline", end.toString()));
+          progress.tasks().forEach(each -> tasks.add(json(each, names)));
+        });
+    return ApiResponse.json(200, json);
+  }
+
+  private static ObjectNode json(DrainProgress.Departure each, DisplayNames names) {
+    ObjectNode json =
+        Json.object()
+            .put("task", each.id().value())
+            .put("service", each.task().serviceName())
+            .put("slot", each.task().slot())
+            .put("phase", each.phase().name().toLowerCase(Locale.ROOT))
+            .put("reason", each.reason())
+            .put("overdue", each.overdue());
+    Optional.ofNullable(each.to()).ifPresent(to -> json.put("to", names.node(to)));
+    return json;
+  }
+}
