@@ -1,6 +1,7 @@
 package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.skep.audit.history.CauseChain;
 import io.skep.audit.history.CauseReport;
@@ -18,6 +19,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.node.NodeSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.MemoryLog;
@@ -145,6 +147,10 @@ final class WhyTest {
     long revision = swarm.view().node(drained.id()).orElseThrow().value().revision();
     NodeCommand drain = new NodeCommand.UpdateNode(Specs.node("drain", Map.of()), revision);
     swarm.log().node(drained.id(), drain, swarm.user());
+    NodeSpec labelled = Specs.node("drain", Map.of("note", "later"));
+    swarm
+        .log()
+        .node(drained.id(), new NodeCommand.UpdateNode(labelled, revision + 1), swarm.user());
     swarm.run(Duration.ofSeconds(20));
     String name = name(drained);
     String updated = "root updated node " + name + ": availability active -> drain";

@@ -99,6 +99,9 @@ final class CauseOfEvent {
           .filter(CauseOfEvent::isDown)
           .orElse(event);
     }
+    if (event.recorded().event() instanceof NodeUpdated) {
+      return DrainCauses.origin(eventHistory, event);
+    }
     return event.kind() == EntityKind.NODE && !isDecisive(event)
         ? lastBefore(event, event.persistenceId(), CauseOfEvent::isDecisive)
             .map(this::decisive)

@@ -153,6 +153,7 @@ public record CauseReport(
     return SlotStates.lostNode(view, task)
         .map(node -> "its node is down: " + node.status().message())
         .or(() -> silence(view, task))
+        .or(() -> DrainCauses.reason(view, task))
         .orElseGet(() -> EventSummary.reason(task.status()));
   }
 

@@ -1,0 +1,44 @@
+package io.skep.audit.history;
+
+import io.skep.entity.node.NodeEvent.NodeUpdated;
+import io.skep.entity.task.Task;
+import io.skep.model.spec.node.Availability;
+import io.skep.state.LoggedEvent;
+import io.skep.state.NodeDrain;
+import io.skep.state.SwarmView;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** What explanations say about drains, which take a while. */
+final class DrainCauses {
+  private DrainCauses() {}
+
+  /** Returns the update that drained a node, for a later one that may only change its labels. */
+  static LoggedEvent origin(EventHistory history, LoggedEvent update) {
+    return history
+        .of(update.persistenceId())
+        .filter(
+            each ->
+                each.index() <= update.index() && each.recorded().event() instanceof NodeUpdated)
+        .reduce((earlier, later) -> drains(earlier) && drains(later) ? earlier : later)
+        .orElse(update);
+  }
+
+  private static boolean drains(LoggedEvent event) {
+    return event.recorded().event() instanceof NodeUpdated updated
+        && Availability.DRAIN.is(updated.spec().availability());
+  }
+
+  /** Returns why a task that is on a drained node has not stopped. */
+  static Optional<String> reason(SwarmView view, Task task) {
+    return NodeDrain.of(view, task.nodeId())
+        .filter(_ -> task.isRunnable())
+        .map(
+            drain ->
+                "its node is being drained"
+                    + drain
+                        .end()
+                        .map(end -> ", until " + end.truncatedTo(ChronoUnit.SECONDS) + " at most")
+                        .orElse(""));
+  }
+}
