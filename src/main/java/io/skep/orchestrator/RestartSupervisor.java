@@ -1,13 +1,17 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.spec.RestartCondition;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ContainerSpec;
 import io.skep.state.RestartHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -156,11 +160,7 @@ final class RestartSupervisor {
       service.draft().desire(task, service.goal(), causeOfPromotion(slot, task));
       return;
     }
-    // In a drain, the replacement may be much older than the order to stop.
-    Instant since = task.task().createdAt();
-    Instant told = blocker.task().updatedAt();
-    Instant latest =
-        (task.task().replaces() != null && told.isAfter(since) ? told : since).plus(LONGEST_WAIT);
+    Instant latest = waitsFrom(task, blocker).plus(LONGEST_WAIT);
     if (blocker.isWanted()) {
       return;
     }
@@ -181,6 +181,25 @@ final class RestartSupervisor {
         .filter(other -> other.isWanted() || !service.hasStopped(other))
         .max(Comparator.comparing(SlotTask::isWanted))
         .orElse(null);
+  }
+
+  /**
+   * In a drain, the replacement may be much older than the order to stop. The old task then has its
+   * grace period twice: for open requests, and after the signal.
+   */
+  private Instant waitsFrom(SlotTask task, SlotTask blocker) {
+    Instant created = task.task().createdAt();
+    Node node = service.node(blocker.task().nodeId());
+    if (task.task().replaces() == null || node == null || node.isLeaving()) {
+      return created;
+    }
+    long grace =
+        Optional.ofNullable(blocker.task().spec().containerSpec())
+            .map(ContainerSpec::stopGracePeriod)
+            .filter(_ -> !node.isSilent())
+            .orElse(0L);
+    return Collections.max(
+        List.of(created, blocker.task().updatedAt().plusNanos(grace).plusNanos(grace)));
   }
 
   /** A task that leaves a drained node may outlast its first replacement. */
