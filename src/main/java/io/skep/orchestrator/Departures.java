@@ -40,13 +40,21 @@ final class Departures {
     this.now = now;
   }
 
+  private ServiceContext context() {
+    return new ServiceContext(
+        view,
+        id,
+        view.service(id).orElseThrow(),
+        now,
+        () -> ServiceContext.TRIAL,
+        Limits.DEFAULT,
+        plan);
+  }
+
   List<Departure> all() {
-    view.service(id)
-        .ifPresent(
-            entry ->
-                ServicePlanner.draft(
-                    new ServiceContext(
-                        view, id, entry, now, () -> ServiceContext.TRIAL, Limits.DEFAULT, plan)));
+    if (service != null) {
+      ServicePlanner.draft(context());
+    }
     List<Departure> all = new ArrayList<>();
     for (SlotTasks slot :
         HistoryLength.isGlobal(service)
@@ -102,8 +110,12 @@ final class Departures {
   }
 
   private Standing afterStop(SlotTask task, @Nullable SlotTask next, Optional<String> trouble) {
-    if (next != null && isUp(next)) {
-      return new Standing(Phase.MOVED, "");
+    if (service != null && next != null && isUp(next)) {
+      boolean proven =
+          next.task().desired() == TaskState.COMPLETE
+              || next.hasEnded()
+              || new DrainPace(context()).isProven(next);
+      return new Standing(proven ? Phase.MOVED : Phase.STARTING, "");
     }
     if (next != null && next.isUnplaceable() && staysWithData(task)) {
       return new Standing(

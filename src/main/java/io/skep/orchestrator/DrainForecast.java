@@ -8,6 +8,7 @@ import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.DrainDeadline;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.orchestrator.Forecast.Move;
 import io.skep.orchestrator.Forecast.Outcome;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +58,14 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
       boolean global = GlobalDrain.isGlobal(view, service);
       Duration wait = global ? emptied : Duration.ZERO;
       Meta then = new Meta(meta.time().plus(wait), meta.principal(), meta.cause());
-      Outcome outcome =
-          timed(Forecast.of(next, service, List.of(), then, ids, effort), meta.time(), wait);
+      Outcome outcome = Forecast.of(next, service, List.of(), then, ids, effort);
+      // When a global task leaves another draining node depends on services that are not planned
+      // here.
+      Stream<Move> moves =
+          global
+              ? outcome.moves().stream().filter(move -> node.equals(move.node()))
+              : Stream.concat(prepared(next, service, outcome), outcome.moves().stream());
+      outcome = timed(outcome, moves.toList(), meta.time(), wait);
       outcomes.put(service, outcome);
       next = outcome.end();
       for (Move move : outcome.moves()) {
@@ -79,13 +87,30 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
             .toList();
   }
 
+  /** Returns the starts of replacements that a drain under way has placed already. */
+  private static Stream<Move> prepared(SwarmView view, ServiceId service, Outcome outcome) {
+    return SlotTasks.byNumber(view, service).stream()
+        .flatMap(slot -> slot.wanted().stream())
+        .filter(it -> it.task().state().isAfter(TaskState.PENDING) && it.task().runningAt() == null)
+        .filter(it -> outcome.end().task(it.id()).map(end -> end.value().runningAt()).isPresent())
+        .map(
+            it ->
+                new Move(
+                    Move.Kind.START,
+                    it.id(),
+                    it.task().slot(),
+                    it.task().nodeId(),
+                    Duration.ZERO,
+                    List.of()));
+  }
+
   /**
    * Counts the times from the start of the forecast. A replacement is placed ahead of its turn, so
    * its move is dated by when it runs.
    */
-  private static Outcome timed(Outcome outcome, Instant start, Duration wait) {
+  private static Outcome timed(Outcome outcome, List<Move> found, Instant start, Duration wait) {
     List<Move> moves = new ArrayList<>();
-    for (Move move : outcome.moves()) {
+    for (Move move : found) {
       Duration after =
           outcome
               .end()
@@ -99,6 +124,10 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
     }
     moves.sort(
         Comparator.comparing(Move::after).thenComparing(move -> move.kind() == Move.Kind.START));
-    return new Outcome(outcome.end(), moves, outcome.length().plus(wait), outcome.whole());
+    return new Outcome(
+        outcome.end(),
+        moves,
+        moves.isEmpty() ? Duration.ZERO : moves.getLast().after(),
+        outcome.whole());
   }
 }

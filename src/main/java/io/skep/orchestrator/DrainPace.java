@@ -70,7 +70,11 @@ final class DrainPace {
     return !task.id().equals(leaving.id())
         && runs(task)
         && (!isSilent(task) || isSilent(leaving))
-        && hasRunFor(task, proof);
+        && isProven(task);
+  }
+
+  boolean isProven(SlotTask task) {
+    return hasRunFor(task, proof);
   }
 
   private boolean isSilent(SlotTask task) {

@@ -19,6 +19,8 @@ import io.skep.orchestrator.DrainProgress.Departure;
 import io.skep.orchestrator.DrainProgress.Phase;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.ServicePlanner;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,6 +137,19 @@ final class DrainLawsTest extends LawBench {
                 assertThat(Duration.between(begun, Past.task(swarm.view(), stop.task()).endedAt()))
                     .isCloseTo(stop.after(), Duration.ofSeconds(3)));
     assertThat(plan.get(agent).moves().getFirst().after()).isGreaterThanOrEqualTo(MINUTE);
+  }
+
+  @Test
+  void thePlanOfADrainUnderWayHasTheStartOfAPlacedReplacement() {
+    start(web(1, "start-first", 1, 0).build());
+    swarm.availability(first, "drain");
+    runUntil(() -> !swarm.view().tasksOn(second).isEmpty());
+    var plan =
+        DrainForecast.of(
+            swarm.view(), first, null, swarm.user(), () -> new TaskId("new"), Effort.FULL);
+    assertThat(plan.services().get(web).moves())
+        .extracting(Forecast.Move::node)
+        .containsExactly(second, first);
   }
 
   /** Something else happens after each number of steps of the drain. */
@@ -284,7 +299,22 @@ final class DrainLawsTest extends LawBench {
     swarm.up(first, false);
     swarm.run();
     assertThat(places()).hasSize(3).containsOnly(second);
+    assertThat(progress().isDone()).as("before the replacements have proved healthy").isFalse();
+    pass(MINUTE);
     assertThat(progress().isDone()).isTrue();
+  }
+
+  @Test
+  void aReplacementThatWasPreparedLongAgoWaitsForTheOldTask() {
+    start(web(1, "stop-first", 1, 0).build());
+    swarm.availability(first, "drain");
+    runUntil(() -> !swarm.view().tasksOn(second).isEmpty());
+    swarm.clock().advance(LONG);
+    runUntil(() -> places().isEmpty());
+    Plan plan =
+        new ServicePlanner(() -> new TaskId("new"))
+            .plan(swarm.view(), web, swarm.clock().instant());
+    assertThat(plan.orders()).isEmpty();
   }
 
   @Test
