@@ -21,6 +21,7 @@ import io.skep.cli.doctor.HealthCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
 import io.skep.cli.network.NetCommand;
 import io.skep.cli.output.Terminal;
+import io.skep.cli.service.DrainCommand;
 import io.skep.cli.service.ExplainCommand;
 import io.skep.cli.service.MoveCommand;
 import io.skep.cli.service.PlanCommand;
@@ -72,6 +73,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       SubscriptionCommand.class,
       StatsCommand.class,
       RebalanceCommand.class,
+      DrainCommand.class,
       AccessCommand.class,
       TokenCommand.class,
       ContextCommand.class,

@@ -143,10 +143,21 @@ public final class PlanCommand {
       description = "Plan the drain of a node, for each service that has tasks on it.")
   int drain(
       @Mixin ApiClientOptions apiClientOptions,
-      @Parameters(paramLabel = "NODE", description = "the node's host name or ID") String node) {
+      @Parameters(paramLabel = "NODE", description = "the node's host name or ID") String node,
+      @Option(
+              names = "--deadline",
+              paramLabel = "DURATION",
+              description = "plan with this deadline, as in skep drain")
+          @Nullable String deadline) {
     try (ApiClient apiClient = api(apiClientOptions)) {
-      JsonNode plan = apiClient.get("/skep/v1/nodes/" + Paths.part(node) + "/drain-plan");
-      apiClientOptions.print(spec, plan, out -> PlanText.printDrain(out, plan));
+      JsonNode plan = DrainCommand.plan(apiClient, node, deadline);
+      apiClientOptions.print(
+          spec,
+          plan,
+          out -> {
+            new DrainText(out).plan(plan);
+            out.println("nothing was changed");
+          });
       return 0;
     }
   }

@@ -32,19 +32,8 @@ final class PlanText {
     out.println("nothing was changed");
   }
 
-  static void printDrain(PrintWriter out, JsonNode plan) {
-    if (plan.path("services").isEmpty()) {
-      out.println(plan.path("name").asText() + " has no tasks");
-    }
-    for (JsonNode service : plan.path("services")) {
-      out.println(service.at("/service/name").asText() + ":");
-      effects(out, service);
-    }
-    out.println("nothing was changed");
-  }
-
   /** Prints what happens to the tasks of a service, and returns how many stay. */
-  private static int effects(PrintWriter out, JsonNode plan) {
+  static int effects(PrintWriter out, JsonNode plan) {
     if (!plan.path("moves").isEmpty()) {
       out.printf(ROW, "AFTER", "DO", "SLOT", "NODE");
     }

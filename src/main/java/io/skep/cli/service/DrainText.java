@@ -1,0 +1,85 @@
+package io.skep.cli.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Formats the plan and the progress of a drain for people. */
+final class DrainText {
+  private final PrintWriter out;
+  private final Map<String, String> shown = new HashMap<>();
+
+  DrainText(PrintWriter out) {
+    this.out = out;
+  }
+
+  void plan(JsonNode plan) {
+    for (JsonNode service : plan.path("services")) {
+      out.println(service.at("/service/name").asText() + ":");
+      PlanText.effects(out, service);
+      if (service.path("tasks").findValues("node").contains(plan.path("node"))) {
+        out.println("tasks stay on the node until they end or can be replaced");
+      } else if (service.path("moves").isEmpty()) {
+        out.println("its tasks on the node are stopping");
+      }
+    }
+    if (plan.path("services").isEmpty()) {
+      out.println(plan.path("name").asText() + " has no tasks");
+    } else if (plan.has("deadlineAfter")) {
+      out.printf(
+          "deadline: tasks that are left after %ss are stopped%n", plan.path("deadlineAfter"));
+    } else {
+      out.println("deadline: never");
+    }
+    out.flush();
+  }
+
+  /** Prints a line for each task that has got further since the last call. */
+  void changes(JsonNode progress) {
+    for (JsonNode task : progress.path("tasks")) {
+      String reason = task.path("reason").asText();
+      String phase = task.path("phase").asText();
+      String words =
+          switch (phase) {
+            case "waiting" -> reason;
+            case "moved" -> "moved to " + task.path("to").asText();
+            case "starting" -> "starting on " + task.path("to").asText("another node");
+            case "unreplaced" -> "stopped; " + reason;
+            default -> phase + (reason.isEmpty() ? "" : "; " + reason);
+          };
+      if (!words.equals(shown.put(task.path("task").asText(), words))) {
+        out.println(name(task) + ": " + words);
+      }
+    }
+    out.flush();
+  }
+
+  void end(JsonNode progress) {
+    String state = progress.path("state").asText();
+    out.println(
+        progress.path("name").asText() + " is " + (state.equals("none") ? "not drained" : state));
+    out.flush();
+  }
+
+  /** Says why a drain was not clean. */
+  static String faults(JsonNode progress) {
+    List<String> faults = new ArrayList<>();
+    for (JsonNode task : progress.path("tasks")) {
+      if (task.path("overdue").asBoolean()) {
+        faults.add(name(task) + " was still there at the deadline");
+      }
+      if (task.path("phase").asText().equals("unreplaced")) {
+        faults.add(name(task) + " runs nowhere else");
+      }
+    }
+    return String.join(", ", faults);
+  }
+
+  private static String name(JsonNode task) {
+    long slot = task.path("slot").asLong();
+    return task.path("service").asText() + (slot == 0 ? "" : "." + slot);
+  }
+}
