@@ -20,11 +20,14 @@ final class ReplicatedPlan {
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
 
-  /** Plans, and returns the slots that stay. */
+  /** Plans, and returns the slots that stay; none while a drain needs plans from all slots. */
   List<SlotTasks> draft() {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
-    for (SlotTasks slot : canaries.setApart(SlotTasks.byNumber(service.view(), service.id()))) {
+    List<Handover> handovers = new ArrayList<>();
+    for (SlotTasks whole : canaries.setApart(SlotTasks.byNumber(service.view(), service.id()))) {
+      handovers.addAll(Handover.in(service, whole));
+      SlotTasks slot = Handover.hidden(service, whole);
       (rollingUpdate.isOccupied(slot) ? occupied : vacant).add(slot);
     }
     long asked = service.service().spec().replicas().orElse(1L);
@@ -43,12 +46,29 @@ final class ReplicatedPlan {
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
     kept.forEach(slot -> restartSupervisor.tend(slot, rollingUpdate.isStartFirst()));
+    handovers.stream()
+        .filter(each -> !keptNumbers.contains(each.old().task().slot()))
+        .forEach(
+            each ->
+                service
+                    .draft()
+                    .desire(each.replacement(), TaskState.REMOVE, service.desiredIndex()));
+    ReplicatedDrain drain = new ReplicatedDrain(service, kept, handovers);
     if (canaries.holdsUpdate()) {
       rollingUpdate.tidy(kept);
+    } else {
+      rollingUpdate.draft(kept, refilled, drain.load());
+    }
+    boolean drains = drain.isUnderWay();
+    if (drains) {
+      drain.draft();
+    }
+    if (canaries.holdsUpdate()) {
       canaries.draft(kept, added);
+    }
+    if (drains || canaries.holdsUpdate()) {
       return List.of();
     }
-    rollingUpdate.draft(kept, refilled);
     return kept;
   }
 

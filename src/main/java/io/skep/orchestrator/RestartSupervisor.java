@@ -1,13 +1,17 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.spec.RestartCondition;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ContainerSpec;
 import io.skep.state.RestartHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +39,7 @@ final class RestartSupervisor {
    */
   void tend(SlotTasks slot, boolean startFirst) {
     for (SlotTask task : slot.wanted()) {
-      if (task.hasEnded() || service.isInvalid(task.task().nodeId())) {
+      if (task.hasEnded() || mustLeave(task)) {
         if (service.isJob() && task.task().state() == TaskState.COMPLETE) {
           continue;
         }
@@ -44,6 +48,19 @@ final class RestartSupervisor {
         promote(slot, task, startFirst);
       }
     }
+  }
+
+  /** Whether the task's node may not keep it. A job that was told to run may finish in a drain. */
+  boolean mustLeave(SlotTask task) {
+    NodeId node = task.task().nodeId();
+    if (!service.isJob() || !service.isDraining(node)) {
+      return service.isInvalid(node);
+    }
+    if (task.task().desired() != TaskState.COMPLETE || task.task().state() == TaskState.PENDING) {
+      return true;
+    }
+    service.keep(task, DrainWait.JOB);
+    return false;
   }
 
   private void replace(SlotTasks slot, SlotTask task) {
@@ -119,7 +136,7 @@ final class RestartSupervisor {
    * The delay before a replacement. There is none for a task that was interrupted or lost its node:
    * the delay is meant for programs that fail repeatedly.
    */
-  private Duration delay(SlotTask task) {
+  Duration delay(SlotTask task) {
     if (!task.task().hasRunOut()) {
       return Duration.ZERO;
     }
@@ -143,7 +160,7 @@ final class RestartSupervisor {
       service.draft().desire(task, service.goal(), causeOfPromotion(slot, task));
       return;
     }
-    Instant latest = task.task().createdAt().plus(LONGEST_WAIT);
+    Instant latest = waitsFrom(task, blocker).plus(LONGEST_WAIT);
     if (blocker.isWanted()) {
       return;
     }
@@ -160,12 +177,35 @@ final class RestartSupervisor {
    */
   private @Nullable SlotTask blocker(SlotTasks slot, SlotTask task, boolean startFirst) {
     return slot.before(task).stream()
-        .filter(
-            other ->
-                task.isMadeByUpdate() ? !startFirst : other.id().equals(task.task().replaces()))
+        .filter(other -> task.isMadeByUpdate() ? !startFirst : precedes(other, task))
         .filter(other -> other.isWanted() || !service.hasStopped(other))
         .max(Comparator.comparing(SlotTask::isWanted))
         .orElse(null);
+  }
+
+  /**
+   * In a drain, the replacement may be much older than the order to stop. The old task then has its
+   * grace period twice: for open requests, and after the signal.
+   */
+  private Instant waitsFrom(SlotTask task, SlotTask blocker) {
+    Instant created = task.task().createdAt();
+    Node node = service.node(blocker.task().nodeId());
+    if (task.task().replaces() == null || node == null || node.isLeaving()) {
+      return created;
+    }
+    long grace =
+        Optional.ofNullable(blocker.task().spec().containerSpec())
+            .map(ContainerSpec::stopGracePeriod)
+            .filter(_ -> !node.isSilent())
+            .orElse(0L);
+    return Collections.max(
+        List.of(created, blocker.task().updatedAt().plusNanos(grace).plusNanos(grace)));
+  }
+
+  /** A task that leaves a drained node may outlast its first replacement. */
+  private boolean precedes(SlotTask other, SlotTask task) {
+    return other.id().equals(task.task().replaces())
+        || (!other.isWanted() && service.isDrained(other.task().nodeId()));
   }
 
   /**

@@ -34,6 +34,7 @@ public final class OpenApi {
           "tasks",
           "plans",
           "canaries",
+          "drains",
           "overview",
           "health",
           "output",
