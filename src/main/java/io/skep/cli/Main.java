@@ -23,9 +23,11 @@ import io.skep.cli.doctor.HealthCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
 import io.skep.cli.network.NetCommand;
 import io.skep.cli.output.Terminal;
+import io.skep.cli.service.DrainCommand;
 import io.skep.cli.service.ExplainCommand;
 import io.skep.cli.service.MoveCommand;
 import io.skep.cli.service.PlanCommand;
+import io.skep.cli.service.PromoteCommand;
 import io.skep.cli.service.PsCommand;
 import io.skep.cli.service.RebalanceCommand;
 import io.skep.cli.service.RevisionsCommand;
@@ -75,7 +77,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       VerifyCommand.class,
       SubscriptionCommand.class,
       StatsCommand.class,
+      PromoteCommand.class,
       RebalanceCommand.class,
+      DrainCommand.class,
       AccessCommand.class,
       TokenCommand.class,
       ContextCommand.class,

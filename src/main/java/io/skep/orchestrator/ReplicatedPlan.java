@@ -8,21 +8,26 @@ import java.util.Set;
 
 /** Plans a replicated service: as many slots with a running task as it has replicas. */
 final class ReplicatedPlan {
+  private final CanaryPlan canaries;
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
   private final RollingUpdate rollingUpdate;
 
-  ReplicatedPlan(ServiceContext service) {
-    this.service = service;
+  ReplicatedPlan(ServiceContext whole) {
+    this.canaries = new CanaryPlan(whole);
+    this.service = whole.stable();
     this.restartSupervisor = new RestartSupervisor(service);
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
 
-  /** Plans, and returns the slots that stay. */
+  /** Plans, and returns the slots that stay; none while a drain needs plans from all slots. */
   List<SlotTasks> draft() {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
-    for (SlotTasks slot : SlotTasks.byNumber(service.view(), service.id())) {
+    List<Handover> handovers = new ArrayList<>();
+    for (SlotTasks whole : canaries.setApart(SlotTasks.byNumber(service.view(), service.id()))) {
+      handovers.addAll(Handover.in(service, whole));
+      SlotTasks slot = Handover.hidden(service, whole);
       (rollingUpdate.isOccupied(slot) ? occupied : vacant).add(slot);
     }
     long asked = service.service().spec().replicas().orElse(1L);
@@ -41,7 +46,29 @@ final class ReplicatedPlan {
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
     kept.forEach(slot -> restartSupervisor.tend(slot, rollingUpdate.isStartFirst()));
-    rollingUpdate.draft(kept, refilled);
+    handovers.stream()
+        .filter(each -> !keptNumbers.contains(each.old().task().slot()))
+        .forEach(
+            each ->
+                service
+                    .draft()
+                    .desire(each.replacement(), TaskState.REMOVE, service.desiredIndex()));
+    ReplicatedDrain drain = new ReplicatedDrain(service, kept, handovers);
+    if (canaries.holdsUpdate()) {
+      rollingUpdate.tidy(kept);
+    } else {
+      rollingUpdate.draft(kept, refilled, drain.load());
+    }
+    boolean drains = drain.isUnderWay();
+    if (drains) {
+      drain.draft();
+    }
+    if (canaries.holdsUpdate()) {
+      canaries.draft(kept, added);
+    }
+    if (drains || canaries.holdsUpdate()) {
+      return List.of();
+    }
     return kept;
   }
 

@@ -14,6 +14,7 @@ import io.skep.model.limit.Limits;
 import io.skep.model.limit.ServiceLimits;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -41,6 +42,13 @@ record ServiceContext(
   /** Returns the same input with an empty draft, to find out what a plan would do. */
   ServiceContext withNewDraft() {
     return new ServiceContext(view, id, entry, now, () -> TRIAL, limits, new Plan.Draft());
+  }
+
+  /** Returns the input for all tasks but canaries, with the same draft. */
+  ServiceContext stable() {
+    var stable =
+        new Versioned<>(service().stable(), entry.createdIndex(), entry.index(), desiredIndex());
+    return new ServiceContext(view, id, stable, now, ids, limits, draft);
   }
 
   Service service() {
@@ -109,7 +117,27 @@ record ServiceContext(
   boolean isInvalid(@Nullable NodeId node) {
     Node there = node(node);
     return node != null
-        && (there == null || there.isDown() || there.isLeaving() || there.isDrained());
+        && (there == null || there.isDown() || there.isLeaving() || hasExpired(node));
+  }
+
+  private boolean hasExpired(NodeId node) {
+    return NodeDrain.of(view, node).filter(drain -> drain.isOver(now)).isPresent();
+  }
+
+  boolean isDrained(@Nullable NodeId node) {
+    Node there = node(node);
+    return there != null && there.isDrained();
+  }
+
+  /** Whether the node is drained, and its tasks still have time to leave. */
+  boolean isDraining(@Nullable NodeId node) {
+    return isDrained(node) && !isInvalid(node);
+  }
+
+  /** Leaves a task on its draining node, until the deadline at most. */
+  void keep(SlotTask task, DrainWait why) {
+    draft.waits(task.id(), why);
+    NodeDrain.of(view, task.task().nodeId()).flatMap(NodeDrain::end).ifPresent(draft::wakeAt);
   }
 
   /**
@@ -128,16 +156,25 @@ record ServiceContext(
 
   /** Creates a task that starts at once. */
   void createFirst(long slot, @Nullable NodeId node, long cause) {
-    draft.create(ids.get(), task(slot, node, goal(), null, null), cause);
+    draft.create(ids.get(), task(service().stable(), slot, node, goal(), null, null), cause);
   }
 
   /** Creates a task that waits in state READY until it is due. */
   void createWaiting(
       long slot, @Nullable NodeId node, Instant notBefore, @Nullable TaskId replaces, long cause) {
-    draft.create(ids.get(), task(slot, node, TaskState.READY, notBefore, replaces), cause);
+    draft.create(
+        ids.get(),
+        task(service().stable(), slot, node, TaskState.READY, notBefore, replaces),
+        cause);
+  }
+
+  /** Creates a canary. No other task gets the present spec until the canaries are promoted. */
+  void createCanary(long slot, long cause) {
+    draft.create(ids.get(), task(service(), slot, null, goal(), null, null), cause);
   }
 
   private TaskCreated task(
+      Service of,
       long slot,
       @Nullable NodeId node,
       TaskState desired,
@@ -146,12 +183,12 @@ record ServiceContext(
     return new TaskCreated(
         id,
         service().name(),
-        Immutable.sortedOrEmpty(service().spec().labels()),
+        Immutable.sortedOrEmpty(of.spec().labels()),
         slot,
         node,
-        service().revision(),
-        template(),
-        service().spec().endpointSpec(),
+        of.revision(),
+        template(of),
+        of.spec().endpointSpec(),
         desired,
         notBefore,
         replaces);

@@ -33,6 +33,8 @@ public final class OpenApi {
           "services",
           "tasks",
           "plans",
+          "canaries",
+          "drains",
           "overview",
           "health",
           "output",

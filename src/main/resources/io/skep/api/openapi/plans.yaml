@@ -13,11 +13,18 @@ paths:
           schema: { type: string }
           description: the node's host name or ID
           required: true
+        - name: deadline
+          in: query
+          schema: { type: string }
+          description: a deadline instead of the node's own, such as 5m, 0 or never
         - { $ref: "#/components/parameters/Stale" }
       responses:
         "200":
           description: what would happen to each service, as in a dry run
           content: { application/json: { schema: { $ref: "#/components/schemas/DrainPlan" } } }
+        "400":
+          description: the deadline is invalid
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "404":
           description: there is no such node
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
@@ -96,6 +103,7 @@ components:
       properties:
         after: { type: number, format: double, description: seconds since the change }
         action: { type: string, enum: [start, stop] }
+        canary: { type: boolean, description: only for a canary }
         slot: { type: integer }
         task: { type: string, description: missing for a task that does not exist yet }
         node: { type: string }
@@ -112,6 +120,7 @@ components:
       properties:
         slot: { type: integer }
         action: { type: string, enum: [keep, start, wait] }
+        canary: { type: boolean, description: only for a canary }
         task: { type: string }
         error: { type: string, description: why it would wait }
         node: { type: string }
@@ -124,6 +133,7 @@ components:
         node: { type: string }
         name: { type: string }
         viewIndex: { type: integer }
+        deadlineAfter: { type: integer, description: seconds until the deadline; absent for never }
         services: { type: array, items: { $ref: "#/components/schemas/DrainEffect" } }
     DrainEffect:
       type: object
