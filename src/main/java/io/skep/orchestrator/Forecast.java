@@ -147,12 +147,19 @@ public final class Forecast {
     Forecast forecast = new Forecast(view, id, planner, meta.time(), effort);
     change.forEach(
         event -> forecast.swarm.append(EntityKind.SERVICE.persistenceId(id.value()), event, meta));
-    boolean whole = forecast.run(!change.isEmpty());
-    return new Outcome(
-        forecast.swarm.view(),
-        forecast.moves,
-        Duration.between(forecast.start, forecast.now),
-        whole);
+    return forecast.outcome(!change.isEmpty());
+  }
+
+  /** Predicts the rest of a change that the view has already. */
+  public static Outcome ofRollout(
+      SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, Effort effort) {
+    return new Forecast(view, id, new StepPlanner(id, ids, effort.limits()), now, effort)
+        .outcome(true);
+  }
+
+  private Outcome outcome(boolean promotes) {
+    boolean whole = run(promotes);
+    return new Outcome(swarm.view(), moves, Duration.between(start, now), whole);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
 import io.skep.model.ServiceId;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -36,8 +38,10 @@ public record Deployments(
    * A change of a service.
    *
    * @param revision the one that it has made; 0 for a removal
+   * @param rolledBack why somebody else has rolled the service back since; null if nobody has. The
+   *     next scaling would clear that from the service's own status.
    */
-  public record Applied(long revision, Instant time) {}
+  public record Applied(long revision, Instant time, @Nullable String rolledBack) {}
 
   public Optional<Deployment> get(DeploymentId id) {
     return Optional.ofNullable(all.get(id)).map(Versioned::value);
@@ -113,22 +117,41 @@ public record Deployments(
             .toList());
   }
 
-  /** Notes the event of a service, which the view has, if a deployment has caused it. */
+  /** Notes the event of a service, which the view has, if it concerns a deployment. */
   static SwarmView follow(SwarmView view, LoggedEvent logged) {
     Deployments known = view.shared().deployments();
     Meta meta = logged.recorded().meta();
     DeploymentCause cause = DeploymentCause.of(meta.cause()).orElse(null);
     PMap<String, Applied> done = cause == null ? null : known.underWay.get(cause.id());
-    if (cause == null || done == null) {
-      return view;
-    }
     ServiceId service = new ServiceId(logged.id());
+    if (cause == null || done == null) {
+      return logged.recorded().event() instanceof ServiceRolledBack back
+          ? known.rolledBack(service, String.valueOf(back.status().message())).in(view, logged)
+          : view;
+    }
     Applied applied =
         new Applied(
-            view.service(service).map(each -> each.value().revision()).orElse(0L), meta.time());
+            view.service(service).map(each -> each.value().revision()).orElse(0L),
+            meta.time(),
+            null);
     return new Deployments(
             known.all, known.underWay.plus(cause.id(), done.plus(key(cause, service), applied)))
         .in(view, logged);
+  }
+
+  private Deployments rolledBack(ServiceId service, String why) {
+    var next = underWay;
+    for (var each : underWay.entrySet()) {
+      String key = key(new DeploymentCause(each.getKey(), false), service);
+      Applied was = each.getValue().get(key);
+      if (was != null) {
+        next =
+            next.plus(
+                each.getKey(),
+                each.getValue().plus(key, new Applied(was.revision(), was.time(), why)));
+      }
+    }
+    return new Deployments(all, next);
   }
 
   /** Returns the view after an event that has led to these. */

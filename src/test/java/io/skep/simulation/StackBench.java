@@ -12,12 +12,14 @@ import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
+import io.skep.entity.node.NodeCommand.UpdateNode;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.migration.compose.read.ComposeStack;
 import io.skep.model.DeploymentId;
 import io.skep.model.NetworkId;
+import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.NetworkRequest;
@@ -235,5 +237,16 @@ final class StackBench {
   void remove(String name) {
     laws.excuse();
     swarm.users().service(id(name), new RemoveService(), swarm.user());
+  }
+
+  void availability(NodeId node, String next) {
+    swarm
+        .users()
+        .node(
+            node,
+            new UpdateNode(
+                Specs.node(next, Map.of()),
+                swarm.view().node(node).orElseThrow().value().revision()),
+            swarm.user());
   }
 }

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceCommand.CreateService;
+import io.skep.entity.service.ServiceCommand.PromoteCanaries;
+import io.skep.entity.service.ServiceCommand.RollBackService;
 import io.skep.model.DeploymentId;
 import io.skep.model.LeftData;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.orchestrator.Forecast;
 import io.skep.state.checkpoint.ViewFormat;
@@ -18,6 +22,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -214,5 +219,56 @@ final class StackCasesTest {
                 null,
                 new EndpointSpec("vip", it.endpointSpec().ports().reversed())));
     assertThat(bench.draft(two).changes().any()).isFalse();
+  }
+
+  private static String canary(String image) {
+    return CHAIN
+        .replace("web:1", image)
+        .replaceFirst("}", ", deploy: {replicas: 2, labels: {io.skep.canary: '1'}}}");
+  }
+
+  @Test
+  void canariesHoldUpTheirDependentsWithoutATimeoutAndAnUndoHasNone() {
+    bench.deploy(canary("web:1"));
+    assertThat(bench.forecast(bench.draft(canary("web:2"))).whole()).isTrue();
+    DeploymentId id = startedFor(300, canary("web:2"));
+    assertThat(bench.service("b").spec().image()).isEqualTo("web:1");
+    bench
+        .swarm
+        .users()
+        .service(
+            bench.id("a"), new PromoteCanaries(bench.service("a").revision()), bench.swarm.user());
+    assertThat(bench.end(id).state()).isEqualTo(DeploymentState.SUCCEEDED);
+    bench.deploy(bench.undo(id));
+  }
+
+  @Test
+  void aRollbackCountsAlthoughAScalingHasClearedItsStatus() {
+    bench.deploy(canary("web:1"));
+    DeploymentId id = startedFor(10, canary("web:2"));
+    bench
+        .swarm
+        .users()
+        .service(
+            bench.id("a"),
+            new RollBackService(
+                bench.service("a").revision(),
+                new UpdateStatus(UpdateState.ROLLBACK_STARTED, null, null, "by hand")),
+            bench.swarm.user());
+    bench.edit("a", spec -> spec.withMode(Specs.replicated("", 3).mode()));
+    assertThat(bench.end(id).failure().reason()).isEqualTo("s_a: by hand");
+  }
+
+  @Test
+  void aCanaryWithoutRoomIsRefused() {
+    UnaryOperator<String> full =
+        image ->
+            canary(image)
+                .replace("replicas: 2", "replicas: 3, placement: {max_replicas_per_node: 1}");
+    bench.deploy(full.apply("web:1"));
+    assertThat(bench.forecast(bench.draft(full.apply("web:2"))).refusals())
+        .singleElement()
+        .asString()
+        .contains("max replicas");
   }
 }

@@ -129,6 +129,7 @@ final class StackLawsTest {
             node::powerOn,
             node::powerOn,
             node::troubleEngine,
+            () -> bench.availability(node.id(), chance.any("drain", "active")),
             bench.swarm::killLeader)
         .run();
   }
@@ -165,7 +166,13 @@ final class StackLawsTest {
                 ? chance.any("crash:1", "broken:1", "missing:1", "sick:1", "ends:1")
                 : chance.oneOf(Images.SERVICES),
             more,
-            name.equals("global") ? "mode: global" : "replicas: " + chance.any(1, 2, 3),
+            name.equals("global")
+                ? "mode: global"
+                : "replicas: "
+                    + chance.any(1, 2, 3)
+                    + (name.equals("b") && chance.half()
+                        ? ", labels: {io.skep.canary: '1', io.skep.canary.promote-after: 10s}"
+                        : ""),
             chance.any("start-first", "stop-first"),
             chance.any("pause", "rollback", "continue"),
             chance.below(3));

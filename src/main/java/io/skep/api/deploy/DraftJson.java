@@ -95,6 +95,9 @@ public record DraftJson(Draft draft, Masking masking) {
               .put("slot", move.slot());
       Optional.ofNullable(move.node())
           .ifPresent(node -> each.put("node", node.value()).put("name", names.node(node)));
+      if (move.canary()) {
+        each.put("canary", true);
+      }
       if (!move.leftBehind().isEmpty()) {
         each.put("warning", LeftData.words(move.leftBehind()));
       }

@@ -82,6 +82,12 @@ final class StackPlanText {
             .flatMap(kind -> moves(service, kind).stream())
             .collect(Collectors.joining("; "));
     details.add(moves);
+    int canaries =
+        (int) service.path("moves").valueStream().filter(move -> move.has("canary")).count();
+    if (canaries > 0) {
+      details.add(
+          "first tries " + tasks(canaries) + " beside the old ones, and waits for the promotion");
+    }
     service
         .path("moves")
         .valueStream()

@@ -180,7 +180,8 @@ public final class DeploymentForecast {
                     task.slot(),
                     task.nodeId(),
                     Duration.ZERO,
-                    List.of()));
+                    List.of(),
+                    false));
       }
       swarm.append(EntityKind.TASK.persistenceId(id.value()), new TaskEvent.TaskRemoved(), meta);
     }
@@ -210,13 +211,8 @@ public final class DeploymentForecast {
       hasMoved = false;
       for (ServiceStep step : watched) {
         Forecast.Outcome outcome =
-            Forecast.of(
-                view,
-                step.id(),
-                List.of(),
-                new Meta(now, origin.principal(), origin.cause()),
-                () -> new TaskId("trial%010d".formatted(++tasks)),
-                effort);
+            Forecast.ofRollout(
+                view, step.id(), now, () -> new TaskId("trial%010d".formatted(++tasks)), effort);
         movesOf(step.name()).addAll(outcome.moves());
         hasMoved |= !outcome.moves().isEmpty();
         view = outcome.end();

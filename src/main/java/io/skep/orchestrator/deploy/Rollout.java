@@ -197,7 +197,9 @@ public record Rollout(
         step.id(),
         applied(step)
             .orElseGet(
-                () -> new Applied(service(step).orElseThrow().revision(), deployment.updatedAt())));
+                () ->
+                    new Applied(
+                        service(step).orElseThrow().revision(), deployment.updatedAt(), null)));
   }
 
   /**

@@ -12,7 +12,6 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
-import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.JobRuns;
 import io.skep.orchestrator.ServicePlanner;
@@ -87,13 +86,14 @@ final class ServiceWatch {
   /** Returns what counts against it even if it has been ready. */
   Optional<Readiness> relapse() {
     UpdateStatus status = service.updateStatus();
-    boolean isRolledBack =
-        status != null
-            && service.revision() > change.revision()
-            && (UpdateState.ROLLBACK_STARTED.is(status.state())
-                || UpdateState.ROLLBACK_COMPLETED.is(status.state()));
-    if (status != null && (isRolledBack || (service.hasPaused() && !runsOnlyOnce()))) {
-      return Optional.of(is(State.FAILED, status.message() + lastError()));
+    String why =
+        status != null && service.hasPaused() && !runsOnlyOnce()
+            ? status.message()
+            : change.rolledBack();
+    if (why != null) {
+      boolean hasError =
+          lastFailure().map(each -> each.value().status().err()).filter(why::contains).isPresent();
+      return Optional.of(is(State.FAILED, hasError ? why : why + lastError()));
     }
     return restarts() >= MOST_RESTARTS
             && !givesUpByItself()
@@ -115,7 +115,11 @@ final class ServiceWatch {
     }
     return JobOutcome.isComplete(view, id)
         ? is(State.READY, "completed")
-        : byLastFailure(State.FAILED, "the job has failed");
+        : byLastFailure(
+            State.FAILED,
+            lastFailure().isPresent()
+                ? "the job has failed"
+                : "the job has lost its node, or found none");
   }
 
   private Readiness ofService() {

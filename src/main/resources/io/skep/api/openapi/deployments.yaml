@@ -217,6 +217,7 @@ components:
         node: { type: string }
         name: { type: string, description: that of the node }
         warning: { type: string, description: the data that the task starts without }
+        canary: { type: boolean }
     StackTaskPending:
       type: object
       description: A task that would find no node.

@@ -189,6 +189,10 @@ public final class StackDraft {
       problem.accept("a service outside of the stack has this name");
       return Optional.empty();
     }
+    if (present != null && present.awaitsPromotion()) {
+      problem.accept(
+          "canaries of an earlier update wait; promote them or roll the service back first");
+    }
     ServiceSpec sent =
         DeclaredSpec.linked(
             DeclaredSpec.completed(
