@@ -15,6 +15,8 @@ services:
 
   db:
     shm_size: 128m
+    deploy:
+      labels: {io.skep.data.move: never}
 
   web:
     depends_on:

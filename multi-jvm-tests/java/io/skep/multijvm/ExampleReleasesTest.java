@@ -146,7 +146,7 @@ final class ExampleReleasesTest {
   }
 
   private void drain(Member member) {
-    skep("drain", "--deadline", "90s", member.name());
+    skep("drain", member.name()).orThrow();
     assertThat(member.host().docker().ok("ps", "-q", "--filter", "name=notes_")).isEmpty();
     swarm.docker(client).ok("node", "update", "--availability", "active", member.name());
     await()
@@ -200,6 +200,8 @@ final class ExampleReleasesTest {
             "run",
             "notes_migrate",
             "--",
+            "sh",
+            "-c",
             "PGPASSWORD=$(cat /run/secrets/db-password) psql -h db -U notes -Atc '" + query + "'")
         .orThrow()
         .strip();

@@ -2,6 +2,7 @@ package io.skep.multijvm.tutorial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.testbed.ComposeTools;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Lan;
@@ -62,13 +63,18 @@ final class TutorialTest {
   }
 
   private Ran run(String name, String script) {
+    if (script.contains("systemctl kill")) { // These hosts have no systemd.
+      daemons.get(name).kill9();
+      daemons.get(name).restart();
+      return new Ran(List.of(script), 0, "", "");
+    }
     EngineHost host = Objects.requireNonNull(hosts.get(name), name);
     ProcessBuilder shell = host.inside(List.of("sh", "-ec", "cd " + host.folder() + "\n" + script));
     Map<String, String> variables = shell.environment();
     variables.put("DOCKER_HOST", Objects.requireNonNull(daemons.get(name)).uri().toString());
     variables.put("DOCKER_CONFIG", "/nonexistent");
     variables.put("SKEP_NO_BUILD", "1");
-    variables.put("PATH", Path.of("").toAbsolutePath() + ":" + System.getenv("PATH"));
+    variables.put("PATH", Path.of("").toAbsolutePath() + ":" + ComposeTools.path());
     return Ran.of(Reader.LIMIT, shell);
   }
 }
