@@ -6,6 +6,7 @@ import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limits;
@@ -58,7 +59,9 @@ public final class ServicePlanner implements Planner<ServiceId> {
     Plan.Draft draft = new Plan.Draft();
     Versioned<Service> entry = view.services().get(id);
     if (entry == null) {
-      removeOrphans(view, id, draft);
+      if (!OneOff.is(id)) {
+        removeOrphans(view, id, draft);
+      }
       return draft.done();
     }
     draft(new ServiceContext(view, id, entry, now, ids, limits, draft));

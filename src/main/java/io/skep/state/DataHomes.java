@@ -6,6 +6,7 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
@@ -114,7 +115,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   private DataHomes with(Task task, SlotData data) {
-    String name = task.serviceName();
+    String name = OneOff.ownerName(task.serviceName());
     PMap<Long, SlotData> slots =
         data.homes().isEmpty() ? of(name).minus(task.slot()) : of(name).plus(task.slot(), data);
     return new DataHomes(slots.isEmpty() ? services.minus(name) : services.plus(name, slots));
@@ -180,8 +181,15 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
 
   /** Whether the task is a replica or of a replicated job; a global one never changes its node. */
   private static boolean mayMove(SwarmView view, Task task) {
+    if (OneOff.is(task.serviceId())
+        && view.shared()
+            .homes()
+            .of(OneOff.ownerName(task.serviceName()))
+            .containsKey(task.slot())) {
+      return false; // A one-off task can only give a slot its first home.
+    }
     return task.slot() > 0
-        || view.service(task.serviceId())
+        || view.service(OneOff.owner(task.serviceId()))
             .map(service -> service.value().spec().mode())
             .map(ServiceMode::replicatedJob)
             .isPresent();
@@ -194,8 +202,8 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     String hostname = description.map(NodeDescription::hostname).orElse(id.value());
     TaskContext context =
         new TaskContext(
-            task.serviceId().value(),
-            task.serviceName(),
+            OneOff.owner(task.serviceId()).value(),
+            OneOff.ownerName(task.serviceName()),
             task.serviceLabels(),
             id.value(),
             hostname,

@@ -5,6 +5,7 @@ import io.skep.access.Sight;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ public final class ReadableViews {
   }
 
   private static Map<String, String> labels(SwarmView view, Versioned<Task> task) {
-    return view.service(task.value().serviceId())
+    return view.service(OneOff.owner(task.value().serviceId()))
         .map(each -> each.value().spec().labels())
         .orElse(task.value().serviceLabels());
   }

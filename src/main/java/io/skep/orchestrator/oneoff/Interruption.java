@@ -1,0 +1,48 @@
+package io.skep.orchestrator.oneoff;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.ServiceId;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Optional;
+
+/**
+ * Why a one-off task must stop although its client is there.
+ *
+ * @param cause the index of the event that stops it
+ */
+public record Interruption(String why, long cause) {
+  /** Returns the reason; empty if the task may go on. */
+  public static Optional<Interruption> of(SwarmView view, Versioned<Task> entry) {
+    Task task = entry.value();
+    ServiceId owner = OneOff.owner(task.serviceId());
+    if (view.service(owner).isEmpty()) {
+      long removal = view.removalOf("service", owner.value()).orElse(entry.createdIndex());
+      return Optional.of(new Interruption("its service was removed", removal));
+    }
+    NodeId id = task.nodeId();
+    if (id == null) {
+      return Optional.empty();
+    }
+    Versioned<Node> node = view.nodes().get(id);
+    if (node == null) {
+      long removal = view.removalOf("node", id.value()).orElse(entry.index());
+      return Optional.of(new Interruption("its node has left the swarm", removal));
+    }
+    if (node.value().isDown()) {
+      return Optional.of(new Interruption("its node is down", node.index()));
+    }
+    return node.value().isDrained()
+        ? Optional.of(new Interruption("its node was drained", node.desiredIndex()))
+        : Optional.empty();
+  }
+
+  /** Whether the task's node cannot report its end. */
+  public static boolean isCutOff(SwarmView view, Task task) {
+    NodeId id = task.nodeId();
+    return id != null && view.node(id).filter(node -> !node.value().isDown()).isEmpty();
+  }
+}

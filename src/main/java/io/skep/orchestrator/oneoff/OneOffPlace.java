@@ -1,0 +1,141 @@
+package io.skep.orchestrator.oneoff;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.SlotData;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.Eligibility;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the slot and the node of a one-off task: where the slot's local volumes are, else beside
+ * a task of the service, as that node has the image and the bound directories.
+ */
+record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec template) {
+  /** The outcome. */
+  sealed interface Choice {}
+
+  /** A null node leaves the choice to the scheduler. */
+  record At(long slot, @Nullable NodeId node) implements Choice {}
+
+  /** The task cannot run now. */
+  record Nowhere(String why) implements Choice {}
+
+  /** Chooses; the client may have asked for a slot, a node or both. */
+  Choice choose(@Nullable Long slot, @Nullable NodeId node) {
+    long first = spec.replicas().isPresent() ? 1 : 0;
+    long last = Math.max(first, spec.replicas().orElse(0L));
+    if (slot != null && (slot < first || slot > last)) {
+      return new Nowhere(
+          "slot: %d (expected: %s)"
+              .formatted(slot, first == 0 ? "none for a job or a global service" : "1 to " + last));
+    }
+    Optional<String> obstacle = Optional.ofNullable(node).flatMap(this::obstacle);
+    if (obstacle.isPresent()) {
+      return new Nowhere("the node " + obstacle.get());
+    }
+    long chosen = slot != null ? slot : node == null ? first : slotOn(node, first, last);
+    return home(chosen)
+        .map(home -> atHome(chosen, home, node))
+        .orElseGet(() -> new At(chosen, node == null ? neighbor(chosen) : node));
+  }
+
+  private long slotOn(NodeId node, long first, long last) {
+    return LongStream.rangeClosed(first, last)
+        .filter(slot -> home(slot).map(this::host).filter(node::equals).isPresent())
+        .findFirst()
+        .orElse(first);
+  }
+
+  private Optional<SlotData.Home> home(long slot) {
+    return view
+        .shared()
+        .homes()
+        .of(String.valueOf(spec.name()))
+        .getOrDefault(slot, SlotData.NONE)
+        .of(LocalVolumes.of(template))
+        .stream()
+        .findFirst();
+  }
+
+  private Choice atHome(long slot, SlotData.Home home, @Nullable NodeId asked) {
+    NodeId host = host(home);
+    Optional<String> obstacle =
+        asked == null || asked.equals(host)
+            ? obstacle(host)
+            : Optional.of("is not the chosen node");
+    if (obstacle.isEmpty()) {
+      return new At(slot, host);
+    }
+    return DataPolicy.of(spec) instanceof DataPolicy.Freely
+        ? new At(slot, asked)
+        : new Nowhere(
+            "volume %s is on %s, which %s"
+                .formatted(home.volume(), home.hostname(), obstacle.get()));
+  }
+
+  /** A host that has joined again has a new id. */
+  private NodeId host(SlotData.Home home) {
+    if (view.node(home.node()).filter(node -> !node.value().isDown()).isPresent()) {
+      return home.node();
+    }
+    return view.nodes().entrySet().stream()
+        .filter(each -> isHost(each.getValue().value(), home))
+        .map(Map.Entry::getKey)
+        .min(Comparator.naturalOrder())
+        .orElse(home.node());
+  }
+
+  private static boolean isHost(Node node, SlotData.Home home) {
+    return !node.isDown()
+        && node.description() != null
+        && home.hostname().equals(node.description().hostname())
+        && home.address().equals(node.status().address());
+  }
+
+  /** Not beside a task that has devices, unless for its files: it may have all of that node's. */
+  private @Nullable NodeId neighbor(long slot) {
+    return view.tasksOf(id).stream()
+        .sorted()
+        .map(task -> view.task(task).orElseThrow().value())
+        .filter(task -> task.nodeId() != null && obstacle(task.nodeId()).isEmpty())
+        .filter(
+            task ->
+                task.resources() == null || task.resources().isEmpty() || spec.writesToStorage())
+        .filter(task -> task.runningAt() != null || task.state() == TaskState.FAILED)
+        .max(
+            Comparator.comparing((Task task) -> task.slot() == slot)
+                .thenComparing(task -> task.state() == TaskState.RUNNING)
+                .thenComparing(Task::createdAt))
+        .map(Task::nodeId)
+        .orElse(null);
+  }
+
+  private Optional<String> obstacle(NodeId candidate) {
+    Node node = view.node(candidate).map(Versioned::value).orElse(null);
+    if (node == null) {
+      return Optional.of("has left the swarm");
+    }
+    if (!node.isReady()) {
+      return Optional.of(node.isDown() ? "is down" : "is not ready");
+    }
+    if (!node.isActive()) {
+      return Optional.of(node.isDrained() ? "is drained" : "is paused");
+    }
+    return Eligibility.meets(candidate, node, template.placement())
+        ? Optional.empty()
+        : Optional.of("does not meet the service's constraints");
+  }
+}

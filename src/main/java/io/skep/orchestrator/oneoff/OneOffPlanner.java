@@ -1,0 +1,126 @@
+package io.skep.orchestrator.oneoff;
+
+import io.skep.entity.node.NodeEvent;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskEvent;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.PlannedCommand;
+import io.skep.orchestrator.Planner;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Stops and removes the one-off tasks of a service. It never creates or starts one, so no command
+ * runs twice.
+ */
+public final class OneOffPlanner implements Planner<ServiceId> {
+  /** How long the container of a detached command stays after its end, for its output. */
+  private static final Duration KEPT = Duration.ofHours(1);
+
+  private static final int MOST_KEPT = 32;
+
+  private final Function<TaskId, Duration> leaseLeft;
+
+  OneOffPlanner(Function<TaskId, Duration> leaseLeft) {
+    this.leaseLeft = leaseLeft;
+  }
+
+  @Override
+  public String name() {
+    return "one-offs";
+  }
+
+  @Override
+  public Plan plan(SwarmView view, ServiceId owner, Instant now) {
+    List<PlannedCommand> orders = new ArrayList<>();
+    List<Instant> deadlines = new ArrayList<>();
+    int room = MOST_KEPT;
+    for (TaskId id : OneOffs.of(view, owner)) {
+      Versioned<Task> entry = view.task(id).orElseThrow();
+      Task task = entry.value();
+      if (task.desired() == TaskState.REMOVE) {
+        continue;
+      }
+      Instant until = null;
+      if (needsClient(task)) {
+        until = now.plus(leaseLeft.apply(id));
+      } else if (view.service(owner).isEmpty()) {
+        until = now;
+      } else if (task.endedAt() != null) {
+        until = room-- > 0 ? task.endedAt().plus(KEPT) : now;
+      }
+      if (until != null && !until.isAfter(now)) {
+        orders.add(desire(id, TaskState.REMOVE, entry.index()));
+      } else {
+        Optional.ofNullable(until).ifPresent(deadlines::add);
+        causeOfStop(view, entry)
+            .ifPresent(cause -> orders.add(desire(id, TaskState.SHUTDOWN, cause)));
+      }
+    }
+    return new Plan(orders, deadlines.stream().min(Comparator.naturalOrder()).orElse(null));
+  }
+
+  /** A detached task needs its client until that has started it. */
+  private static boolean needsClient(Task task) {
+    return !OneOff.DETACHED.equals(task.serviceLabels().get(OneOff.LABEL))
+        || task.desired() == TaskState.READY
+        || task.nodeId() == null;
+  }
+
+  private static Optional<Long> causeOfStop(SwarmView view, Versioned<Task> entry) {
+    Task task = entry.value();
+    if (task.isRunnable()) {
+      return Interruption.of(view, entry).map(Interruption::cause);
+    }
+    // The container of a task that a manager has rejected still runs.
+    return task.state() == TaskState.REJECTED && TaskState.SHUTDOWN.isAfter(task.desired())
+        ? Optional.of(entry.index())
+        : Optional.empty();
+  }
+
+  private static PlannedCommand desire(TaskId id, TaskState state, long cause) {
+    return new PlannedCommand.ToTask(id, new DesireTaskState(state), cause);
+  }
+
+  @Override
+  public Set<ServiceId> touched(SwarmView before, SwarmView after, LoggedEvent event) {
+    return switch (event.recorded().event()) {
+      case ServiceEvent.ServiceRemoved _ -> Set.of(new ServiceId(event.id()));
+      case TaskEvent _ -> ownersOf(after, Set.of(new TaskId(event.id())));
+      case NodeEvent _ -> ownersOf(after, after.tasksOn(new NodeId(event.id())));
+      default -> Set.of();
+    };
+  }
+
+  @Override
+  public Set<ServiceId> all(SwarmView view) {
+    return owners(view.tasksByService().keySet().stream());
+  }
+
+  private static Set<ServiceId> ownersOf(SwarmView view, Set<TaskId> tasks) {
+    return owners(
+        tasks.stream().flatMap(id -> view.task(id).stream()).map(task -> task.value().serviceId()));
+  }
+
+  private static Set<ServiceId> owners(Stream<ServiceId> ofTasks) {
+    return ofTasks.filter(OneOff::is).map(OneOff::owner).collect(Collectors.toSet());
+  }
+}

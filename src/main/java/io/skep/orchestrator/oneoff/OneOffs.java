@@ -1,0 +1,115 @@
+package io.skep.orchestrator.oneoff;
+
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.model.Decision;
+import io.skep.model.Immutable;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.Rejection;
+import io.skep.model.Rejection.Code;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.LastOutputLabel;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.state.SwarmView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Admits and finds one-off tasks. */
+public final class OneOffs {
+  /** How many a service can have that have not ended. */
+  static final int MOST_AT_ONCE = 32;
+
+  /** Why no task is created. */
+  record NotRunnable(String message) implements Rejection {
+    @Override
+    public Code code() {
+      return Code.FAILED_PRECONDITION;
+    }
+  }
+
+  private OneOffs() {}
+
+  /** Returns why the swarm cannot have one-off tasks yet. */
+  public static Optional<String> formatFault(SwarmView view) {
+    return view.format() < OneOff.FORMAT
+        ? Optional.of(
+            "skep run is unknown to earlier releases: upgrade all nodes, then run 'skep upgrade finish'")
+        : Optional.empty();
+  }
+
+  /**
+   * Decides on a request without a fault. The task waits in state ready, so that its client can
+   * attach before the command writes anything.
+   *
+   * @param owner a service in the view
+   * @param node the one that the request names
+   */
+  public static Decision<TaskCreated> create(
+      SwarmView view, ServiceId owner, TaskId id, RunRequest run, @Nullable NodeId node) {
+    Service service = view.service(owner).orElseThrow().value();
+    TaskSpec template = service.spec().taskTemplate();
+    if (template == null || template.containerSpec() == null) {
+      return refuse(service, "it has no containers");
+    }
+    long count = of(view, owner).stream().filter(each -> takesRoom(view, each)).count() + 1;
+    if (count > MOST_AT_ONCE) {
+      return refuse(
+          service, "commands at once: %d (expected: <= %d)".formatted(count, MOST_AT_ONCE));
+    }
+    Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(service.spec().labels()));
+    labels.put(OneOff.LABEL, OneOffSpec.mode(run));
+    labels.put(LastOutputLabel.LABEL, "off");
+    return switch (new OneOffPlace(view, owner, service.spec(), template)
+        .choose(run.slot(), node)) {
+      case OneOffPlace.Nowhere nowhere -> refuse(service, nowhere.why());
+      case OneOffPlace.At at ->
+          Decision.accept(
+              new TaskCreated(
+                  OneOff.id(owner, id),
+                  OneOff.name(service.name()),
+                  labels,
+                  at.slot(),
+                  null,
+                  service.revision(),
+                  OneOffSpec.of(service.spec(), run, at.node()),
+                  null,
+                  TaskState.READY,
+                  null,
+                  null));
+    };
+  }
+
+  private static boolean takesRoom(SwarmView view, TaskId id) {
+    Task task = view.task(id).orElseThrow().value();
+    return !task.state().isTerminal() && !Interruption.isCutOff(view, task);
+  }
+
+  private static Decision<TaskCreated> refuse(Service service, String why) {
+    return Decision.refuse(
+        new NotRunnable("cannot run a command of " + service.name() + ": " + why));
+  }
+
+  /** Returns the command that the client has asked for. */
+  public static List<String> command(TaskCreated task) {
+    return Optional.ofNullable(task.spec().containerSpec())
+        .map(it -> it.args() == null ? it.command() : it.args())
+        .orElse(List.of());
+  }
+
+  /** Returns the one-off tasks of a service, the newest first. */
+  public static List<TaskId> of(SwarmView view, ServiceId owner) {
+    return view.tasksByService().keySet().stream()
+        .filter(id -> OneOff.is(id) && OneOff.owner(id).equals(owner))
+        .flatMap(id -> view.tasksOf(id).stream())
+        .sorted(Comparator.comparingLong(id -> -view.task(id).orElseThrow().createdIndex()))
+        .toList();
+  }
+}

@@ -1,0 +1,85 @@
+package io.skep.orchestrator.oneoff;
+
+import io.skep.entity.task.Task;
+import io.skep.model.TaskId;
+import io.skep.model.spec.ContainerStatus;
+import io.skep.model.spec.Ending;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a one-off task has ended, for its client.
+ *
+ * @param exitCode null if the command has not run, or if its end is not known
+ * @param error null if the command has ended by itself
+ */
+public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
+  private static final String FROM_OUTSIDE = "the container was stopped from outside";
+
+  /**
+   * Returns it for a client that has sent a signal itself, which the node cannot tell from others.
+   */
+  public RunOutcome afterOwnSignal() {
+    return FROM_OUTSIDE.equals(error) ? new RunOutcome(exitCode, null) : this;
+  }
+
+  /** Returns the outcome; empty while there is something to wait for. */
+  public static Optional<RunOutcome> of(SwarmView view, TaskId id) {
+    Versioned<Task> entry = view.tasks().get(id);
+    if (entry == null) {
+      return unknown("the leader has removed the task, as it did not hear from this manager");
+    }
+    Task task = entry.value();
+    String why =
+        Interruption.of(view, entry)
+            .map(Interruption::why)
+            .orElse("its node has left, or its manager was cut off");
+    if (task.nodeId() == null) {
+      return task.isRunnable() && task.status().err() == null
+          ? Optional.empty()
+          : Optional.of(new RunOutcome(null, task.isRunnable() ? task.status().err() : why));
+    }
+    if (task.state().isTerminal() && task.state() != TaskState.ORPHANED) {
+      return Optional.of(ended(task, why));
+    }
+    return Interruption.isCutOff(view, task) || task.state() == TaskState.ORPHANED
+        ? unknown(why)
+        : Optional.empty();
+  }
+
+  private static Optional<RunOutcome> unknown(String why) {
+    return Optional.of(new RunOutcome(null, "the outcome of the command is unknown: " + why));
+  }
+
+  private static RunOutcome ended(Task task, String whyStopped) {
+    Long code = exitCode(task).orElse(null);
+    Ending ending = task.status().ending();
+    if (task.state() == TaskState.SHUTDOWN) {
+      return new RunOutcome(code, "the command was stopped: " + whyStopped);
+    }
+    if (code == null) {
+      return new RunOutcome(null, task.status().err());
+    }
+    if (ending != null && ending.kind() == Ending.Kind.OUT_OF_MEMORY) {
+      return new RunOutcome(code, "the command ran out of memory");
+    }
+    boolean interrupted = TaskStatus.INTERRUPTED.equals(task.status().message());
+    return new RunOutcome(code, interrupted ? FROM_OUTSIDE : null);
+  }
+
+  /** Returns the exit code of a task's command; empty unless its node has seen it run and end. */
+  public static Optional<Long> exitCode(Task task) {
+    boolean reported =
+        Set.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.SHUTDOWN).contains(task.state());
+    return Optional.ofNullable(task.status().containerStatus())
+        .filter(_ -> reported && (task.runningAt() != null || task.state() == TaskState.COMPLETE))
+        .filter(container -> !Objects.requireNonNullElse(container.containerId(), "").isEmpty())
+        .map(ContainerStatus::exitCode);
+  }
+}

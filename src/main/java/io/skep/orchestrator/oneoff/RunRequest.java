@@ -1,0 +1,114 @@
+package io.skep.orchestrator.oneoff;
+
+import io.skep.model.json.DockerJson;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client may choose of a one-off task. None of it reaches further than an exec does.
+ *
+ * @param env as {@code NAME=VALUE}; without templates
+ * @param consoleSize the rows and columns of the terminal
+ * @param slot the replica whose volumes and templates count
+ * @param node a node's host name or id
+ * @param withEntrypoint whether the command is passed to the entrypoint instead of replacing it
+ * @param noInit whether the command is process 1, which ignores the signals that it does not handle
+ */
+@DockerJson
+public record RunRequest(
+    List<String> cmd,
+    List<String> env,
+    String user,
+    String workingDir,
+    List<Long> consoleSize,
+    @Nullable Long slot,
+    String node,
+    boolean tty,
+    boolean attachStdin,
+    boolean detach,
+    boolean withEntrypoint,
+    boolean noInit) {
+  /** The most rows or columns that a terminal can have. */
+  public static final int LARGEST_CONSOLE = 65_535;
+
+  private static final int LONGEST = 128 << 10;
+
+  /** Runtimes read these when they create a container, and add devices of the host. */
+  private static final Pattern FOR_RUNTIME =
+      Pattern.compile("NVIDIA_.*|DOCKER_RESOURCE_.*|(?!CUDA_).*_VISIBLE_DEVICES");
+
+  /** Takes what is absent as empty. */
+  public RunRequest {
+    cmd = cmd == null ? List.of() : List.copyOf(cmd);
+    env = env == null ? List.of() : List.copyOf(env);
+    consoleSize = consoleSize == null ? List.of() : List.copyOf(consoleSize);
+    user = Objects.requireNonNullElse(user, "");
+    workingDir = Objects.requireNonNullElse(workingDir, "");
+    node = Objects.requireNonNullElse(node, "");
+  }
+
+  /** Returns what is wrong with it. */
+  public Optional<String> fault() {
+    if (cmd.isEmpty() || cmd.getFirst().isEmpty()) {
+      return fault("Cmd", "empty", "a command and its arguments");
+    }
+    String all = String.join(" ", cmd) + String.join(" ", env) + user + workingDir + node;
+    if (all.length() > LONGEST) {
+      return fault("command and variables", all.length() + " characters", "<= " + LONGEST);
+    }
+    if (all.indexOf(0) >= 0) {
+      return fault("command and variables", "a NUL character", "text");
+    }
+    if (!workingDir.isEmpty() && !workingDir.startsWith("/")) {
+      return fault("WorkingDir", workingDir, "an absolute path");
+    }
+    if (!consoleSize.isEmpty()
+        && (consoleSize.size() != 2
+            || consoleSize.stream().anyMatch(each -> each < 0 || each > LARGEST_CONSOLE))) {
+      return fault(
+          "ConsoleSize", consoleSize.toString(), "rows and columns, 0 to " + LARGEST_CONSOLE);
+    }
+    if (detach && attachStdin) {
+      return fault("AttachStdin", "true", "false with Detach");
+    }
+    return env.stream().flatMap(variable -> faultOfVariable(variable).stream()).findFirst();
+  }
+
+  private static Optional<String> fault(String field, String value, String expected) {
+    return Optional.of(field + ": " + value + " (expected: " + expected + ")");
+  }
+
+  private static Optional<String> faultOfVariable(String variable) {
+    String name = nameOf(variable);
+    if (name.isEmpty() || name.equals(variable)) {
+      return fault("Env", name.isEmpty() ? "no name" : name, "NAME=VALUE");
+    }
+    return FOR_RUNTIME.matcher(name).matches()
+        ? fault("Env", name, "no variable that selects devices; set it on the service")
+        : Optional.empty();
+  }
+
+  static String nameOf(String variable) {
+    return variable.split("=", 2)[0];
+  }
+
+  /** Describes the options for the log and for an approver, without the values of variables. */
+  public List<String> details() {
+    return Stream.concat(
+            env.stream().map(variable -> "env " + nameOf(variable)),
+            Stream.of(
+                user.isEmpty() ? "" : "user " + user,
+                workingDir.isEmpty() ? "" : "in " + workingDir,
+                slot == null ? "" : "slot " + slot,
+                node.isEmpty() ? "" : "node " + node,
+                withEntrypoint ? "with the entrypoint" : "",
+                tty ? "terminal" : attachStdin ? "stdin" : "",
+                detach ? "detached" : ""))
+        .filter(detail -> !detail.isEmpty())
+        .toList();
+  }
+}
