@@ -1,5 +1,6 @@
 package io.skep.agent;
 
+import io.skep.model.OneOff;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.template.SpecTemplates;
 import io.skep.model.template.TaskContext;
@@ -22,8 +23,8 @@ final class TaskTemplates {
     TaskDependencies met = task.met();
     String slot = task.slot() == 0 ? task.nodeId().value() : Long.toString(task.slot());
     return new TaskContext(
-        task.serviceId().value(),
-        task.serviceName(),
+        OneOff.owner(task.serviceId()).value(),
+        OneOff.ownerName(task.serviceName()),
         task.serviceLabels(),
         task.nodeId().value(),
         met.hostname(),

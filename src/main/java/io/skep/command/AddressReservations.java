@@ -14,6 +14,7 @@ import io.skep.entity.task.TaskCommand.AssignTask;
 import io.skep.entity.task.TaskRejection.NoAddressLeft;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -129,10 +130,16 @@ final class AddressReservations {
   /** The networks in which the task needs an address of its own, in the order of its spec. */
   private static List<NetworkId> networks(SwarmView view, Task task) {
     ServiceSpec service =
-        view.service(task.serviceId()).map(entry -> entry.value().spec()).orElse(null);
+        view.service(OneOff.owner(task.serviceId()))
+            .map(entry -> entry.value().spec())
+            .orElse(null);
     return service == null
         ? List.of()
         : Endpoints.taskNetworks(task.spec(), service, view.shared()).stream()
+            .filter(
+                network ->
+                    !OneOff.is(task.serviceId())
+                        || !view.shared().ingress().equals(Optional.of(network)))
             .filter(network -> view.shared().addresses().of(network).isPresent())
             .toList();
   }

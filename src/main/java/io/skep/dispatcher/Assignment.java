@@ -5,6 +5,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.Decrypter;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.Sealed;
 import io.skep.model.TaskId;
 import io.skep.model.spec.EndpointSpec;
@@ -138,7 +139,8 @@ final class Assignment {
    * ended task needs none.
    */
   private @Nullable RegistryAuth registryAuth(SwarmView view, Task task) {
-    Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
+    Service service =
+        view.service(OneOff.owner(task.serviceId())).map(Versioned::value).orElse(null);
     if (service == null || task.state().isTerminal()) {
       return null;
     }

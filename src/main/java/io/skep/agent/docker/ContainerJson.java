@@ -3,6 +3,7 @@ package io.skep.agent.docker;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.ContainerRequest;
+import io.skep.model.OneOff;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Healthcheck;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,20 @@ final class ContainerJson {
     json.process(request.spec());
     json.surroundings(request.spec());
     json.body.set("HostConfig", HostConfigJson.of(request));
+    if (request.labels().containsKey(OneOff.LABEL)) {
+      json.oneOff();
+    }
     return json.body;
+  }
+
+  /** The input ends when its client's does. Engines before API 1.42 ignore the size. */
+  private void oneOff() {
+    body.put("StdinOnce", request.spec().openStdin());
+    String size = request.labels().getOrDefault(OneOff.CONSOLE, "");
+    if (size.matches("\\d{1,5}x\\d{1,5}")) {
+      ArrayNode console = body.withArray("/HostConfig/ConsoleSize");
+      Stream.of(size.split("x")).map(Integer::valueOf).forEach(console::add);
+    }
   }
 
   private void process(ContainerSpec spec) {
