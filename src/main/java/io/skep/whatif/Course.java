@@ -2,6 +2,7 @@ package io.skep.whatif;
 
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.orchestrator.TrialSwarm;
@@ -51,8 +52,15 @@ final class Course implements TrialSwarm.Listener {
     this.listeners = List.of(stays, waits, shortages, reservations);
     names.learn(view);
     for (TaskId id : new TreeSet<>(view.tasks().keySet())) {
-      listeners.forEach(each -> each.changed(view, id, null, task(view, id), start));
+      if (!isOneOff(view, id)) {
+        listeners.forEach(each -> each.changed(view, id, null, task(view, id), start));
+      }
     }
+  }
+
+  /** A replay runs no commands of clients, so these would show as differences. */
+  private static boolean isOneOff(SwarmView view, TaskId id) {
+    return view.task(id).filter(task -> OneOff.is(task.value().serviceId())).isPresent();
   }
 
   private static @Nullable Task task(SwarmView view, TaskId id) {
@@ -67,7 +75,9 @@ final class Course implements TrialSwarm.Listener {
     names.learn(after, event);
     if (event.kind() == EntityKind.TASK) {
       TaskId id = new TaskId(event.id());
-      listeners.forEach(each -> each.changed(after, id, task(before, id), task(after, id), now));
+      if (!isOneOff(before, id) && !isOneOff(after, id)) {
+        listeners.forEach(each -> each.changed(after, id, task(before, id), task(after, id), now));
+      }
     } else if (event.kind() == EntityKind.SERVICE) {
       shortages.update(after, new ServiceId(event.id()), now);
     }

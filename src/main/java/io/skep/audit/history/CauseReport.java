@@ -9,6 +9,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.display.Masking;
@@ -17,6 +18,7 @@ import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.oneoff.OneOffs;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -245,6 +247,12 @@ public record CauseReport(
             String who = isOther ? DisplayNames.brief(event.id()) : "it";
             lines.add(new Line(time, who + replaced(before.apply(event.index()), created, reason)));
           }
+        }
+        case TaskEvent.TaskCreated created when OneOff.is(created.serviceId()) -> {
+          String who =
+              new DisplayNames(before.apply(event.index()))
+                  .who(event.recorded().meta().principal());
+          lines.add(new Line(time, who + " ran " + masking.commandLine(OneOffs.command(created))));
         }
         case TaskEvent quiet
             when !changedService.contains(event.index()) && !CauseChain.isMove(event) -> {}

@@ -27,6 +27,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -36,6 +37,7 @@ import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.orchestrator.oneoff.RunOutcome;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -362,7 +364,11 @@ public record EventSummary(
                       : "; it " + LeftData.words(assigned.leftBehind())));
       case TaskEvent.TaskStatusChanged changed ->
           change(by, subject, old == null ? "new" : old.state().toString(), now.state().toString())
-              .because(reason(changed.status()));
+              .because(
+                  RunOutcome.exitCode(now)
+                      .filter(_ -> OneOff.is(now.serviceId()))
+                      .map(code -> "exit code " + code)
+                      .orElse(reason(changed.status())));
       case TaskEvent.TaskDesired desired ->
           new EventSummary(by, subject, "", "desired state: " + desired.desired());
       case TaskEvent.TaskRemoved removed -> new EventSummary(by, subject, "forgotten", "");

@@ -11,6 +11,7 @@ import io.skep.entity.request.RequestServed;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.OneOff;
 import io.skep.state.LoggedEvent;
 import java.time.Instant;
 import java.util.HashMap;
@@ -121,7 +122,7 @@ final class EventTopics {
                             .between(1, 1)
                             .findFirst()
                             .flatMap(first -> creation(LoggedEvents.of(first))))
-                .map(created -> created.serviceId().value())
+                .map(created -> OneOff.owner(created.serviceId()).value())
                 .orElse(""));
   }
 

@@ -9,6 +9,7 @@ import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskStatusChanged;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.state.LoggedEvent;
 import java.util.HashMap;
 import java.util.List;
@@ -133,7 +134,8 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
               || (isService ? served.isOfService(wanted) : served.concerns(wanted));
       case CommandRefused refused -> isRefusal(refused);
       case TaskCreated created when isService ->
-          created.serviceName().equals(wanted) || isId(created.serviceId().value());
+          OneOff.ownerName(created.serviceName()).equals(wanted)
+              || isId(OneOff.owner(created.serviceId()).value());
       case Object any when isService && first.kind() != EntityKind.SERVICE -> false;
       case Object any when !kinds.contains(first.kind()) -> false;
       case TaskCreated created -> isId(first.id()) || isTask(first, created.nodeId());

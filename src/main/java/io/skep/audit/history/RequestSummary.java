@@ -58,7 +58,7 @@ final class RequestSummary {
     String more = parts.isEmpty() ? "" : "  (" + String.join(", ", parts) + ")";
     String command =
         switch (it.action()) {
-          case "exec" -> masking.commandLine(it.command());
+          case "exec", "run" -> masking.commandLine(it.command());
           case "kill" -> it.command().isEmpty() ? "KILL" : it.command().getFirst();
           default -> String.join(" ", masking.command(it.command()));
         };

@@ -1,6 +1,7 @@
 package io.skep.audit.history;
 
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ record TaskName(String service, String rest) {
   static TaskName of(String text) {
     String name = text.replaceFirst("^/", "").replaceFirst("@[^@]*$", "");
     int dot = name.indexOf('.');
+    if (dot > 0 && name.startsWith(OneOff.name("") + ".", dot)) {
+      dot = name.indexOf('.', dot + 1);
+    }
     return dot < 1
         ? new TaskName("", "")
         : new TaskName(name.substring(0, dot), name.substring(dot + 1));

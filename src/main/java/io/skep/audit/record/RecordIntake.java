@@ -9,6 +9,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.Principal;
 import io.skep.model.TaskId;
 import io.skep.state.LiveView;
@@ -122,8 +123,8 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
         it.name(),
         it.id(),
         foreign ? "" : it.task(),
-        foreign ? "" : known == null ? it.service() : known.serviceId().value(),
-        foreign ? "" : known == null ? it.serviceName() : known.serviceName(),
+        foreign ? "" : known == null ? it.service() : OneOff.owner(known.serviceId()).value(),
+        foreign ? "" : known == null ? it.serviceName() : OneOff.ownerName(known.serviceName()),
         it.details(),
         node.value(),
         it.at(),
