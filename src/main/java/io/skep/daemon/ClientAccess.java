@@ -18,6 +18,8 @@ import io.skep.api.http.ListenAddress;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.api.run.RunOrders;
+import io.skep.api.run.RunRoutes;
 import io.skep.api.ui.DetailRoutes;
 import io.skep.api.ui.OverviewRoute;
 import io.skep.api.ui.RunsRoute;
@@ -78,6 +80,7 @@ final class ClientAccess {
     new AccessRoutes(gate).addInternal(routes);
     routes.post(EngineTunnels.ASK, gate.leading(request -> tunnels(host).ask(request)));
     usage(gate, host).addTo(routes);
+    new RunOrders(gate, host::leases).addTo(routes);
   }
 
   private static UsageQuestions usage(Gate gate, SwarmHost host) {
@@ -97,6 +100,7 @@ final class ClientAccess {
   void addTo(Router.Builder routes, Executor threads) {
     new AccessRoutes(gate).addViews(routes, identities);
     new TerminalRoutes(tasks, threads).addTo(routes);
+    new RunRoutes(gate, new RunOrders(gate, host::leases), tasks.engines()).addTo(routes);
     new OverviewRoute(gate, identities, threads).addTo(routes);
     new DetailRoutes(gate, identities::rights).addTo(routes);
     new RunsRoute(gate, threads).addTo(routes);

@@ -46,6 +46,7 @@ import io.skep.leader.Duties;
 import io.skep.model.Release;
 import io.skep.node.DataDirectory;
 import io.skep.node.StartupException;
+import io.skep.orchestrator.oneoff.Leases;
 import io.skep.state.ViewListener;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -235,7 +236,10 @@ public final class Daemon implements AutoCloseable {
             scaling.getDuration("interval"),
             new Registries(new RegistryLookup(engineProxy)));
     return new Duties.Outside(
-        metrics::decided, tracing.map(ViewListener.class::cast), Optional.of(sources));
+        metrics::decided,
+        tracing.map(ViewListener.class::cast),
+        Optional.of(sources),
+        new Leases(System::nanoTime));
   }
 
   /** The routes that this daemon answers for clients, each as {@code METHOD /path}. */

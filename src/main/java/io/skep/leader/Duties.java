@@ -26,6 +26,7 @@ import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.RootRotationReconciler;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
+import io.skep.orchestrator.oneoff.Leases;
 import io.skep.orchestrator.runtime.PlanExecutor;
 import io.skep.orchestrator.runtime.SchedulerActor;
 import io.skep.protocol.AgentQuestions;
@@ -76,12 +77,17 @@ public final class Duties {
    *
    * @param metrics counts each event, on the one manager that has written it
    * @param traces empty if no traces are sent
+   * @param leases those of one-off tasks, which the API renews
    */
   public record Outside(
-      ViewListener metrics, Optional<ViewListener> traces, Optional<Sources> automation) {
+      ViewListener metrics,
+      Optional<ViewListener> traces,
+      Optional<Sources> automation,
+      Leases leases) {
     /** For a manager without a daemon around it. */
     public static final Outside NOTHING =
-        new Outside((view, events) -> {}, Optional.empty(), Optional.empty());
+        new Outside(
+            (view, events) -> {}, Optional.empty(), Optional.empty(), new Leases(System::nanoTime));
   }
 
   /**
@@ -101,6 +107,7 @@ public final class Duties {
     all.add(plans("schedules", term, new CronPlanner(term.limits())));
     outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
     outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));
+    all.add(plans("one-offs", term, outside.leases().lead()));
     all.add(managers(term, manager));
     all.add(clocks(term, manager));
     all.add(refusals(term, manager));

@@ -24,6 +24,7 @@ import io.skep.model.Cause;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -166,7 +167,7 @@ public final class AccessLog {
             ? Objects.requireNonNullElse(exec.cmd(), List.of())
             : request.query().all(action.equals("kill") ? "signal" : "path");
     String name = container == null ? rule.asked(request.target()) : container.name();
-    String service = container == null ? "" : container.task().serviceId().value();
+    String service = container == null ? "" : OneOff.owner(container.task().serviceId()).value();
     if (!current) {
       return new ContainerEntered(action, name, service, command);
     }

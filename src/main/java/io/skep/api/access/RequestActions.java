@@ -15,19 +15,26 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.network.NetworkRoutes;
+import io.skep.api.record.Recording;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.Versions;
+import io.skep.api.run.RunRoutes;
 import io.skep.api.service.ServiceChanges;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
+import io.skep.entity.service.Service;
 import io.skep.model.Immutable;
 import io.skep.model.ObjectRejection.OutOfSequence;
+import io.skep.model.OneOff;
+import io.skep.model.display.Masking;
 import io.skep.model.json.DockerJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.orchestrator.oneoff.RunRequest;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.time.Instant;
@@ -244,7 +251,9 @@ final class RequestActions {
     }
     if (enters) {
       ServiceSpec service =
-          view.service(container.task().serviceId()).map(each -> each.value().spec()).orElse(null);
+          view.service(OneOff.owner(container.task().serviceId()))
+              .map(each -> each.value().spec())
+              .orElse(null);
       boolean extended = exec != null && exec.privileged();
       actions.addAll(
           Needs.toEnter(
@@ -282,10 +291,27 @@ final class RequestActions {
     if (network != null && rule.method().equals("DELETE")) {
       actions.addAll(Needs.toChange(network));
     }
-    if (rule.method().equals("POST")) {
+    if (rule.recording() == Recording.RUN) {
+      run(found);
+    } else if (rule.method().equals("POST")) {
       requireKnownVersion();
       body(found.id());
     }
+  }
+
+  /** Needs what entering a task of the service does, and holds only for the judged spec. */
+  private void run(Labelled found) throws IOException {
+    RunRequest run = RunRoutes.read(request.json());
+    Service service = ObjectLookup.service(view, found.id()).value();
+    TaskSpec task = Objects.requireNonNull(service.spec().taskTemplate());
+    actions.addAll(
+        Needs.toEnter(
+            service.spec(), task, found.labels(), false, new ViewReferences(view, names)));
+    request.replaceQuery(
+        request.query().flag("dryRun") ? "dryRun=true" : "version=" + service.revision());
+    detail =
+        Masking.ON.commandLine(run.cmd()) + (run.details().isEmpty() ? "" : " " + run.details());
+    outcome = DockerMapper.tree(List.of(run.cmd(), run.env(), run.details(), task)).toString();
   }
 
   /** Why the object in the path was not found; empty if it was. */

@@ -4,9 +4,11 @@ import io.skep.api.http.ApiException;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.oneoff.OneOffs;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Comparator;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The container of a task.
@@ -25,6 +28,9 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
 
   /** Fewer digits mean only local containers, or a service {@code db} would be taken for one. */
   private static final int LEAST_DIGITS = 4;
+
+  /** What comes between the service and the slot in the name of a one-off task. */
+  private static final String ONE_OFF = "run.";
 
   /** Returns the container; empty if the task has none yet. */
   public static Optional<TaskContainer> of(SwarmView view, TaskId id) {
@@ -70,7 +76,12 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
     }
     String[] parts = asked.split("\\.", 2);
     return view.serviceNamed(parts[0]).filter(service -> parts.length == 2).stream()
-        .flatMap(service -> view.tasksOf(service).stream())
+        .flatMap(
+            service ->
+                (parts[1].startsWith(ONE_OFF)
+                    ? Stream.concat(
+                        view.tasksOf(service).stream(), OneOffs.of(view, service).stream())
+                    : view.tasksOf(service).stream()))
         .flatMap(id -> of(view, id).stream())
         .filter(each -> each.name.equals(asked) || each.isIn(view, parts[1]))
         .max(
@@ -78,7 +89,8 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
                 .thenComparing(each -> each.task.createdAt()));
   }
 
-  private boolean isIn(SwarmView view, String slot) {
+  private boolean isIn(SwarmView view, String asked) {
+    String slot = OneOff.is(task.serviceId()) ? asked.substring(ONE_OFF.length()) : asked;
     return task.slot() > 0
         ? slot.equals(Long.toString(task.slot()))
         : slot.equals(node.value())

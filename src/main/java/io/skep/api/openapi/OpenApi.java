@@ -32,6 +32,7 @@ public final class OpenApi {
           "common",
           "services",
           "tasks",
+          "run",
           "plans",
           "overview",
           "health",

@@ -64,7 +64,7 @@ public final class Recorder {
   public void record(IncomingRequest request, Recording recording) throws IOException {
     boolean here =
         switch (recording) {
-          case EVENTS, READ, STEP -> false;
+          case EVENTS, RUN, READ, STEP -> false;
           case REQUEST, EITHER, ENTRY, HANDOUT -> !request.isRecorded();
         };
     if (!here) {

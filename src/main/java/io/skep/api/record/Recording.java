@@ -12,6 +12,8 @@ public enum Recording {
   EITHER("either"),
   /** It leads into a container. */
   ENTRY("entry"),
+  /** It starts a one-off task, which the leader records before it creates it. */
+  RUN("run"),
   /** Its answer has keys, tokens or a copy of data. It is recorded if it has handed them out. */
   HANDOUT("handout"),
   /** Not recorded, as it changes nothing and hands out none of these. */

@@ -6,6 +6,7 @@ import io.skep.api.json.GoTime;
 import io.skep.api.json.MetaJson;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.PortStatus;
@@ -44,7 +45,7 @@ final class TaskJson {
     json.writeObjectFieldStart("Labels");
     json.writeEndObject();
     json.writeObjectField("Spec", task.spec().withRuntime(null));
-    json.writeStringField("ServiceID", task.serviceId().value());
+    json.writeStringField("ServiceID", OneOff.owner(task.serviceId()).value());
     if (task.slot() != 0) {
       json.writeNumberField("Slot", task.slot());
     }

@@ -14,6 +14,7 @@ import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.api.service.NewerFields;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -100,8 +101,14 @@ public final class TaskRoutes {
         .toList();
   }
 
+  /**
+   * Proxies and monitors take each listed task for a replica, so one-off tasks must be asked for.
+   */
   private static boolean passes(FilterSet filters, TaskId id, Task task) {
-    return filters.prefix("id", id::value)
+    return (!OneOff.is(task.serviceId())
+            || filters.has("id")
+            || filters.of("label").stream().anyMatch(label -> label.startsWith(OneOff.LABEL)))
+        && filters.prefix("id", id::value)
         && filters.prefix("name", () -> task.name(id))
         && filters.labels("label", task.serviceLabels())
         && filters.exact("runtime", () -> "container");

@@ -7,10 +7,12 @@ import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.health.Verdicts;
 import io.skep.api.http.Json;
+import io.skep.api.resource.ObjectLookup;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.scheduler.NodeReservations;
@@ -103,7 +105,22 @@ record Overview(
                     () -> OverviewRows.task(now, task.value()));
               }
             });
+    now.tasksByService().keySet().stream()
+        .filter(OneOff::is)
+        .flatMap(id -> now.tasksOf(id).stream())
+        .forEach(id -> putOneOff(next, now, id));
     return new Overview(now, number + 1, next, differing(rows, next), services);
+  }
+
+  private void putOneOff(Map<String, Row> next, SwarmView now, TaskId id) {
+    Versioned<Task> task = now.task(id).orElseThrow();
+    Action read = read(Kind.SERVICE, ObjectLookup.labels(now, task.value()));
+    put(
+        next,
+        id.value(),
+        new Basis(task.index(), 0, 0),
+        read,
+        () -> OverviewRows.task(now, task.value()));
   }
 
   private Judged judge(SwarmView now, ServiceId id, Basis basis, Instant time) {

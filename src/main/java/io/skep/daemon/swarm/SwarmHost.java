@@ -22,6 +22,7 @@ import io.skep.node.DataDirectory;
 import io.skep.node.NodeKeys;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
+import io.skep.orchestrator.oneoff.Leases;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -95,6 +96,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   /** Sets what the leader's duties use. Must be called before {@link #restore}. */
   public void leadWith(Duties.Outside daemon) {
     outside = daemon;
+  }
+
+  /** Those of one-off tasks, for the terms in which this node leads. */
+  public Leases leases() {
+    return outside.leases();
   }
 
   /** Sets what is done each time that this node starts as a manager. */

@@ -136,7 +136,7 @@ final class RecordedRoutesTest {
                 .filter(rule -> !Set.of("GET", "HEAD").contains(rule.method()))
                 .filter(rule -> Set.of(Recording.READ, Recording.STEP).contains(rule.recording()))
                 .map(RouteRule::operation))
-        .containsOnly("auth", "what-if", "wait", "resize", "start", "terminal", "input");
+        .containsOnly("auth", "what-if", "wait", "resize", "start", "terminal", "input", "signal");
   }
 
   @Test
@@ -164,6 +164,7 @@ final class RecordedRoutesTest {
             switch (rule.operation()) {
               case "backup" ->
                   "{\"recipients\":[\"age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p\"]}";
+              case "run" -> "{\"Cmd\":[\"true\"],\"Detach\":true}";
               case "address" -> "{\"address\":\"127.0.0.1\"}";
               default -> "{}";
             };

@@ -74,6 +74,7 @@ final class AnswersTest {
         crash();
         tasks();
         terminal();
+        run();
         nodes(address);
         subscriptions();
         operations();
@@ -218,6 +219,22 @@ final class AnswersTest {
       api.check("POST", target, "", new RawClient.Answer(terminal.head(), ""));
       api.post(SKEP + "/exec/shell/input", "exit");
     }
+  }
+
+  private void run() throws IOException {
+    String target = SKEP + "/services/web/run";
+    String body = "{'Cmd':['sh'],'Tty':true,'AttachStdin':true}".replace('\'', '"');
+    api.refused(409, "POST", target, "{'Cmd':['sh'],'Slot':9}");
+    String list = "/tasks?filters=%7B%22label%22:%5B%22io.skep.run%22%5D%7D";
+    try (RawClient run = api.open("POST", target, body)) {
+      api.check("POST", target, body, new RawClient.Answer(run.head(), ""));
+      until(() -> api.get(list).at("/0/Status/State").asText().equals("running"));
+      String steps = SKEP + "/runs/" + api.get(list).at("/0/ID").asText();
+      api.post(steps + "/input", "exit");
+      api.post(steps + "/resize?h=24&w=80");
+      api.post(steps + "/signal?signal=INT");
+    }
+    until(() -> api.get(list).isEmpty());
   }
 
   private void nodes(String address) throws IOException {
@@ -405,7 +422,9 @@ final class AnswersTest {
     asked.body();
     if (path.endsWith("/exec")) {
       asked.answer(201, "{\"Id\":\"shell\"}");
-    } else if (path.endsWith("/shell/start")) {
+    } else if (path.endsWith("/kill")) {
+      asked.answer(200, "{}");
+    } else if (path.endsWith("/shell/start") || path.endsWith("/attach")) {
       asked.head("HTTP/1.1 101 UPGRADED", "Connection: Upgrade", "Upgrade: tcp");
       asked.send("$ ");
       asked.rest();

@@ -123,6 +123,9 @@ public final class Contract {
           .map(line -> LocalDaemon.json(line.substring("data: ".length())))
           .toList();
     }
+    if (type.startsWith("application/x-ndjson")) {
+      return body.lines().map(LocalDaemon::json).toList();
+    }
     return type.contains("json") ? List.of(LocalDaemon.json(body)) : List.of();
   }
 

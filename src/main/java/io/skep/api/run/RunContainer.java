@@ -1,0 +1,95 @@
+package io.skep.api.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.Json;
+import io.skep.api.http.PassThrough;
+import io.skep.api.http.message.Duplex;
+import io.skep.api.http.message.Headers;
+import io.skep.api.http.message.MessageInput;
+import io.skep.api.http.message.RequestHead;
+import io.skep.api.proxy.EngineClient;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * The container of a one-off task on its node's engine. Blocks, and throws {@link ApiException} if
+ * the engine refuses or cannot be reached.
+ */
+record RunContainer(PassThrough engine, boolean isLocal, String name) {
+  /** The engine always has such keys, and its own would hold back the Control-P of editors. */
+  private static final String UNLIKELY_KEYS = "ctrl-%5E,ctrl-%40,ctrl-%5E,ctrl-%40,ctrl-_";
+
+  /** A connection that the engine has taken over. */
+  record Attached(Duplex connection, MessageInput bytes) {}
+
+  Attached attachOutput() {
+    return attach("stdout=1&stderr=1");
+  }
+
+  /** On a connection of its own, which breaks if the command ends before it has read everything. */
+  Duplex attachInput() {
+    return attach("stdin=1&detachKeys=" + UNLIKELY_KEYS).connection();
+  }
+
+  private Attached attach(String query) {
+    Headers headers =
+        Headers.NONE.with("Host", "docker").with("Connection", "Upgrade").with("Upgrade", "tcp");
+    try {
+      Duplex connection = engine.open();
+      try {
+        connection.write(
+            new RequestHead("POST", path("attach?stream=1&" + query), "HTTP/1.1", headers).bytes());
+        MessageInput bytes = new MessageInput(connection);
+        int status = bytes.readResponse().status();
+        if (status != 101) {
+          throw new ApiException(409, "the engine refuses to attach, with status " + status);
+        }
+        return new Attached(connection, bytes);
+      } catch (IOException | ApiException e) {
+        connection.close();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw engine.unreachable(e);
+    }
+  }
+
+  /** By its node's clock; empty if it has not ended. */
+  Optional<Instant> endedAt() {
+    try {
+      JsonNode state = Json.tree(call("GET", "json")).path("State");
+      return Set.of("created", "running", "paused").contains(state.path("Status").asText())
+          ? Optional.empty()
+          : Optional.of(Instant.parse(state.path("FinishedAt").asText()));
+    } catch (IOException | DateTimeParseException e) {
+      throw engine.unreachable(e);
+    }
+  }
+
+  void resize(List<Long> size) {
+    var _ = call("POST", "resize?h=" + size.getFirst() + "&w=" + size.getLast());
+  }
+
+  void signal(String signal) {
+    var _ = call("POST", "kill?signal=" + signal);
+  }
+
+  private ByteString call(String method, String operation) {
+    EngineClient.Answer answer =
+        EngineClient.call(engine, method, path(operation), ByteString.emptyByteString());
+    if (answer.head().status() >= 300) {
+      throw new ApiException(409, "the engine refuses: " + answer.body().utf8String().strip());
+    }
+    return answer.body();
+  }
+
+  private String path(String operation) {
+    return "/containers/" + name + "/" + operation;
+  }
+}

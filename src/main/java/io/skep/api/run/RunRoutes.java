@@ -1,0 +1,177 @@
+package io.skep.api.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.exec.NodeEngines;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.BoundedNumber;
+import io.skep.api.http.Handler;
+import io.skep.api.http.Router;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.oneoff.OneOffs;
+import io.skep.orchestrator.oneoff.RunOutcome;
+import io.skep.orchestrator.oneoff.RunRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The routes of {@code skep run}. They stay on the client's manager, so a command outlives a
+ * leader. The output is one long response, and input comes in requests of its own.
+ */
+public final class RunRoutes {
+  private static final String STEP = "/skep/v1/runs/{id}/";
+  private static final Duration PLACEMENT = Duration.ofSeconds(20);
+  private static final List<String> SIGNALS =
+      List.of("HUP", "INT", "QUIT", "KILL", "TERM", "USR1", "USR2");
+  private static final List<String> FIELDS =
+      Stream.of(RunRequest.class.getRecordComponents())
+          .map(
+              field ->
+                  field.getName().substring(0, 1).toUpperCase(Locale.ROOT)
+                      + field.getName().substring(1))
+          .toList();
+
+  private record Key(String subject, String task) {}
+
+  private final Map<Key, RunSession> sessions = new ConcurrentHashMap<>();
+  private final Gate gate;
+  private final RunOrders orders;
+  private final NodeEngines engines;
+
+  /** Creates the routes of a daemon. */
+  public RunRoutes(Gate gate, RunOrders orders, NodeEngines engines) {
+    this.gate = gate;
+    this.orders = orders;
+    this.engines = engines;
+  }
+
+  /** Adds the routes to the table. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .post("/skep/v1/services/{id}/run", blocking(this::run))
+        .post(STEP + "input", blocking(this::input))
+        .post(STEP + "resize", blocking(this::resize))
+        .post(STEP + "signal", blocking(this::signal));
+  }
+
+  private static Handler blocking(Function<ApiRequest, ApiResponse> handler) {
+    return request ->
+        CompletableFuture.supplyAsync(() -> handler.apply(request), Thread::startVirtualThread);
+  }
+
+  /** Reads the body of a run; throws {@link ApiException} 400 if it is something else. */
+  public static RunRequest read(JsonNode body) {
+    RunRequest request = DockerMapper.read(body, RunRequest.class);
+    Optional<String> fault =
+        body.propertyStream()
+            .map(Map.Entry::getKey)
+            .filter(key -> FIELDS.stream().noneMatch(key::equalsIgnoreCase))
+            .map(key -> "field: " + key + " (expected: " + String.join(", ", FIELDS) + ")")
+            .findFirst()
+            .or(request::fault);
+    if (fault.isPresent()) {
+      throw new ApiException(400, fault.get());
+    }
+    return request;
+  }
+
+  private ApiResponse run(ApiRequest request) {
+    RunRequest asked = read(request.json());
+    long revision = BoundedNumber.of(request.query(), "version", 0, Long.MAX_VALUE).orElse(0);
+    ApiException.await(gate.upToDate(request));
+    ActiveSwarm swarm = gate.manager();
+    // The leader of an earlier release does not know the order.
+    OneOffs.formatFault(swarm.view().current())
+        .ifPresent(
+            why -> {
+              throw new ApiException(409, why);
+            });
+    RunOrders.Run run =
+        RunOrders.Run.of(new TaskId(swarm.ids().next()), ErrorResponses.meta(request));
+    orders.create(run, request.variable("id"), revision, asked);
+    RunSession session = placed(new RunTask(swarm.view(), orders, run), asked);
+    Key key = new Key(request.principal().subject(), run.task().value());
+    return RunStream.response(
+        client -> {
+          sessions.put(key, session);
+          try {
+            session.serve(client);
+          } finally {
+            sessions.remove(key);
+          }
+        });
+  }
+
+  private RunSession placed(RunTask task, RunRequest asked) {
+    RunTask.await(
+        PLACEMENT,
+        () -> task.hasReached(TaskState.ASSIGNED) || (task.now().isPresent() && task.isOver()));
+    Task now = task.now().orElse(null);
+    NodeId node = now == null ? null : now.nodeId();
+    if (now == null || node == null) {
+      String why =
+          task.outcome().map(RunOutcome::error).orElse("the scheduler has not placed its task");
+      task.remove();
+      throw new ApiException(409, "cannot run the command: " + why);
+    }
+    String host =
+        task.view().node(node).map(it -> ObjectLookup.hostname(it.value())).orElse(node.value());
+    return new RunSession(
+        task,
+        asked,
+        new RunContainer(engines.of(node), engines.isLocal(node), now.name(task.id())),
+        host);
+  }
+
+  private RunSession session(ApiRequest request) {
+    String id = request.variable("id");
+    RunSession session = sessions.get(new Key(request.principal().subject(), id));
+    if (session == null) {
+      throw new ApiException(
+          404, "run " + id + " not found (expected: an open one of this client at this manager)");
+    }
+    return session;
+  }
+
+  private ApiResponse input(ApiRequest request) {
+    session(request).type(request.body(), request.query().flag("close"));
+    return ApiResponse.empty(204);
+  }
+
+  private ApiResponse resize(ApiRequest request) {
+    session(request).resize(size(request, "h"), size(request, "w"));
+    return ApiResponse.empty(204);
+  }
+
+  private static long size(ApiRequest request, String name) {
+    return BoundedNumber.of(request.query(), name, 0, RunRequest.LARGEST_CONSOLE)
+        .orElseThrow(
+            () -> new ApiException(400, name + ": missing (expected: a number of characters)"));
+  }
+
+  private ApiResponse signal(ApiRequest request) {
+    String signal = request.query().text("signal").replaceFirst("^SIG", "");
+    if (!SIGNALS.contains(signal)) {
+      throw new ApiException(
+          400, "signal: " + signal + " (expected: " + String.join(", ", SIGNALS) + ")");
+    }
+    session(request).signal(signal);
+    return ApiResponse.empty(204);
+  }
+}

@@ -1,0 +1,248 @@
+package io.skep.api.run;
+
+import io.skep.api.http.ApiException;
+import io.skep.api.http.message.Duplex;
+import io.skep.entity.task.Task;
+import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.oneoff.RunOutcome;
+import io.skep.orchestrator.oneoff.RunRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one client through a one-off task that has a node: attaches to the prepared container,
+ * starts it, and passes on its output and its end. One thread serves it; others bring input.
+ */
+final class RunSession {
+  private static final Logger LOG = LoggerFactory.getLogger(RunSession.class);
+  private static final Duration ROUND = Duration.ofSeconds(2);
+  private static final Duration NOTICEABLE = Duration.ofSeconds(5);
+  private static final Duration SKEW = Duration.ofMillis(500);
+
+  /** How long a connection may take to come, or to bring the rest of the output. */
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private static final String BROKEN =
+      "the connection to the task's node broke, so output or input may be missing";
+
+  private final RunTask task;
+  private final RunRequest request;
+  private final RunContainer container;
+  private final String node;
+  private final AtomicReference<List<Long>> unsentSize;
+  private volatile @Nullable Duplex input;
+  private @Nullable OutputCopy output;
+  private volatile boolean incomplete;
+  private volatile boolean signalled;
+
+  RunSession(RunTask task, RunRequest request, RunContainer container, String node) {
+    this.task = task;
+    this.request = request;
+    this.container = container;
+    this.node = node;
+    this.unsentSize = new AtomicReference<>(request.consoleSize());
+  }
+
+  /** Returns when the command has ended, the client has gone, or a detached command runs. */
+  void serve(RunStream client) {
+    try (task) {
+      task.keepLease();
+      client.created(task.id(), container.name(), node);
+      RunOutcome failure = null;
+      try {
+        if (prepare(client) && start(client) && request.detach()) {
+          return;
+        }
+      } catch (ApiException e) {
+        failure = new RunOutcome(null, e.words());
+      }
+      RunOutcome outcome =
+          task.outcome().map(it -> signalled ? it.afterOwnSignal() : it).orElse(failure);
+      task.remove();
+      task.close();
+      if (outcome != null) {
+        client.ended(
+            incomplete && outcome.error() == null
+                ? new RunOutcome(outcome.exitCode(), BROKEN)
+                : outcome);
+      }
+      // The command would take the end of the connection for the end of its input.
+      RunTask.await(PATIENCE, task::isOver);
+    } finally {
+      disconnect();
+    }
+  }
+
+  /** Waits for the container and attaches to it; returns whether the command is to start. */
+  private boolean prepare(RunStream client) {
+    await(client, TaskState.READY, "preparing the image and the container");
+    long since = System.nanoTime();
+    while (!request.detach() && output == null && !isOver(client)) {
+      try {
+        connect(client, request.attachStdin());
+      } catch (ApiException e) {
+        if (e.status() < 500 || System.nanoTime() - since > PATIENCE.toNanos()) {
+          throw new ApiException(e.status(), "the command was not started: " + e.words());
+        }
+        RunTask.await(ROUND, () -> isOver(client));
+      }
+    }
+    return !isOver(client);
+  }
+
+  /** Starts the command and, unless it is detached, follows it. Returns whether it has run. */
+  private boolean start(RunStream client) {
+    try {
+      task.start();
+    } catch (ApiException e) {
+      throw new ApiException(e.status(), "the command may have started: " + e.words());
+    }
+    if (!request.detach()) {
+      client.started();
+    }
+    await(client, TaskState.RUNNING, "");
+    boolean hasRun = task.now().map(Task::runningAt).isPresent();
+    if (!request.detach()) {
+      follow(client);
+    } else if (hasRun) {
+      client.started();
+    }
+    return hasRun;
+  }
+
+  /** If that takes a while, tells the client the node's reason, or else the usual one. */
+  private void await(RunStream client, TaskState state, String usual) {
+    String told = "";
+    while (!RunTask.await(NOTICEABLE, () -> isOver(client) || task.hasReached(state))) {
+      String why = task.now().map(it -> it.status().err()).orElse(usual);
+      if (!why.isEmpty() && !why.equals(told)) {
+        client.notice("waiting for " + node + ": " + why);
+        told = why;
+      }
+    }
+  }
+
+  private void follow(RunStream client) {
+    boolean isDoubtful = false;
+    while (!isOver(client)) {
+      OutputCopy copy = Objects.requireNonNull(output);
+      sendSize();
+      if (!copy.hasEnded()) {
+        RunTask.await(ROUND, () -> isOver(client) || copy.hasEnded() || !unsentSize().isEmpty());
+      } else if (!RunTask.await(ROUND, () -> isOver(client))) {
+        isDoubtful = true;
+        reconnect(client, copy);
+      }
+    }
+    OutputCopy last = Objects.requireNonNull(output);
+    Duration patience =
+        task.outcome().map(RunOutcome::exitCode).isPresent() ? PATIENCE : Duration.ZERO;
+    boolean done;
+    do {
+      done = RunTask.await(patience, () -> last.hasEnded() || client.isClosed());
+    } while (!done && !patience.isZero() && !last.isSilentFor(patience));
+    if (!last.isWhole() || (isDoubtful && hasOutlived(last))) {
+      incomplete = true;
+    }
+  }
+
+  /** A daemon that stops ends the stream in order, and the command may end before it is back. */
+  private boolean hasOutlived(OutputCopy copy) {
+    try {
+      return container.endedAt().filter(end -> end.isBefore(copy.endedAt().plus(SKEW))).isEmpty();
+    } catch (ApiException unknown) {
+      return true;
+    }
+  }
+
+  /** The output has ended, but the task has not: its report is late, or its daemon has stopped. */
+  private void reconnect(RunStream client, OutputCopy ended) {
+    try {
+      if (container.endedAt().isEmpty()) {
+        // The engine has closed an input that is not a terminal.
+        disconnect();
+        incomplete = true;
+        connect(client, request.attachStdin() && request.tty());
+        client.notice("connected to " + node + " again");
+      }
+    } catch (ApiException e) {
+      if (!incomplete && !ended.isWhole()) {
+        incomplete = true;
+        client.notice("lost the connection to " + node + ", where the command may go on");
+      }
+    }
+  }
+
+  private void connect(RunStream client, boolean withInput) {
+    if (withInput && input == null) {
+      input = container.attachInput();
+    }
+    output = OutputCopy.start(container.attachOutput(), client, request.tty());
+  }
+
+  private void disconnect() {
+    Optional.ofNullable(input).ifPresent(Duplex::close);
+    Optional.ofNullable(output).ifPresent(OutputCopy::close);
+    input = null;
+  }
+
+  private boolean isOver(RunStream client) {
+    return client.isClosed() || task.isOver();
+  }
+
+  private List<Long> unsentSize() {
+    return Objects.requireNonNull(unsentSize.get());
+  }
+
+  private void sendSize() {
+    List<Long> size = unsentSize.getAndSet(List.of());
+    try {
+      if (request.tty() && !size.isEmpty()) {
+        container.resize(size);
+      }
+    } catch (ApiException e) {
+      LOG.debug("task {}: not resized: {}", task.id(), e.words());
+    }
+  }
+
+  /** Takes effect once the container runs. */
+  void resize(long rows, long columns) {
+    unsentSize.set(List.of(rows, columns));
+  }
+
+  void signal(String signal) {
+    signalled = true;
+    container.signal(signal);
+  }
+
+  /** Blocks while the command does not read. */
+  synchronized void type(ByteString bytes, boolean isLast) {
+    Duplex open = input;
+    if (open == null) {
+      throw new ApiException(
+          409, "the input is not open (expected: a run with AttachStdin that has started)");
+    }
+    try {
+      open.write(bytes.toArrayUnsafe());
+      if (isLast && request.tty()) {
+        open.write(new byte[] {4}); // Control-D
+      } else if (isLast) {
+        open.shutdownOutput();
+      }
+    } catch (IOException e) {
+      // A tunnel also takes what the command does not read any more, so it must have broken.
+      if (!container.isLocal()) {
+        incomplete = true;
+      }
+      throw new ApiException(409, "the input is closed: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.skep.api.run;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.model.TaskId;
+import io.skep.orchestrator.oneoff.RunOutcome;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.pekko.stream.OverflowStrategy;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
+import org.apache.pekko.util.ByteString;
+
+/** The response to a run: one JSON object a line. Blocks while the client does not read. */
+final class RunStream {
+  /**
+   * Keeps proxies from closing the connection, and lets each side notice that the other is gone.
+   */
+  private static final Duration QUIET = Duration.ofSeconds(10);
+
+  private final SourceQueueWithComplete<ByteString> lines;
+  private final CompletableFuture<?> closed;
+
+  private RunStream(SourceQueueWithComplete<ByteString> lines) {
+    this.lines = lines;
+    this.closed = lines.watchCompletion().toCompletableFuture();
+  }
+
+  /** Returns a response, which the writer fills on a thread of its own. */
+  static ApiResponse response(Consumer<RunStream> writer) {
+    return ApiResponse.stream(
+        200,
+        Optional.of("application/x-ndjson"),
+        Source.<ByteString>queue(1, OverflowStrategy.backpressure())
+            .keepAlive(QUIET, () -> Json.line(event("alive")))
+            .mapMaterializedValue(
+                lines ->
+                    Thread.ofVirtual().name("run").start(() -> new RunStream(lines).fill(writer))));
+  }
+
+  private void fill(Consumer<RunStream> writer) {
+    try {
+      writer.accept(this);
+    } finally {
+      lines.complete();
+    }
+  }
+
+  boolean isClosed() {
+    return closed.isDone();
+  }
+
+  void created(TaskId task, String container, String node) {
+    send(event("created").put("id", task.value()).put("container", container).put("node", node));
+  }
+
+  void notice(String message) {
+    send(event("notice").put("message", message));
+  }
+
+  void started() {
+    send(event("started"));
+  }
+
+  void output(String stream, byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    boolean isText =
+        text.indexOf(0) < 0 && Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8));
+    send(isText ? event(stream).put("text", text) : event(stream).put("base64", bytes));
+  }
+
+  void ended(RunOutcome outcome) {
+    send(event("ended").put("exitCode", outcome.exitCode()).put("error", outcome.error()));
+  }
+
+  private static ObjectNode event(String type) {
+    return Json.object().put("type", type);
+  }
+
+  /** Drops the event if the client is gone. */
+  private synchronized void send(ObjectNode event) {
+    if (!isClosed()) {
+      var _ =
+          lines.offer(Json.line(event)).handle((taken, gone) -> true).toCompletableFuture().join();
+    }
+  }
+}
