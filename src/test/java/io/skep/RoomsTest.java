@@ -33,6 +33,7 @@ final class RoomsTest {
           "command.admission",
           "scheduler",
           "orchestrator",
+          "orchestrator.oneoff",
           "automation",
           "whatif",
           "migration.*",
@@ -228,6 +229,7 @@ final class RoomsTest {
             "api.http.Listener",
             "api.network.NetworkRemoval",
             "api.proxy.EngineClient",
+            "api.run.RunTask",
             "api.task.LogStream",
             "api.ui.OverviewRoute");
     assertThat(using(WAITING, in("daemon.*")))

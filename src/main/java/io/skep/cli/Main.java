@@ -15,12 +15,14 @@ import io.skep.cli.audit.UndoCommand;
 import io.skep.cli.audit.VerifyCommand;
 import io.skep.cli.audit.WhyCommand;
 import io.skep.cli.backup.BackupCommand;
+import io.skep.cli.client.Arguments;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.doctor.DoctorCommand;
 import io.skep.cli.doctor.HealthCommand;
 import io.skep.cli.migration.ImportSwarmCommand;
 import io.skep.cli.network.NetCommand;
 import io.skep.cli.output.Terminal;
+import io.skep.cli.run.RunCommand;
 import io.skep.cli.service.ExplainCommand;
 import io.skep.cli.service.MoveCommand;
 import io.skep.cli.service.PlanCommand;
@@ -53,6 +55,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     subcommands = {
       UiCommand.class,
       PsCommand.class,
+      RunCommand.class,
       LogCommand.class,
       WhyCommand.class,
       ExplainCommand.class,
@@ -116,7 +119,12 @@ public final class Main {
 
   /** Runs one command and ends with its exit code. */
   public static void main(String[] arguments) {
-    int exit = commandLine().execute(arguments);
+    // In the command of a run, @file is meant for that command.
+    boolean isRun = arguments.length > 0 && arguments[0].equals("run");
+    int exit =
+        commandLine()
+            .setExpandAtFiles(!isRun)
+            .execute(isRun ? Arguments.repaired(arguments) : arguments);
     System.exit(exit);
   }
 

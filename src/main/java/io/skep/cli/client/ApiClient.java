@@ -230,6 +230,13 @@ public final class ApiClient implements AutoCloseable {
     return call(Request.Method.POST, path, body.toString());
   }
 
+  /** Sends bytes to a route that answers without a body. */
+  public void postBytes(String path, byte[] body) {
+    Request.Builder request = Request.builder().method(Request.Method.POST).path(path);
+    request.putHeader("Content-Type", "application/octet-stream").bodyBytes(body);
+    succeeded(execute(request)).close();
+  }
+
   private Response succeeded(Response response) {
     int status = response.getStatusCode();
     if (status >= 200 && status < 300) {

@@ -1,0 +1,35 @@
+package io.skep.cli.client;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.Stream;
+
+/** The arguments of this process. */
+public final class Arguments {
+  private static final char UNDECODED = 0xFFFD;
+
+  private Arguments() {}
+
+  /** Whether the JVM could not decode it, as all but ASCII without a locale, in cron or CI. */
+  public static boolean isDamaged(String text) {
+    return text.indexOf(UNDECODED) >= 0;
+  }
+
+  /** Reads damaged arguments again as UTF-8, if the system still has their bytes. */
+  public static String[] repaired(String[] given) {
+    if (Stream.of(given).noneMatch(Arguments::isDamaged)) {
+      return given;
+    }
+    try {
+      byte[] line = Files.readAllBytes(Path.of("/proc/self/cmdline"));
+      String[] all = new String(line, StandardCharsets.UTF_8).split("\0", -1);
+      int end = all.length - 1;
+      return end > given.length ? Arrays.copyOfRange(all, end - given.length, end) : given;
+    } catch (IOException notLinux) {
+      return given;
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.skep.cli.run;
+
+import io.skep.cli.client.CommandFailed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The terminal at this process's standard input, through {@code stty}. */
+final class LocalTerminal {
+  private @Nullable String saved;
+
+  /** Returns the rows and columns; nothing if the input is not a terminal. */
+  static List<Integer> size() {
+    return stty("size").filter(size -> size.matches("\\d{1,5} \\d{1,5}")).stream()
+        .flatMap(size -> Stream.of(size.split(" ")))
+        .map(Integer::valueOf)
+        .toList();
+  }
+
+  /** Passes on every key, also Control-C, until {@link #restore} or the end of the process. */
+  synchronized void makeRaw() {
+    saved = stty("-g").orElse(null);
+    if (saved != null) {
+      Runtime.getRuntime().addShutdownHook(new Thread(this::restore));
+      var _ = stty("raw", "-echo", "-iexten");
+    }
+  }
+
+  synchronized boolean isRaw() {
+    return saved != null;
+  }
+
+  synchronized void restore() {
+    if (saved != null) {
+      var _ = stty(saved);
+      saved = null;
+    }
+  }
+
+  private static Optional<String> stty(String... arguments) {
+    try {
+      Process stty =
+          new ProcessBuilder(Stream.concat(Stream.of("stty"), Stream.of(arguments)).toList())
+              .redirectInput(ProcessBuilder.Redirect.INHERIT)
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      String said = new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      return stty.onExit().join().exitValue() == 0 ? Optional.of(said.strip()) : Optional.empty();
+    } catch (IOException e) {
+      throw new CommandFailed("a terminal needs stty, or use --no-tty: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.skep.cli.run;
+
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.CommandFailed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+
+/** Sends the input, the signals and the terminal's size of this process to a command that runs. */
+final class RunControl {
+  private static final int PIECE = 256 << 10;
+  private static final int SIGNALLED = 128;
+  private static final int ATTEMPTS = 30;
+
+  private final ApiClient api;
+  private final String path;
+  private final CompletableFuture<Integer> exit;
+  private final AtomicBoolean signalled = new AtomicBoolean();
+
+  /** Completes the exit if this process has to end before the command does. */
+  RunControl(ApiClient api, String id, CompletableFuture<Integer> exit) {
+    this.api = api;
+    this.path = "/skep/v1/runs/" + id + "/";
+    this.exit = exit;
+  }
+
+  void passSignals() {
+    Signals.on("INT", () -> signal("INT", 2));
+    Signals.on("TERM", () -> signal("TERM", 15));
+  }
+
+  /** A second signal ends this process, and so the task, whatever the command makes of signals. */
+  private void signal(String name, int number) {
+    if (signalled.getAndSet(true) || !offer("signal?signal=" + name)) {
+      exit.complete(SIGNALLED + number);
+    }
+  }
+
+  void passSize() {
+    Signals.on("WINCH", this::resize);
+  }
+
+  private synchronized void resize() {
+    List<Integer> size = LocalTerminal.size();
+    if (!size.isEmpty()) {
+      var _ = offer("resize?h=" + size.getFirst() + "&w=" + size.getLast());
+    }
+  }
+
+  private boolean offer(String step) {
+    try {
+      api.postBytes(path + step, new byte[0]);
+      return true;
+    } catch (CommandFailed e) {
+      return false;
+    }
+  }
+
+  /** Blocks until the input ends. A terminal's input may open again after a lost connection. */
+  void passInput(InputStream in, boolean tty) {
+    byte[] piece = new byte[PIECE];
+    try {
+      for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
+        if (!type("input", Arrays.copyOf(piece, count)) && !tty) {
+          return;
+        }
+      }
+      var _ = type("input?close=true", new byte[0]);
+    } catch (IOException | CommandFailed e) {
+      exit.completeExceptionally(new CommandFailed("cannot pass on the input: " + e.getMessage()));
+    }
+  }
+
+  /** Returns false if the command takes no input any more. */
+  private boolean type(String step, byte[] bytes) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        api.postBytes(path + step, bytes);
+        return true;
+      } catch (CommandFailed e) {
+        if (e.status() == 404 || e.status() == 409) {
+          return false;
+        }
+        // With these, as during an election, the daemon has not taken the bytes.
+        if ((e.status() != 503 && e.status() != 429) || attempt == ATTEMPTS) {
+          throw e;
+        }
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+      }
+    }
+  }
+}
