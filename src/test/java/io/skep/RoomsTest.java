@@ -33,6 +33,7 @@ final class RoomsTest {
           "command.admission",
           "scheduler",
           "orchestrator",
+          "orchestrator.oneoff",
           "automation",
           "orchestrator.deploy.*",
           "whatif",
@@ -229,6 +230,7 @@ final class RoomsTest {
             "api.http.Listener",
             "api.network.NetworkRemoval",
             "api.proxy.EngineClient",
+            "api.run.RunTask",
             "api.task.LogStream",
             "api.ui.OverviewRoute");
     assertThat(using(WAITING, in("daemon.*")))
