@@ -168,7 +168,8 @@ final class ReplicatedDrain {
     if (!pace.runs(old)) {
       stop(old, cause(old));
     } else if (service.isInvalid(target) || service.isDraining(target)) {
-      retry(handover, Duration.ZERO, service.causeOfInvalid(Objects.requireNonNull(target)));
+      // The next plan begins again, so that the task never has two replacements that may run.
+      stop(next, service.causeOfInvalid(Objects.requireNonNull(target)));
     } else if (pace.hasCome(next.task().notBefore())) {
       if (next.hasEnded()) {
         retry(
