@@ -9,6 +9,7 @@ import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
@@ -222,6 +223,21 @@ public final class DeploymentForecast {
         }
       }
     }
+    watched.forEach(this::requireRoomForCanaries);
     return true;
+  }
+
+  /** A canary without a node is never promoted, so no option lets a deployment go past it. */
+  private void requireRoomForCanaries(ServiceStep step) {
+    Service service = view.service(step.id()).orElseThrow().value();
+    tasksOf(step.id())
+        .filter(task -> service.isCanary(task.revision()) && ServiceWatch.lacksNode(task))
+        .findFirst()
+        .ifPresent(
+            task ->
+                refusals.add(
+                    step.name()
+                        + ": a canary would find no node beside the old tasks: "
+                        + task.status().err()));
   }
 }

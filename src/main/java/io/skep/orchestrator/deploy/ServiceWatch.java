@@ -217,7 +217,9 @@ final class ServiceWatch {
   }
 
   private boolean mayLeavePending() {
-    return deployment.spec().allowPending() && wanted().anyMatch(ServiceWatch::lacksNode);
+    return deployment.spec().allowPending()
+        && !service.awaitsPromotion()
+        && wanted().anyMatch(ServiceWatch::lacksNode);
   }
 
   /** Whether the scheduler has found no node for it. */
