@@ -2,6 +2,7 @@ package io.skep.orchestrator;
 
 import io.skep.entity.service.Service;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.DataPolicy;
@@ -84,7 +85,8 @@ final class Departures {
     Optional<String> trouble = trouble(next, later);
     Standing standing;
     if (task.task().isRunnable()) {
-      DrainWait why = plan.waitOf(task.id()).orElse(DrainWait.REPLACEMENT);
+      DrainWait why =
+          plan.waitOf(task.id()).orElse(OneOff.is(id) ? DrainWait.ONE_OFF : DrainWait.REPLACEMENT);
       standing =
           plan.hasTold(task)
               ? new Standing(Phase.STOPPING, "")

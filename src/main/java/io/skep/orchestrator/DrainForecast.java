@@ -2,9 +2,11 @@ package io.skep.orchestrator;
 
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.DrainDeadline;
@@ -51,6 +53,15 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
     TrialSwarm drained = new TrialSwarm(view, (before, after, event) -> {});
     drained.append(
         EntityKind.NODE.persistenceId(node.value()), new NodeEvent.NodeUpdated(spec), meta);
+    // Like jobs, the commands of skep run are taken to end at once.
+    view.tasksOn(node).stream()
+        .filter(task -> OneOff.is(view.task(task).orElseThrow().value().serviceId()))
+        .forEach(
+            task ->
+                drained.append(
+                    EntityKind.TASK.persistenceId(task.value()),
+                    new TaskEvent.TaskRemoved(),
+                    meta));
     Map<ServiceId, Outcome> outcomes = new LinkedHashMap<>();
     SwarmView next = drained.view();
     Duration emptied = Duration.ZERO;

@@ -8,6 +8,7 @@ enum DrainWait {
   LAST("it is the last task of its service that is known to be healthy"),
   UPDATE("an update is watching its slot"),
   JOB("it belongs to a job, and may finish"),
+  ONE_OFF("it is a command of skep run, and may finish"),
   NO_RESTART("it may finish, as its restart policy allows no replacement"),
   GLOBAL("global services leave last");
 

@@ -12,10 +12,14 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.orchestrator.DrainProgress;
+import io.skep.orchestrator.Plan;
+import io.skep.orchestrator.oneoff.OneOffPlanner;
 import io.skep.orchestrator.oneoff.OneOffs;
 import io.skep.orchestrator.oneoff.RunRequest;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +89,29 @@ final class OneOffLawsTest {
     ServiceId db = swarm.create(database(0));
     IntStream.range(0, 32).forEach(_ -> run(db, null, null));
     assertThat(decide(db, null, null)).asString().contains("33 (expected: <= 32)");
+  }
+
+  @Test
+  void aDrainLetsACommandFinishUntilItsDeadlineAndGlobalTasksLeaveAfterIt() {
+    ServiceId agent = swarm.create(Specs.global("agent").build());
+    NodeId node = run(agent, null, nodes.getFirst()).nodeId();
+    swarm.availability(node, "drain");
+    swarm.settle(SETTLED);
+    Instant now = swarm.clock().instant();
+    OneOffPlanner planner = new OneOffPlanner(_ -> Duration.ofDays(1));
+    Plan plan = planner.plan(swarm.view(), agent, now);
+    assertThat(plan.orders()).isEmpty();
+    assertThat(planner.plan(swarm.view(), agent, plan.wakeAt()).orders()).hasSize(1);
+    assertThat(DrainProgress.of(swarm.view(), node, now).orElseThrow().tasks())
+        .extracting(DrainProgress.Departure::reason)
+        .containsExactly(
+            "global services leave last", "it is a command of skep run, and may finish");
+    swarm
+        .commands()
+        .task(
+            new TaskId("task1"), new TaskCommand.DesireTaskState(TaskState.SHUTDOWN), swarm.user());
+    swarm.settle(SETTLED);
+    assertThat(DrainProgress.of(swarm.view(), node, now).orElseThrow().isDone()).isTrue();
   }
 
   private static ServiceSpec database(int replicas) {

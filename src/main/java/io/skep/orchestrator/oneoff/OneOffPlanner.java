@@ -14,6 +14,7 @@ import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
 import io.skep.state.LoggedEvent;
+import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -39,7 +40,8 @@ public final class OneOffPlanner implements Planner<ServiceId> {
 
   private final Function<TaskId, Duration> leaseLeft;
 
-  OneOffPlanner(Function<TaskId, Duration> leaseLeft) {
+  /** Creates a planner that asks here how long the client of a task is vouched for. */
+  public OneOffPlanner(Function<TaskId, Duration> leaseLeft) {
     this.leaseLeft = leaseLeft;
   }
 
@@ -71,11 +73,24 @@ public final class OneOffPlanner implements Planner<ServiceId> {
         orders.add(desire(id, TaskState.REMOVE, entry.index()));
       } else {
         Optional.ofNullable(until).ifPresent(deadlines::add);
-        causeOfStop(view, entry)
-            .ifPresent(cause -> orders.add(desire(id, TaskState.SHUTDOWN, cause)));
+        sparingDrain(view, task, now)
+            .ifPresentOrElse(
+                drain -> drain.end().ifPresent(deadlines::add),
+                () ->
+                    causeOfStop(view, entry)
+                        .ifPresent(cause -> orders.add(desire(id, TaskState.SHUTDOWN, cause))));
       }
     }
     return new Plan(orders, deadlines.stream().min(Comparator.naturalOrder()).orElse(null));
+  }
+
+  /** Returns the drain that lets the command finish, as it does a job. */
+  private static Optional<NodeDrain> sparingDrain(SwarmView view, Task task, Instant now) {
+    boolean mayGoOn =
+        task.isRunnable()
+            && !Interruption.isCutOff(view, task)
+            && view.service(OneOff.owner(task.serviceId())).isPresent();
+    return NodeDrain.of(view, task.nodeId()).filter(drain -> mayGoOn && !drain.isOver(now));
   }
 
   /** A detached task needs its client until that has started it. */
