@@ -39,6 +39,14 @@ final class DrainLaws {
             .map(Versioned::value)
             .filter(Task::isRunnable)
             .toList();
+    for (Task task : staying) {
+      Laws.hold(
+          "no task outstays the deadline of a drain",
+          task.state() != TaskState.RUNNING
+              || !plan.orders().isEmpty()
+              || NodeDrain.of(view, task.nodeId()).filter(drain -> drain.isOver(now)).isEmpty(),
+          task);
+    }
     long begun = 0;
     for (PlannedCommand order : plan.orders()) {
       if (order instanceof PlannedCommand.ToTask(TaskId task, TaskCommand command, long cause)) {
