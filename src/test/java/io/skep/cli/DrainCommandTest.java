@@ -75,7 +75,8 @@ final class DrainCommandTest {
     assertThat(state()).isEqualTo("none");
 
     var waiting =
-        CompletableFuture.supplyAsync(() -> daemon.skep("drain", node, "--deadline", "never"));
+        CompletableFuture.supplyAsync(
+            () -> daemon.skep("drain", node, "--deadline", "never"), Thread.ofPlatform()::start);
     await().atMost(LocalDaemon.SOON).until(() -> state().equals("draining"));
     JsonNode detached = LocalDaemon.json(daemon.skep("drain", node, "-d", "--json").orThrow());
     assertThat(detached.at("/tasks/0/phase").asText()).isEqualTo("waiting");
