@@ -66,6 +66,10 @@ final class Departures {
     return all;
   }
 
+  private boolean isCanary(SlotTask task) {
+    return service != null && service.isCanary(task.task().revision());
+  }
+
   private boolean wasThere(SlotTask task) {
     Instant ended = task.task().endedAt();
     return node.equals(task.task().nodeId())
@@ -77,7 +81,8 @@ final class Departures {
     List<SlotTask> later =
         slot.tasks().stream()
             .filter(other -> other.entry().createdIndex() > task.entry().createdIndex())
-            .filter(other -> !node.equals(other.task().nodeId()))
+            .filter(
+                other -> !node.equals(other.task().nodeId()) && isCanary(other) == isCanary(task))
             .filter(other -> other.isWanted() || !other.task().createdAt().isBefore(drain.since()))
             .toList()
             .reversed();
