@@ -4,6 +4,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeState;
 import io.skep.entity.node.NodeStatus;
 import io.skep.entity.service.Service;
+import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.EmptiedEvent;
@@ -18,7 +19,6 @@ import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.orchestrator.oneoff.OneOffs;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -253,7 +253,8 @@ public record CauseReport(
           String who =
               new DisplayNames(before.apply(event.index()))
                   .who(event.recorded().meta().principal());
-          lines.add(new Line(time, who + " ran " + masking.commandLine(OneOffs.command(created))));
+          lines.add(
+              new Line(time, who + " ran " + masking.commandLine(OneOffTasks.command(created))));
         }
         case TaskEvent quiet
             when !changedService.contains(event.index()) && !CauseChain.isMove(event) -> {}

@@ -20,6 +20,7 @@ import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.subscription.SubscriptionEvent;
+import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.journal.TermOpened;
@@ -39,7 +40,6 @@ import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.node.NodeDescription;
-import io.skep.orchestrator.oneoff.RunOutcome;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -376,7 +376,7 @@ public record EventSummary(
       case TaskEvent.TaskStatusChanged changed ->
           change(by, subject, old == null ? "new" : old.state().toString(), now.state().toString())
               .because(
-                  RunOutcome.exitCode(now)
+                  OneOffTasks.exitCode(now)
                       .filter(_ -> OneOff.is(now.serviceId()))
                       .map(code -> "exit code " + code)
                       .orElse(reason(changed.status())));

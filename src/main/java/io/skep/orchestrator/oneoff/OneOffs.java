@@ -97,13 +97,6 @@ public final class OneOffs {
         new NotRunnable("cannot run a command of " + service.name() + ": " + why));
   }
 
-  /** Returns the command that the client has asked for. */
-  public static List<String> command(TaskCreated task) {
-    return Optional.ofNullable(task.spec().containerSpec())
-        .map(it -> it.args() == null ? it.command() : it.args())
-        .orElse(List.of());
-  }
-
   /** Returns the one-off tasks of a service, the newest first. */
   public static List<TaskId> of(SwarmView view, ServiceId owner) {
     return view.tasksByService().keySet().stream()

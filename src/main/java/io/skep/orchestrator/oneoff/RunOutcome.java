@@ -1,16 +1,14 @@
 package io.skep.orchestrator.oneoff;
 
+import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
-import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +56,7 @@ public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
   }
 
   private static RunOutcome ended(Task task, String whyStopped) {
-    Long code = exitCode(task).orElse(null);
+    Long code = OneOffTasks.exitCode(task).orElse(null);
     Ending ending = task.status().ending();
     if (task.state() == TaskState.SHUTDOWN) {
       return new RunOutcome(code, "the command was stopped: " + whyStopped);
@@ -71,15 +69,5 @@ public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
     }
     boolean interrupted = TaskStatus.INTERRUPTED.equals(task.status().message());
     return new RunOutcome(code, interrupted ? FROM_OUTSIDE : null);
-  }
-
-  /** Returns the exit code of a task's command; empty unless its node has seen it run and end. */
-  public static Optional<Long> exitCode(Task task) {
-    boolean reported =
-        Set.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.SHUTDOWN).contains(task.state());
-    return Optional.ofNullable(task.status().containerStatus())
-        .filter(_ -> reported && (task.runningAt() != null || task.state() == TaskState.COMPLETE))
-        .filter(container -> !Objects.requireNonNullElse(container.containerId(), "").isEmpty())
-        .map(ContainerStatus::exitCode);
   }
 }
