@@ -94,7 +94,11 @@ record ClientRights(
     return switch (rule.scope()) {
       // Commands for stacks list all kinds, and an empty list tells nothing.
       case LIST -> !rights.rules().isEmpty();
-      case SOME, DEPLOYMENT -> roughly.stream().anyMatch(rights::allowSome);
+      case DEPLOYMENT ->
+          hasAll
+              || (rule.operation().equals("deploy")
+                  && roughly.stream().anyMatch(rights::allowSome));
+      case SOME -> roughly.stream().anyMatch(rights::allowSome);
       case HISTORY -> new Sight(request.principal().subject(), rights).hasAnyObject();
       case TASKS -> hasAll || rights.allowSome(ANY_TASK);
       case PUBLIC, NAMED, LOCAL, ALL, OBJECT, CONTAINER, EXEC, APPROVAL -> hasAll;

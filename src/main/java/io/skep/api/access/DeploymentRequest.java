@@ -116,9 +116,16 @@ record DeploymentRequest(
       Decrypter box,
       IncomingRequest request,
       Map<Action, ViewReferences.Named> names) {
-    Map<Action, String> needs = DraftNeeds.of(draft, new ViewReferences(draft.view(), names));
+    ViewReferences references = new ViewReferences(draft.view());
+    Map<Action, String> needs = DraftNeeds.of(draft, references);
     needs.forEach(
-        (action, name) -> {
+        (action, sake) -> {
+          // The words of a denial must not depend on which version has the content that was sent.
+          ViewReferences.Named used = references.used().get(action);
+          String name =
+              used == null || draft.compared().stream().anyMatch(each -> each.name().equals(sake))
+                  ? sake
+                  : used.name();
           if (action.kind() != Kind.VOLUME) {
             names.putIfAbsent(action, new ViewReferences.Named(name, name));
           }
