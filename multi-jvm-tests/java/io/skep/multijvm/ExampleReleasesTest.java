@@ -108,7 +108,8 @@ final class ExampleReleasesTest {
   private void failCanary() {
     String broken = "  web:\n    command: gunicorn notes:aplication\n";
     edit("release.yaml", text -> text.replace("  web:\n", broken));
-    assertThat(takenBack(() -> deploy(1, "crash"))).contains("canary", "aplication");
+    assertThat(takenBack(() -> deploy(1, "crash")))
+        .contains("canaries taken back", "Failed to find attribute");
     edit("release.yaml", text -> text.replace(broken, "  web:\n"));
   }
 

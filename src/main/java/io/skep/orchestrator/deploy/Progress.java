@@ -79,7 +79,9 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
         .map(readiness -> new Progress(step, stage, readiness.detail()))
         .orElseGet(
             () -> {
-              List<String> awaited = rollout.awaited(current);
+              List<String> all = rollout.awaited(current);
+              List<String> direct = all.stream().filter(current::follows).toList();
+              List<String> awaited = direct.isEmpty() ? all : direct;
               return new Progress(
                   step,
                   Stage.WAITING,
