@@ -154,7 +154,7 @@ final class CanaryPlan {
         .filter(slot -> !taken.contains(slot.slot().number()))
         .sorted(Comparator.comparing(slot -> !isOutdated(slot)))
         .limit(progress.wanted() - taken.size())
-        .filter(slot -> slot.tasks().stream().noneMatch(service.draft()::hasTold))
+        .filter(slot -> !service.draft().fills(slot.slot().number()))
         .forEach(slot -> service.createCanary(slot.slot().number(), service.desiredIndex()));
   }
 
