@@ -6,7 +6,6 @@ import io.skep.access.Kind;
 import io.skep.access.Needs;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
-import io.skep.api.exec.ExecConfig;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
@@ -19,23 +18,17 @@ import io.skep.api.record.Recording;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.Versions;
-import io.skep.api.run.RunRoutes;
 import io.skep.api.service.ServiceChanges;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
-import io.skep.entity.service.Service;
 import io.skep.model.Immutable;
 import io.skep.model.ObjectRejection.OutOfSequence;
-import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
-import io.skep.model.display.Masking;
 import io.skep.model.json.DockerJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.node.NodeSpec;
-import io.skep.orchestrator.oneoff.RunRequest;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.time.Instant;
@@ -254,32 +247,25 @@ final class RequestActions {
   }
 
   private void container(@Nullable TaskContainer container) throws IOException {
-    boolean enters = rule.verbs().contains(Verb.EXEC);
     if (container == null) {
       need(Kind.CONTAINER, null);
-      if (enters) {
+      if (rule.verbs().contains(Verb.EXEC)) {
         actions.addAll(Needs.toEnterPlainContainer());
       }
       return;
     }
     Map<String, String> labels = Labelled.task(view, container.id(), container.task()).labels();
     need(Kind.SERVICE, labels);
-    ExecConfig exec = rule.operation().equals("exec") ? ExecConfig.of(request) : null;
     object = container.name();
-    detail = exec == null ? request.target().rawQuery() : AskedChanges.of(exec);
-    if (rule.method().equals("PUT")) {
-      detail += ", with any content";
-    }
-    if (enters) {
-      ServiceSpec service =
-          view.service(OneOff.owner(container.task().serviceId()))
-              .map(each -> each.value().spec())
-              .orElse(null);
-      boolean extended = exec != null && exec.privileged();
-      actions.addAll(
-          Needs.toEnter(
-              service, container.task().spec(), labels, extended, new ViewReferences(view, names)));
-    }
+    entry(
+        EntryRequest.ofContainer(
+            request, rule, container, labels, new ViewReferences(view, names)));
+  }
+
+  private void entry(EntryRequest wanted) {
+    actions.addAll(wanted.actions());
+    detail = wanted.detail();
+    outcome = wanted.outcome();
   }
 
   private void object() throws IOException {
@@ -313,26 +299,11 @@ final class RequestActions {
       actions.addAll(Needs.toChange(network));
     }
     if (rule.recording() == Recording.RUN) {
-      run(found);
+      entry(EntryRequest.ofRun(request, found, new ViewReferences(view, names)));
     } else if (rule.method().equals("POST")) {
       requireKnownVersion();
       body(found.id());
     }
-  }
-
-  /** Needs what entering a task of the service does, and holds only for the judged spec. */
-  private void run(Labelled found) throws IOException {
-    RunRequest run = RunRoutes.read(request.json());
-    Service service = ObjectLookup.service(view, found.id()).value();
-    TaskSpec task = Objects.requireNonNull(service.spec().taskTemplate());
-    actions.addAll(
-        Needs.toEnter(
-            service.spec(), task, found.labels(), false, new ViewReferences(view, names)));
-    request.replaceQuery(
-        request.query().flag("dryRun") ? "dryRun=true" : "version=" + service.revision());
-    detail =
-        Masking.ON.commandLine(run.cmd()) + (run.details().isEmpty() ? "" : " " + run.details());
-    outcome = DockerMapper.tree(List.of(run.cmd(), run.env(), run.details(), task)).toString();
   }
 
   /** Why the object in the path was not found; empty if it was. */
