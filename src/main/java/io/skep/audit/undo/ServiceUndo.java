@@ -1,5 +1,7 @@
 package io.skep.audit.undo;
 
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.ServiceSpec;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +16,12 @@ import java.util.stream.Stream;
 public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
   /** Takes the change from {@code old} to {@code changed} out of the present spec. */
   public static ServiceUndo of(ServiceSpec present, ServiceSpec old, ServiceSpec changed) {
-    Change change = new Change(old, Change.settled(changed)).after(present);
+    // A spec without replicas has left them to the autoscaler.
+    ServiceSpec made =
+        Autoscaling.isAsked(changed) && AutomatedSpecs.named(changed) == null
+            ? changed.withMode(old.mode())
+            : changed;
+    Change change = new Change(old, Change.settled(made)).after(present);
     Record before = Objects.requireNonNull(change.old());
     SpecMerge merge = new SpecMerge();
     Record merged = merge.without(present, before, change.changed());
