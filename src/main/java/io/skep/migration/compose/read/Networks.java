@@ -30,6 +30,11 @@ final class Networks {
     List<Value> joined = service.get("networks").entries();
     if (mode.text().matches("bridge|default")) {
       mode.ignore("the service joins the networks of the stack");
+    } else if (project.format() == FileFormat.STACK
+        && !mode.isBlank()
+        && !mode.text().equals("host")) {
+      mode.ignore(
+          "docker stack deploy does the same, and the service joins the networks of the stack");
     } else if (project.honours(mode)) {
       if (mode.text().equals("host") && joined.isEmpty()) {
         return List.of(new NetworkAttachment("host", null, null));
