@@ -124,7 +124,8 @@ public final class UndoCommand implements Callable<Integer> {
           spec,
           apiClientOptions,
           reveal,
-          plan.at("/steps/0/path").asText(),
+          new RolloutOptions.Target(
+              plan.at("/steps/0/name").asText(), plan.at("/steps/0/path").asText()),
           ApiClient.JSON.createObjectNode(),
           yes ? RolloutOptions.Consent.GIVEN : RolloutOptions.Consent.NONE);
     }

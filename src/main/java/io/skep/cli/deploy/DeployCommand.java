@@ -83,7 +83,7 @@ public final class DeployCommand implements Callable<Integer> {
         spec,
         api,
         reveal,
-        "/skep/v1/stacks/" + Paths.part(stack) + "/deploy",
+        new RolloutOptions.Target(stack, "/skep/v1/stacks/" + Paths.part(stack) + "/deploy"),
         body,
         dryRun ? Consent.NONE : yes ? Consent.GIVEN : Consent.ASK);
   }

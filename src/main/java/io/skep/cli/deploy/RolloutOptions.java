@@ -38,6 +38,9 @@ public final class RolloutOptions {
       description = "return once the deployment has started")
   boolean detach;
 
+  /** The stack, and the route that starts its deployment. */
+  public record Target(String stack, String path) {}
+
   /** What follows the plan. */
   public enum Consent {
     NONE,
@@ -55,7 +58,7 @@ public final class RolloutOptions {
       CommandSpec command,
       ApiClientOptions api,
       RevealOption reveal,
-      String path,
+      Target target,
       ObjectNode body,
       Consent consent) {
     body.put("message", message)
@@ -63,10 +66,11 @@ public final class RolloutOptions {
         .put("allowPending", allowPending)
         .put("rollback", !stays);
     PrintWriter out = text(command, api);
-    ObjectNode result = ApiClient.JSON.createObjectNode();
+    ObjectNode result = ApiClient.JSON.createObjectNode().put("stack", target.stack());
+    String path = target.path();
     try (ApiClient client = api.connect()) {
       JsonNode plan = client.post(reveal.in(path + "?dryRun=true"), body);
-      result.put("stack", plan.path("stack").asText()).set("plan", plan);
+      result.set("plan", plan);
       StackPlanText.print(out, plan);
       if (!plan.path("refusals").isEmpty()) {
         throw new CommandFailed("nothing was changed", 400);
