@@ -98,7 +98,11 @@ public final class DeployRoutes {
               SwarmView view = swarm.view().current();
               JsonNode body = request.body().isEmpty() ? Json.object() : request.json();
               Draft draft = drafter.draft(swarm, view, request, body);
-              ErrorResponses.require(DeploymentRules.againstStart(view, draft.spec().stack()));
+              DeploymentRules.againstStart(view, draft.spec().stack())
+                  .ifPresent(
+                      why -> {
+                        throw new ApiException(ErrorResponses.of(why).status(), why.message());
+                      });
               if (Stream.of(
                       new DeployBody(body).text("plan"),
                       request.headers().value(Drafts.JUDGED).orElse(""))

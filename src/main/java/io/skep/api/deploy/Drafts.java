@@ -7,6 +7,8 @@ import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.ServiceChanges;
 import io.skep.api.service.ServiceWarnings;
+import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.deployment.ServiceStep;
@@ -23,6 +25,7 @@ import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
 import io.skep.state.SwarmView;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +56,7 @@ public final class Drafts {
               new StackDraft.Tools(swarm.secrets(), swarm.ids()::next, Drafts::checked, meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
       for (ServiceStep step : draft.changes().services()) {
+        failure(view, step, meta.time()).ifPresent(warnings::add);
         Optional.ofNullable(step.to())
             .ifPresent(
                 to ->
@@ -71,6 +75,15 @@ public final class Drafts {
           List.of(),
           refused.problems());
     }
+  }
+
+  /** A success must not pass for a sign that the services which it leaves alone are well. */
+  private static Optional<String> failure(SwarmView view, ServiceStep step, Instant now) {
+    return Optional.of(step)
+        .filter(it -> !it.changes())
+        .map(it -> ServiceHealth.of(view, it.id(), now).verdict())
+        .filter(verdict -> verdict.state() == HealthVerdict.State.FAILING)
+        .map(verdict -> step.name() + " stays as it is, and is failing: " + verdict.reason());
   }
 
   private static Optional<ServiceSpec> checked(
