@@ -56,6 +56,7 @@ final class StackBench {
   static final DeploymentSpec USUAL = new DeploymentSpec("s", "", "", null, 120, false, true);
 
   final SimulatedSwarm swarm;
+  final Map<String, StackOptions.Resolved> resolved = new HashMap<>();
   private final StackLaws laws = new StackLaws();
   private final Map<DeploymentId, StackChanges> started = new HashMap<>();
 
@@ -139,7 +140,7 @@ final class StackBench {
           swarm.view(),
           spec,
           stack,
-          new StackOptions(true, Map.of(), false, Map.of()),
+          new StackOptions(true, resolved, false, Map.of()),
           new StackDraft.Tools(new PlainBox(), swarm::newId, check, swarm.user()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

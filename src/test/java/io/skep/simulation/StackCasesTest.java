@@ -3,18 +3,28 @@ package io.skep.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.PromoteCanaries;
 import io.skep.entity.service.ServiceCommand.RollBackService;
 import io.skep.model.DeploymentId;
+import io.skep.model.EmptiedEvent;
 import io.skep.model.LeftData;
+import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.container.ConfigReference;
+import io.skep.model.spec.node.Platform;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.StackOptions;
+import io.skep.state.DerivedStates;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
 import io.skep.state.checkpoint.ViewFormat;
 import io.skep.testdata.Seeds;
 import java.io.ByteArrayInputStream;
@@ -22,6 +32,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -270,5 +281,82 @@ final class StackCasesTest {
         .singleElement()
         .asString()
         .contains("max replicas");
+  }
+
+  @Test
+  void theViewIsTheSameWithoutTheEventsThatTheRetentionRemoves() {
+    DeploymentId old = bench.deploy(CHAIN);
+    DeploymentId running = startedFor(2, CHAIN.replace("web:1", "web:2"));
+    SwarmView horizon = bench.swarm.view();
+    bench
+        .swarm
+        .users()
+        .history(
+            new HistoryRemoved(
+                horizon.index(), bench.swarm.clock().instant(), 0, 0, DerivedStates.of(horizon)),
+            bench.swarm.user());
+    SwarmView replayed =
+        SwarmView.empty()
+            .applyAll(
+                bench.swarm.log().log().stream()
+                    .map(
+                        each ->
+                            each.id().equals(old.value())
+                                ? new LoggedEvent(
+                                    each.index(),
+                                    each.persistenceId(),
+                                    new Recorded<>(
+                                        each.recorded().meta(), new EmptiedEvent("any", "")))
+                                : each)
+                    .toList());
+    assertThat(horizon.isGone("deployment|" + old)).isTrue();
+    assertThat(horizon.isGone("deployment|" + running)).isFalse();
+    assertThat(replayed.shared().deployments())
+        .isEqualTo(bench.swarm.view().shared().deployments());
+    assertThat(replayed.shared().deployments().all()).containsOnlyKeys(running);
+  }
+
+  @Test
+  void anAutoscaledServiceKeepsItsReplicasBothWays() {
+    String scaled =
+        "a: {image: 'web:1', deploy: {labels: {io.skep.autoscale.max: '5', io.skep.autoscale.cpu: '50'}}}";
+    bench.deploy(scaled);
+    bench.edit("a", spec -> spec.withMode(Specs.replicated("", 4).mode()));
+    assertThat(bench.draft(scaled).changes().any()).isFalse();
+    DeploymentId id = bench.deploy(scaled.replace("web:1", "web:2"));
+    assertThat(bench.service("a").spec().replicas()).contains(4L);
+    bench.edit("a", spec -> spec.withMode(Specs.replicated("", 1).mode()));
+    bench.deploy(bench.undo(id));
+    assertThat(bench.service("a").spec().image()).isEqualTo("web:1");
+    assertThat(bench.service("a").spec().replicas()).contains(1L);
+  }
+
+  @Test
+  void aDigestStaysUntilTheRegistryHasAnother() {
+    String app = "a: {image: '%s'}".formatted(Images.TRACKED_SERVICE);
+    bench.resolved.put(
+        Images.TRACKED_SERVICE,
+        new StackOptions.Resolved(
+            "sha256:" + "a".repeat(64), List.of(new Platform("amd64", "linux"))));
+    bench.deploy(app.replace("}", ", deploy: {replicas: 0}}"));
+    bench.resolved.clear();
+    Function<Draft, TaskSpec> task =
+        draft -> draft.changes().services().getFirst().to().spec().taskTemplate();
+    assertThat(task.apply(bench.draft(app))).isEqualTo(bench.service("a").spec().taskTemplate());
+    bench.resolved.put(
+        Images.TRACKED_SERVICE, new StackOptions.Resolved("sha256:" + "b".repeat(64), List.of()));
+    assertThat(task.apply(bench.draft(app)).image())
+        .isEqualTo(Images.TRACKED_SERVICE + "@sha256:" + "b".repeat(64));
+  }
+
+  @Test
+  void mistakesThatOnlyShowOnNodesAreNamed() {
+    assertThat(bench.end(startedFor(0, "init: {image: 'ends:1'}")).failure().reason())
+        .contains("exit with 0", "replicated-job");
+    assertThat(
+            bench
+                .draft("a: {image: 'web:1', volumes: [{type: volume, target: 'd:/d'}]}")
+                .problems())
+        .containsExactly("s_a: mount target: d:/d (expected: an absolute path)");
   }
 }

@@ -11,6 +11,7 @@ import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.stack.Dependency;
@@ -126,9 +127,13 @@ final class StackLaws implements TrialSwarm.Listener {
                   Laws.hold(
                       "a success has made every change",
                       Objects.equals(
-                          step.to() == null ? null : step.to().spec(),
-                          specs(view).get(step.name())),
+                          step.to() == null ? null : declared(step.to().spec()),
+                          declared(specs(view).get(step.name()))),
                       step.name()));
     }
+  }
+
+  private static ServiceSpec declared(ServiceSpec spec) {
+    return spec != null && Autoscaling.isAsked(spec) ? spec.withMode(null) : spec;
   }
 }

@@ -98,7 +98,12 @@ final class ServiceWatch {
     return restarts() >= MOST_RESTARTS
             && !givesUpByItself()
             && !newest().stream().allMatch(this::isFine)
-        ? Optional.of(byLastFailure(State.CRASHING, "its tasks end again and again"))
+        ? Optional.of(
+            byLastFailure(
+                State.CRASHING,
+                lastFailure().isPresent()
+                    ? "its tasks fail again and again"
+                    : "its tasks exit with 0 again and again; if it is meant to run once, give it deploy.mode: replicated-job"))
         : Optional.empty();
   }
 

@@ -9,6 +9,7 @@ import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ConfigReference;
+import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.SecretReference;
 import io.skep.model.spec.node.Platform;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Completes the spec of a service from a Compose file, as {@code docker stack deploy} does. */
@@ -92,6 +94,16 @@ final class DeclaredSpec {
                 .withPlacement(
                     new Placement(
                         was.constraints(), was.preferences(), was.maxReplicas(), platforms)));
+  }
+
+  /** Returns the targets of mounts that the managers accept, and every node rejects. */
+  static Stream<String> relativeTargets(ServiceSpec spec) {
+    return Optional.ofNullable(task(spec).containerSpec())
+        .map(ContainerSpec::mounts)
+        .orElse(List.of())
+        .stream()
+        .map(mount -> String.valueOf(mount.target()))
+        .filter(target -> !target.startsWith("/") && !target.startsWith("{{"));
   }
 
   private static Placement placement(ServiceSpec spec) {

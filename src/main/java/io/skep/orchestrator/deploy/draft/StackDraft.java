@@ -201,6 +201,9 @@ public final class StackDraft {
             missing ->
                 problem.accept(
                     missing + " not found (expected: an existing one, as it is external)"));
+    DeclaredSpec.relativeTargets(sent)
+        .forEach(
+            target -> problem.accept("mount target: " + target + " (expected: an absolute path)"));
     if (problems.size() > known) {
       return Optional.empty();
     }
