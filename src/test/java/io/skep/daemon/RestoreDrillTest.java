@@ -9,6 +9,7 @@ import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.SavedAs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +64,30 @@ final class RestoreDrillTest {
         assertThat(awaitBranched(receiver, change(heir, "forced"))).isNotEqualTo(first);
         assertThat(heir.skep("log").orThrow()).contains("the log branches after event");
       }
+    }
+  }
+
+  @Test
+  void aDeploymentThatWasUnderWayStopsWithoutARollback() throws IOException {
+    try (LocalDaemon real = new LocalDaemon(folder.resolve("real"))) {
+      real.init();
+      real.create("first");
+      real.awaitRunning(1);
+      real.post(
+          "/skep/v1/stacks/shop/deploy",
+          "{'compose':{'services':{'web':{'image':'a:1','deploy':{'update_config':{'monitor':'1h'}}}}}}");
+      real.awaitRunning(2);
+      Files.writeString(folder.resolve("keys"), real.skep("backup", folder + "/backup").orThrow());
+    }
+    restore("drill", "--drain");
+    try (LocalDaemon drill = new LocalDaemon(folder.resolve("drill"))) {
+      await()
+          .atMost(LocalDaemon.SOON)
+          .untilAsserted(
+              () ->
+                  assertThat(drill.skep("deployment", "show", "shop").out())
+                      .contains("changes of it remain: the swarm was restored"));
+      assertThat(drill.get("/services")).hasSize(2);
     }
   }
 

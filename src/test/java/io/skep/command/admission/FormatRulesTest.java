@@ -155,4 +155,11 @@ final class FormatRulesTest {
     Meta meta = new Meta(Instant.EPOCH, Principal.system("test"), Cause.command("r", "test"));
     return new LoggedEvent(index, entity, new Recorded<>(meta, event));
   }
+
+  @Test
+  void aDeploymentWaitsForTheThirdFormat() {
+    assertThat(DeploymentRules.againstStart(swarm(2), "shop").orElseThrow().message())
+        .contains("skep upgrade finish");
+    assertThat(DeploymentRules.againstStart(swarm(3), "shop")).isEmpty();
+  }
 }
