@@ -3,16 +3,20 @@ package io.skep.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
+import io.skep.testbed.ServedImages;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +105,41 @@ final class DeployTest {
           .contains("revert service shop_web", "succeeded");
       assertThat(inWeb()).containsExactly("1", "1", "step 0", "step 1", "step 2", "step 3");
       assertThat(deploy("1", 0, "--dry-run").orThrow()).contains("needs no change");
+    }
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void aTagIsPinnedAsDockersClientPinsIt(EngineHost host) throws IOException {
+    try (ServedImages registry = new ServedImages(host);
+        SkepDaemon started = SkepDaemon.start(host)) {
+      DockerCli docker = started.docker();
+      docker.ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      registry.push(1, "stable");
+      String file =
+          Files.writeString(
+                  folder.resolve("app.yaml"),
+                  "version: '3.9'\nservices: {web: {image: '%s'}}\n"
+                      .formatted(registry.name("stable")))
+              .toString();
+      Supplier<String> image =
+          () ->
+              docker.ok(
+                  "service",
+                  "inspect",
+                  "-f",
+                  "{{.Spec.TaskTemplate.ContainerSpec.Image}}",
+                  "app_web");
+      docker.ok("stack", "deploy", "-c", file, "app");
+      String first = image.get();
+      assertThat(started.skep("deploy", "-c", file, "app").orThrow()).contains("needs no change");
+      registry.push(2, "stable");
+      assertThat(started.skep("deploy", "-c", file, "--resolve-image=changed", "app").orThrow())
+          .contains("needs no change");
+      started.skep("deploy", "-c", file, "app").orThrow();
+      assertThat(image.get()).contains("@sha256:").isNotEqualTo(first);
+      started.skep("undo", "--yes", "--stack", "app").orThrow();
+      assertThat(image.get()).isEqualTo(first);
     }
   }
 }
