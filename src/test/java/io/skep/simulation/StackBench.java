@@ -55,6 +55,11 @@ import java.util.random.RandomGenerator;
 final class StackBench {
   static final DeploymentSpec USUAL = new DeploymentSpec("s", "", "", null, 120, false, true);
 
+  /** Takes a name and an image. */
+  static final String DATABASE =
+      "%s: {image: '%s', volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: ['node.hostname==n1']}}}\n";
+
+  boolean prunes = true;
   final SimulatedSwarm swarm;
   final Map<String, StackOptions.Resolved> resolved = new HashMap<>();
   private final StackLaws laws = new StackLaws();
@@ -140,7 +145,7 @@ final class StackBench {
           swarm.view(),
           spec,
           stack,
-          new StackOptions(true, resolved, false, Map.of()),
+          new StackOptions(prunes, resolved, false, Map.of()),
           new StackDraft.Tools(new PlainBox(), swarm::newId, check, swarm.user()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

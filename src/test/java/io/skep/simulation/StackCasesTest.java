@@ -359,4 +359,42 @@ final class StackCasesTest {
                 .problems())
         .containsExactly("s_a: mount target: d:/d (expected: an absolute path)");
   }
+
+  /** The new service started beside the old one, and two PostgreSQL servers ruined their files. */
+  @Test
+  void aRenamedDatabaseGetsItsVolumeAloneAndOnItsNode() {
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    String renamed = StackBench.DATABASE.formatted("pg", "web:2");
+    assertThat(bench.draft(renamed.replace("==n1", "!=n3")).problems())
+        .singleElement()
+        .asString()
+        .contains("constrain it to n1");
+    bench.prunes = false;
+    assertThat(bench.draft(renamed).problems())
+        .singleElement()
+        .asString()
+        .contains("beside s_db", "--prune");
+    bench.prunes = true;
+    assertThat(bench.draft(renamed).warnings())
+        .containsExactly("s_pg takes the volume s_data over from s_db, whose tasks stop first");
+    assertThat(bench.end(startedFor(0, renamed.replace("web:2", "crash:2"))).state())
+        .isEqualTo(DeploymentState.ROLLED_BACK);
+    bench.deploy(bench.undo(bench.deploy(renamed)));
+    bench.deploy(
+        bench.undo(
+            bench.deploy(
+                renamed
+                    + "db: {image: 'web:1', deploy: {update_config: {order: start-first}, placement: {constraints: ['node.hostname==n1']}}}")));
+  }
+
+  @Test
+  void aVolumeThatIsSharedAcrossNodesIsNamed() {
+    String two =
+        StackBench.DATABASE.formatted("a", "web:1") + StackBench.DATABASE.formatted("b", "web:1");
+    assertThat(bench.draft(two).warnings()).isEmpty();
+    assertThat(bench.draft(two.replace("==n1", "!=n1")).warnings())
+        .singleElement()
+        .asString()
+        .contains("s_a and s_b", "each node has its own");
+  }
 }

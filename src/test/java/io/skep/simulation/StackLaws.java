@@ -12,6 +12,7 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.stack.Dependency;
@@ -19,6 +20,7 @@ import io.skep.orchestrator.TrialSwarm;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +82,21 @@ final class StackLaws implements TrialSwarm.Listener {
       default -> {}
     }
     after.tasks().values().forEach(task -> note(after, task.value()));
+    Map<String, String> writers = new HashMap<>();
+    after.tasks().values().stream()
+        .map(Versioned::value)
+        .filter(task -> task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING)
+        .forEach(
+            task ->
+                LocalVolumes.of(task.spec())
+                    .forEach(
+                        volume ->
+                            Laws.hold(
+                                "a volume has one service at a time",
+                                writers
+                                    .computeIfAbsent(volume, _ -> task.serviceName())
+                                    .equals(task.serviceName()),
+                                volume)));
   }
 
   private void note(SwarmView view, Task task) {

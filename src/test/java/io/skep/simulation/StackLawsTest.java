@@ -135,7 +135,8 @@ final class StackLawsTest {
   }
 
   /**
-   * A chain from {@code a} over a job to {@code b}, and a port that goes from service to service.
+   * A chain from {@code a} over a job to {@code b}, and a port and a volume that go from service to
+   * service.
    */
   private static String services(Chance chance, String bad) {
     return "job: {image: '%s', depends_on: {a: {condition: service_healthy}}}\n"
@@ -144,6 +145,7 @@ final class StackLawsTest {
                     ? chance.any("jobfail:1", "missing:1")
                     : chance.any("job:1", "job:2"))
         + service(chance, "a", bad, "")
+        + StackBench.DATABASE.formatted(chance.any("db", "pg"), "web:1")
         + service(
             chance,
             "b",

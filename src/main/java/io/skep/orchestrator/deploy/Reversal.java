@@ -13,7 +13,6 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.Dependency;
-import io.skep.state.Endpoints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -68,11 +67,11 @@ public final class Reversal {
   }
 
   /**
-   * Nothing says who needed a removed service. One with ports may have to wait for them, though.
+   * Nothing says who needed a removed service. One with ports or storage may have to wait for them,
+   * though.
    */
   private static boolean comesBackFirst(ServiceStep step) {
-    return step.action() == Action.REMOVE
-        && step.specs().allMatch(spec -> Endpoints.ports(spec).isEmpty());
+    return step.action() == Action.REMOVE && step.specs().noneMatch(Holdings::any);
   }
 
   private static Action opposite(Action action) {

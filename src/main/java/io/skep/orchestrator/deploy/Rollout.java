@@ -27,12 +27,10 @@ import io.skep.model.spec.UpdateStatus;
 import io.skep.model.stack.Dependency;
 import io.skep.state.Deployments;
 import io.skep.state.Deployments.Applied;
-import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -40,9 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where the services of a deployment under way stand in one view.
@@ -155,6 +151,34 @@ public record Rollout(
 
   /** Returns how the service of a step is doing; empty if its turn has not come. */
   public Optional<Readiness> readiness(ServiceStep step) {
+    return ofTasks(step)
+        .map(
+            own ->
+                own.state() == Readiness.State.READY && holdsStorage(step) ? stopping(step) : own);
+  }
+
+  /** That of a removed service may also be taken by the next deployment. */
+  private boolean holdsStorage(ServiceStep step) {
+    return (step.action() == Action.REMOVE && Holdings.writes(view, step.id()))
+        || changes.services().stream().anyMatch(taker -> Holdings.stillWrites(view, step, taker));
+  }
+
+  /** A service that passes storage on is done only when its old containers have ended. */
+  private Readiness stopping(ServiceStep step) {
+    Instant since =
+        Stream.concat(
+                service(step).map(Service::updatedAt).stream(),
+                applied(step).map(Applied::time).stream())
+            .reduce(deployment.updatedAt(), (one, other) -> one.isAfter(other) ? one : other);
+    Instant end = since.plusSeconds(deployment.spec().timeoutSeconds());
+    return now.isBefore(end)
+        ? new Readiness(Readiness.State.STARTING, "its old tasks stop", lastTurn(), end)
+        : plainly(
+            Readiness.State.FAILED,
+            "an old task is not known to have ended, and may still write to its volume");
+  }
+
+  private Optional<Readiness> ofTasks(ServiceStep step) {
     if (command(step).isPresent() || (!step.changes() && !dependenciesOf(step).isEmpty())) {
       return Optional.empty();
     }
@@ -204,11 +228,11 @@ public record Rollout(
 
   /**
    * Returns the services for which a step must wait. A removal comes last, unless another service
-   * waits for nothing but its port.
+   * waits for nothing but its port or storage.
    */
   public List<String> awaited(ServiceStep step) {
     if (step.action() != Action.REMOVE) {
-      return Stream.concat(dependenciesOf(step).stream(), portHolders(step)).distinct().toList();
+      return Stream.concat(dependenciesOf(step).stream(), holders(step)).distinct().toList();
     }
     List<ServiceStep> others =
         changes.services().stream()
@@ -220,7 +244,7 @@ public record Rollout(
         others.stream()
             .anyMatch(
                 other ->
-                    portHolders(other).anyMatch(step.name()::equals)
+                    holders(other).anyMatch(step.name()::equals)
                         && dependenciesOf(other).isEmpty());
     boolean mustStop = source.back() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
     return isInTheWay || mustStop ? List.of() : others.stream().map(ServiceStep::name).toList();
@@ -258,25 +282,15 @@ public record Rollout(
     };
   }
 
-  /** Returns the services that still have to give up a port of this step. */
-  private Stream<String> portHolders(ServiceStep step) {
-    Set<String> wanted = ports(step.to());
+  /** Returns the services that still have to give up a port or storage for this step. */
+  private Stream<String> holders(ServiceStep step) {
     return changes.services().stream()
-        .filter(other -> !wanted.isEmpty() && other.changes())
         .filter(
-            other -> {
-              Set<String> freed = ports(other.from());
-              freed.removeAll(ports(other.to()));
-              return !Collections.disjoint(freed, wanted) && command(other).isPresent();
-            })
+            other ->
+                Holdings.stillWrites(view, other, step)
+                    || ((Holdings.passesPort(other, step)
+                            || !Holdings.passedStorage(other, step).isEmpty())
+                        && command(other).isPresent()))
         .map(ServiceStep::name);
-  }
-
-  private static Set<String> ports(@Nullable Version version) {
-    return Stream.<Version>ofNullable(version)
-        .flatMap(each -> Endpoints.ports(each.spec()).stream())
-        .filter(port -> port.publishedPort() != 0)
-        .map(port -> port.publishedPort() + "/" + port.protocol())
-        .collect(Collectors.toCollection(HashSet::new));
   }
 }

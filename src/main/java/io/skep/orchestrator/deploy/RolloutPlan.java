@@ -128,7 +128,7 @@ final class RolloutPlan {
         step,
         rollout.plainly(
             State.FAILED,
-            "it waits for %s, and published ports or depends_on make a circle; free the port in a deployment of its own"
+            "it waits for %s, which keeps a port or a volume, or waits in a circle; free that in a deployment of its own"
                 .formatted(String.join(", ", rollout.awaited(step)))));
   }
 

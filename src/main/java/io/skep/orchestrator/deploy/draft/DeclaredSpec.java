@@ -9,11 +9,11 @@ import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ConfigReference;
-import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.SecretReference;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.deploy.Holdings;
 import io.skep.state.Endpoints;
 import java.util.List;
 import java.util.Objects;
@@ -98,10 +98,7 @@ final class DeclaredSpec {
 
   /** Returns the targets of mounts that the managers accept, and every node rejects. */
   static Stream<String> relativeTargets(ServiceSpec spec) {
-    return Optional.ofNullable(task(spec).containerSpec())
-        .map(ContainerSpec::mounts)
-        .orElse(List.of())
-        .stream()
+    return Holdings.mounts(task(spec))
         .map(mount -> String.valueOf(mount.target()))
         .filter(target -> !target.startsWith("/") && !target.startsWith("{{"));
   }

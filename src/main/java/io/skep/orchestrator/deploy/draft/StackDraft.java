@@ -63,6 +63,7 @@ public final class StackDraft {
   private final Set<String> visited = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
+  private final List<Service> orphans = new ArrayList<>();
   private SwarmView view;
 
   /**
@@ -130,7 +131,9 @@ public final class StackDraft {
                             null)
                         : step)
             .toList();
-    services.forEach(step -> warnings.addAll(LeftVolumes.warnings(view, step)));
+    VolumeChecks volumes = new VolumeChecks(view, services, warnings, problems);
+    volumes.check();
+    orphans.forEach(volumes::checkBeside);
     StackChanges changes =
         new StackChanges(
             networks, payloads.steps, services, options.prune() ? payloads.outdated : List.of());
@@ -285,6 +288,7 @@ public final class StackDraft {
               List.of(),
               new ServiceId(tools.ids().get())));
     } else {
+      orphans.add(service);
       warnings.add(name + " is not in the files, and stays; --prune removes it");
     }
   }

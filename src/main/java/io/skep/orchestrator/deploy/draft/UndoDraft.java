@@ -45,7 +45,7 @@ public final class UndoDraft {
     UndoDraft undo = new UndoDraft(view, ids);
     StackChanges reverse = Reversal.of(made, _ -> true, null);
     List<ServiceStep> services = reverse.services().stream().map(undo::step).toList();
-    services.forEach(step -> undo.warnings.addAll(LeftVolumes.warnings(view, step)));
+    new VolumeChecks(view, services, undo.warnings, undo.problems).check();
     StackChanges changes =
         new StackChanges(
             List.of(),

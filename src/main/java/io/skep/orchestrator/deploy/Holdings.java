@@ -1,0 +1,110 @@
+package io.skep.orchestrator.deploy;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Mount;
+import io.skep.state.Endpoints;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ports and the storage that go from one service of a deployment to another, as when a service
+ * is renamed. Two must never have them at once: two databases would destroy their files.
+ */
+public final class Holdings {
+  private Holdings() {}
+
+  /** Whether one step gives up a published port that another needs. */
+  static boolean passesPort(ServiceStep giver, ServiceStep taker) {
+    return !passed(giver, taker, Holdings::ports).isEmpty();
+  }
+
+  /** Returns the volumes and host paths that one step stops writing to, and another begins to. */
+  public static Set<String> passedStorage(ServiceStep giver, ServiceStep taker) {
+    return passed(giver, taker, spec -> storage(spec.taskTemplate()));
+  }
+
+  /** Whether a service with this spec has anything to pass on. */
+  static boolean any(ServiceSpec spec) {
+    return Stream.concat(ports(spec), storage(spec.taskTemplate())).findAny().isPresent();
+  }
+
+  /**
+   * Whether a task of the giver may still write to what it passes on, even on a node that is down.
+   */
+  static boolean stillWrites(SwarmView view, ServiceStep giver, ServiceStep taker) {
+    Set<String> passed = passedStorage(giver, taker);
+    return !passed.isEmpty()
+        && view.tasksOf(giver.id()).stream()
+            .map(id -> view.task(id).orElseThrow().value())
+            .anyMatch(
+                task ->
+                    !task.state().isTerminal()
+                        && storage(task.spec()).anyMatch(passed::contains)
+                        && (task.isRunnable() || task.state().isAfter(TaskState.PENDING)));
+  }
+
+  /** Whether a task of a service may write to any storage, on a node that can report its end. */
+  static boolean writes(SwarmView view, ServiceId service) {
+    return view.tasksOf(service).stream()
+        .map(id -> view.task(id).orElseThrow().value())
+        .filter(task -> !task.state().isTerminal() && storage(task.spec()).findAny().isPresent())
+        .anyMatch(
+            task ->
+                Optional.ofNullable(task.nodeId())
+                    .flatMap(view::node)
+                    .filter(node -> !node.value().isDown())
+                    .isPresent());
+  }
+
+  private static Set<String> passed(
+      ServiceStep giver, ServiceStep taker, Function<ServiceSpec, Stream<String>> held) {
+    Set<String> passed = of(giver.from(), held);
+    passed.removeAll(of(giver.to(), held));
+    passed.retainAll(of(taker.to(), held));
+    passed.removeAll(of(taker.from(), held));
+    return passed;
+  }
+
+  private static Set<String> of(
+      @Nullable Version version, Function<ServiceSpec, Stream<String>> held) {
+    return version == null
+        ? new TreeSet<>()
+        : held.apply(version.spec()).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static Stream<String> ports(ServiceSpec spec) {
+    return Endpoints.ports(spec).stream()
+        .filter(port -> port.publishedPort() != 0)
+        .map(port -> port.publishedPort() + "/" + port.protocol());
+  }
+
+  /** Returns the volumes and host paths that a task may write to. */
+  public static Stream<String> storage(@Nullable TaskSpec task) {
+    return mounts(task)
+        .filter(mount -> !mount.readOnly())
+        .flatMap(mount -> Stream.<String>ofNullable(mount.source()))
+        .filter(source -> !source.isEmpty() && !source.endsWith(".sock"));
+  }
+
+  /** Returns the mounts of a task. */
+  public static Stream<Mount> mounts(@Nullable TaskSpec task) {
+    return Optional.ofNullable(task)
+        .map(TaskSpec::containerSpec)
+        .map(ContainerSpec::mounts)
+        .orElse(List.of())
+        .stream();
+  }
+}

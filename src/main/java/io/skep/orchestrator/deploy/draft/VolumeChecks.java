@@ -1,0 +1,154 @@
+package io.skep.orchestrator.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.service.Service;
+import io.skep.model.NodeId;
+import io.skep.model.SlotData;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.orchestrator.Eligibility;
+import io.skep.orchestrator.deploy.Holdings;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what a deployment would do to data that its author is unlikely to want. */
+record VolumeChecks(
+    SwarmView view, List<ServiceStep> steps, List<String> warnings, List<String> problems) {
+  /** Adds the findings about the steps themselves. */
+  void check() {
+    for (ServiceStep step : steps) {
+      for (String volume : local(step.from())) {
+        List<ServiceStep> takers =
+            steps.stream()
+                .filter(other -> Holdings.passedStorage(step, other).contains(volume))
+                .toList();
+        takers.forEach(taker -> passed(volume, step, taker));
+        if (takers.isEmpty() && !local(step.to()).contains(volume)) {
+          Set<NodeId> nodes = nodesWith(step, volume);
+          warnings.add(
+              "%s leaves the volume %s behind%s; it is not deleted"
+                  .formatted(step.name(), volume, nodes.isEmpty() ? "" : " on " + names(nodes)));
+        }
+      }
+    }
+    steps.stream()
+        .flatMap(
+            step ->
+                local(step.to()).stream().filter(volume -> !local(step.from()).contains(volume)))
+        .distinct()
+        .forEach(this::shared);
+  }
+
+  /** Data is found by the name of its service, so another service needs constraints to find it. */
+  private void passed(String volume, ServiceStep giver, ServiceStep taker) {
+    ServiceSpec spec = requireNonNull(taker.to()).spec();
+    Set<NodeId> nodes = nodesWith(giver, volume);
+    if (nodes.isEmpty()
+        || isFree(spec)
+        || nodes.containsAll(eligible(spec))
+        || nodes.equals(nodesWith(taker, volume))) {
+      warnings.add(
+          "%s takes the volume %s over from %s, whose tasks stop first"
+              .formatted(taker.name(), volume, giver.name()));
+    } else {
+      problems.add(
+          "%s: it takes the volume %s over from %s, but may start without the data; constrain it to %s, or label it %s=freely"
+              .formatted(taker.name(), volume, giver.name(), names(nodes), DataPolicy.LABEL));
+    }
+  }
+
+  private void shared(String volume) {
+    List<ServiceSpec> users =
+        steps.stream()
+            .flatMap(
+                step ->
+                    (step.changes()
+                            ? Optional.ofNullable(step.to()).map(ServiceStep.Version::spec)
+                            : view.service(step.id()).map(each -> each.value().spec()))
+                        .stream())
+            .filter(
+                spec ->
+                    Holdings.mounts(spec.taskTemplate())
+                        .anyMatch(mount -> volume.equals(mount.source())))
+            .toList();
+    if (users.size() > 1
+        && users.stream().flatMap(spec -> eligible(spec).stream()).distinct().count() > 1) {
+      warnings.add(
+          "%s use the volume %s, but each node has its own; constrain them to one node to share files"
+              .formatted(
+                  users.stream().map(ServiceSpec::name).collect(Collectors.joining(" and ")),
+                  volume));
+    }
+  }
+
+  /** Adds the findings about a service of the stack that is not in the files, and keeps running. */
+  void checkBeside(Service orphan) {
+    Set<String> written =
+        Holdings.storage(orphan.spec().taskTemplate()).collect(Collectors.toSet());
+    for (ServiceStep step : steps) {
+      if (step.action() == ServiceStep.Action.CREATE) {
+        ServiceSpec spec = requireNonNull(step.to()).spec();
+        boolean isRenamed = repository(spec).equals(repository(orphan.spec())) && !isFree(spec);
+        Holdings.storage(spec.taskTemplate())
+            .filter(written::contains)
+            .forEach(
+                storage ->
+                    (isRenamed ? problems : warnings)
+                        .add(
+                            "%s: it would write to %s beside %s; add --prune if it replaces that service, or else label it %s=freely"
+                                .formatted(step.name(), storage, orphan.name(), DataPolicy.LABEL)));
+      }
+    }
+  }
+
+  private static String repository(ServiceSpec spec) {
+    return ImageName.familiar(spec.image()).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
+  }
+
+  private static boolean isFree(ServiceSpec spec) {
+    return DataPolicy.of(spec) instanceof DataPolicy.Freely;
+  }
+
+  private Set<NodeId> nodesWith(ServiceStep step, String volume) {
+    return view.shared().homes().of(step.name()).values().stream()
+        .flatMap(slot -> slot.of(List.of(volume)).stream())
+        .map(SlotData.Home::node)
+        .collect(Collectors.toSet());
+  }
+
+  private Set<NodeId> eligible(ServiceSpec spec) {
+    return view.nodes().entrySet().stream()
+        .filter(
+            node ->
+                Eligibility.meets(
+                    node.getKey(), node.getValue().value(), DeclaredSpec.task(spec).placement()))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private String names(Set<NodeId> nodes) {
+    return nodes.stream()
+        .map(
+            id ->
+                view.node(id)
+                    .map(node -> node.value().description())
+                    .map(NodeDescription::hostname)
+                    .orElse(id.value()))
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+
+  private static List<String> local(ServiceStep.@Nullable Version version) {
+    return version == null ? List.of() : LocalVolumes.of(DeclaredSpec.task(version.spec()));
+  }
+}
