@@ -397,4 +397,12 @@ final class StackCasesTest {
         .asString()
         .contains("s_a and s_b", "each node has its own");
   }
+
+  @Test
+  void tasksThatAreAboutToEndRefuseNothing() {
+    String db = StackBench.DATABASE.formatted("db", "web:1");
+    bench.deploy(db);
+    bench.remove("db");
+    bench.deploy(db);
+  }
 }

@@ -16,6 +16,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
+import io.skep.model.OneOff;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -94,6 +95,11 @@ public final class DeploymentForecast {
   }
 
   private boolean begin() {
+    // The tasks of removed services are about to make room.
+    view.tasksByService().keySet().stream()
+        .filter(id -> view.service(OneOff.owner(id)).isEmpty())
+        .toList()
+        .forEach(id -> dropTasks(id, new ArrayList<>(), origin));
     Map<ServiceId, ServiceSpec> specs = new LinkedHashMap<>();
     for (ServiceStep step : started.changes().services()) {
       Optional.ofNullable(step.to())
@@ -136,7 +142,7 @@ public final class DeploymentForecast {
     }
     if (planned.order() instanceof DeploymentOrder.ToService to
         && to.command() instanceof RemoveService) {
-      dropTasks(to, own);
+      dropTasks(to.id(), movesOf(to.name()), own);
     }
   }
 
@@ -168,21 +174,20 @@ public final class DeploymentForecast {
     return view.tasksOf(id).stream().sorted().map(task -> view.task(task).orElseThrow().value());
   }
 
-  private void dropTasks(DeploymentOrder.ToService removal, Meta meta) {
+  private void dropTasks(ServiceId removed, List<Forecast.Move> stops, Meta meta) {
     TrialSwarm swarm = new TrialSwarm(view, (before, after, event) -> {});
-    for (TaskId id : new TreeSet<>(view.tasksOf(removal.id()))) {
+    for (TaskId id : new TreeSet<>(view.tasksOf(removed))) {
       Task task = view.task(id).orElseThrow().value();
       if (task.isRunnable()) {
-        movesOf(removal.name())
-            .add(
-                new Forecast.Move(
-                    Forecast.Move.Kind.STOP,
-                    id,
-                    task.slot(),
-                    task.nodeId(),
-                    Duration.ZERO,
-                    List.of(),
-                    false));
+        stops.add(
+            new Forecast.Move(
+                Forecast.Move.Kind.STOP,
+                id,
+                task.slot(),
+                task.nodeId(),
+                Duration.ZERO,
+                List.of(),
+                false));
       }
       swarm.append(EntityKind.TASK.persistenceId(id.value()), new TaskEvent.TaskRemoved(), meta);
     }
