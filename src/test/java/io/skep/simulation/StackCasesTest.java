@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.service.ServiceCommand.CreateService;
@@ -404,5 +405,16 @@ final class StackCasesTest {
     bench.deploy(db);
     bench.remove("db");
     bench.deploy(db);
+  }
+
+  /** The retry of a pipeline found nothing to change, and succeeded. */
+  @Test
+  void theRetryOfAFailureThatWasLeftFailsToo() {
+    DeploymentSpec leaves = new DeploymentSpec("s", "", "", null, 120, false, false);
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertThat(
+              bench.end(bench.start(bench.draft(leaves, "one", "a: {image: 'crash:1'}"))).state())
+          .isEqualTo(DeploymentState.FAILED);
+    }
   }
 }

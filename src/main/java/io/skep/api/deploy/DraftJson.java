@@ -124,7 +124,7 @@ public record DraftJson(Draft draft, Masking masking) {
     }
     return to.spec().runsToCompletion()
         ? "the job runs again"
-        : "the same spec, to store registry credentials or to resume its update";
+        : "the same spec, to store registry credentials, or to try again, which replaces outdated tasks";
   }
 
   private List<Difference> differences(ServiceStep step) {

@@ -2,8 +2,10 @@ package io.skep.orchestrator.deploy.draft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
 import io.skep.entity.deployment.DeploymentSpec;
+import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.ServiceStep.Action;
 import io.skep.entity.deployment.ServiceStep.Version;
@@ -35,6 +37,7 @@ import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.deploy.JobOutcome;
 import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.orchestrator.deploy.TrialOrders;
+import io.skep.state.Deployments;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -305,7 +308,22 @@ public final class StackDraft {
             .equals(present.spec())
         && Objects.equals(to.registryAuth(), present.registryAuth())
         && !isStuck(step.id(), present)
+        && !hasFailedTheLast(step.id())
         && (!isPlainJob(step) || JobOutcome.isComplete(view, step.id()));
+  }
+
+  /**
+   * Whether the last deployment has left the service as it failed, so that a retry must watch it.
+   */
+  private boolean hasFailedTheLast(ServiceId id) {
+    Deployments all = view.shared().deployments();
+    return all.newest(each -> each.spec().stack().equals(stack.name())).stream()
+        .findFirst()
+        .flatMap(all::get)
+        .filter(last -> last.state() == DeploymentState.FAILED)
+        .map(Deployment::failure)
+        .filter(failure -> id.equals(failure.service()))
+        .isPresent();
   }
 
   /** An update also pauses at a program that is meant to end, and has done so. */
