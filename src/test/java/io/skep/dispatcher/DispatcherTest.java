@@ -342,6 +342,7 @@ final class DispatcherTest {
 
   @Test
   void aNodeThatJoinedAndNeverSpokeGoesDown() {
+    settle(); // The silence counts from when the dispatcher has started.
     pass(Duration.ofSeconds(15));
     awaitState(NodeState.DOWN);
     assertThat(status().message()).startsWith("heartbeat failure: silent for 15");
