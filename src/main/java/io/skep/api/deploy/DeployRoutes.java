@@ -84,7 +84,17 @@ public final class DeployRoutes {
                         () ->
                             planned(request, drafter)
                                 .thenCompose(planned -> start(request, planned)))));
-    return request -> (request.isDryRun() ? tried : real).handle(request);
+    return request -> {
+      // A misspelt dry run must not deploy.
+      if (!Stream.of(request.rawQuery().split("&", -1))
+          .allMatch(each -> each.matches("|(dryRun|reveal)=.+"))) {
+        throw new ApiException(
+            400,
+            "query: %s (expected: dryRun=true or reveal=true; options are in the body)"
+                .formatted(request.rawQuery()));
+      }
+      return (request.isDryRun() ? tried : real).handle(request);
+    };
   }
 
   private CompletionStage<Planned> planned(ApiRequest request, Drafter drafter) {

@@ -145,6 +145,9 @@ final class DeploymentRightsTest {
             .json()
             .path("plan")
             .asText();
+    assertThat(
+            swarm.send("alice", "POST", "/skep/v1/stacks/late/deploy?dryrun=true", body).status())
+        .isEqualTo(400);
     succeeded(deploy("alice", "late", body("eQ==", "", "")));
     assertThat(
             deploy("alice", "late", body.replace("'message':'spring'", "'plan':'" + plan + "'"))
