@@ -183,7 +183,12 @@ final class ServiceWatch {
       return Instant.MAX;
     }
     boolean isOfUpdate = task.isMadeByUpdate() && service.hasSettled(); // which has watched it
-    return isRecent(task) && !isOfUpdate ? since.plus(monitor) : Instant.MIN;
+    if (!isRecent(task)) {
+      return task.replaces() == null
+          ? Instant.MIN
+          : since.plus(MONITOR); // It may be in a crash loop.
+    }
+    return isOfUpdate ? Instant.MIN : since.plus(monitor);
   }
 
   private boolean isFine(Task task) {
