@@ -52,6 +52,7 @@ public final class WallTest {
       POST detach                   | 401      in       in       in       shut     shut     shut     shut     shut
       POST observe                  | 401      in       in       in       shut     shut     shut     shut     shut
       POST records                  | 401      in       in       in       shut     shut     shut     shut     shut
+      POST needed-images            | 401      in       in       in       shut     shut     shut     shut     shut
       GET keys                      | 401      403      in       403      shut     shut     shut     shut     shut
       GET view-digest/{index}       | 401      403      in       403      shut     shut     shut     shut     shut
       GET output                    | 401      403      in       403      shut     shut     shut     shut     shut
