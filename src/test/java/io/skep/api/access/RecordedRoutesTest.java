@@ -148,6 +148,13 @@ final class RecordedRoutesTest {
     manager.post("/swarm/update" + tokens, spec.toString());
     // With access control on, the cause has the id in place of a name.
     String web = manager.get("/services/web").path("ID").asText();
+    String deployment =
+        manager
+            .post(
+                "/skep/v1/stacks/idle/deploy",
+                "{'compose':{'services':{'a':{'image':'a:1','deploy':{'replicas':0}}}}}")
+            .path("id")
+            .asText();
     List<String> causes = new ArrayList<>();
     for (RouteRule rule : RouteRule.ALL) {
       if (Set.of(Recording.EVENTS, Recording.READ, Recording.STEP).contains(rule.recording())
@@ -159,7 +166,10 @@ final class RecordedRoutesTest {
               ? List.of(manager)
               : List.of(manager, worker)) {
         String object = rule.kind() == Kind.SERVICE ? web : node == manager ? "here" : "there";
-        String path = path(rule).replaceAll("\\{.*?}", object);
+        String path =
+            path(rule)
+                .replaceAll(
+                    "\\{.*?}", rule.scope() == RouteRule.Scope.DEPLOYMENT ? deployment : object);
         String body =
             switch (rule.operation()) {
               case "backup" ->
