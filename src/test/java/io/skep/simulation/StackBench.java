@@ -55,6 +55,12 @@ import java.util.random.RandomGenerator;
 final class StackBench {
   static final DeploymentSpec USUAL = new DeploymentSpec("s", "", "", null, 120, false, true);
 
+  static final String CHAIN =
+      """
+      a: {image: 'web:1'}
+      b: {image: 'web:1', depends_on: {a: {condition: service_healthy}}}
+      """;
+
   /** Takes a name and an image. */
   static final String DATABASE =
       "%s: {image: '%s', volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: ['node.hostname==n1']}}}\n";
@@ -170,6 +176,12 @@ final class StackBench {
     assertThat(swarm.users().deployment(id, new StartDeployment(draft.started()), swarm.user()))
         .isCompletedWithValue(new CommandResult.Done(true));
     started.put(id, draft.changes());
+    return id;
+  }
+
+  DeploymentId startedFor(int seconds, String services) {
+    DeploymentId id = start(draft(services));
+    swarm.run(Duration.ofSeconds(seconds));
     return id;
   }
 

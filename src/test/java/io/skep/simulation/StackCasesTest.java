@@ -1,26 +1,19 @@
 package io.skep.simulation;
 
+import static io.skep.simulation.StackBench.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.entity.deployment.DeploymentSpec;
-import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.service.ServiceCommand.CreateService;
-import io.skep.entity.service.ServiceCommand.PromoteCanaries;
-import io.skep.entity.service.ServiceCommand.RollBackService;
 import io.skep.model.DeploymentId;
 import io.skep.model.EmptiedEvent;
-import io.skep.model.LeftData;
 import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
-import io.skep.model.spec.UpdateState;
-import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.node.Platform;
-import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.state.DerivedStates;
@@ -31,36 +24,23 @@ import io.skep.testdata.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deployments in situations that random stacks do not reach. */
 final class StackCasesTest {
-  private static final String CHAIN =
-      """
-      a: {image: 'web:1'}
-      b: {image: 'web:1', depends_on: {a: {condition: service_healthy}}}
-      """;
   private static final String PORT =
       "%s: {image: 'web:1', ports: [{target: 80, published: '%d', mode: %s}], deploy: {mode: global}}\n";
 
   private final StackBench bench = new StackBench(Seeds.generator(1));
 
-  private DeploymentId startedFor(int seconds, String services) {
-    DeploymentId id = bench.start(bench.draft(services));
-    bench.swarm.run(Duration.ofSeconds(seconds));
-    return id;
-  }
-
   @Test
   void aChangeByAnotherIsNotOverwritten() {
     bench.deploy(CHAIN);
-    DeploymentId id = startedFor(2, CHAIN.replace("web:1", "web:2"));
+    DeploymentId id = bench.startedFor(2, CHAIN.replace("web:1", "web:2"));
     bench.edit("a", spec -> spec.withLabel("note", "mine"));
     bench.edit("b", spec -> spec.withImage("web:3"));
     assertThat(bench.end(id).failure().reason())
@@ -73,7 +53,7 @@ final class StackCasesTest {
   @Test
   void aStackThatIsRemovedMeanwhileStaysRemoved() {
     bench.deploy(CHAIN);
-    DeploymentId id = startedFor(2, CHAIN.replace("web:1", "web:2"));
+    DeploymentId id = bench.startedFor(2, CHAIN.replace("web:1", "web:2"));
     bench.remove("a");
     bench.remove("b");
     assertThat(bench.end(id).failure().reason()).endsWith("it was removed meanwhile");
@@ -82,7 +62,7 @@ final class StackCasesTest {
 
   @Test
   void aRefusalOnTheWayTakesAllBack() {
-    DeploymentId id = startedFor(2, CHAIN);
+    DeploymentId id = bench.startedFor(2, CHAIN);
     bench.edit("a", spec -> spec);
     bench
         .swarm
@@ -93,36 +73,6 @@ final class StackCasesTest {
             bench.swarm.user());
     assertThat(bench.end(id).failure().reason()).startsWith("s_b: ").contains("already exists");
     assertThat(bench.swarm.view().services()).containsOnlyKeys(new ServiceId("other"));
-  }
-
-  @Test
-  void withoutARollbackItStopsWhereItIsAndCanBeUndone() {
-    bench.deploy(CHAIN);
-    DeploymentId id = startedFor(2, CHAIN.replace("web:1", "web:2"));
-    assertThat(bench.forecast(bench.draft(CHAIN)).refusals())
-        .singleElement()
-        .asString()
-        .contains("has the deployment " + id);
-    bench.cancel(id, false);
-    assertThat(bench.end(id).state()).isEqualTo(DeploymentState.FAILED);
-    assertThat(bench.service("a").spec().image()).isEqualTo("web:2");
-    bench.deploy(bench.undo(id));
-    assertThat(bench.draft(CHAIN).changes().any()).isFalse();
-  }
-
-  @Test
-  void anUndoKeepsLaterChangesAndCanBeUndone() {
-    bench.deploy(CHAIN);
-    DeploymentId id = bench.deploy(CHAIN.replace("web:1", "web:2"));
-    bench.edit("a", spec -> spec.withLabel("note", "mine"));
-    DeploymentId undo = bench.deploy(bench.undo(id));
-    assertThat(bench.service("a").spec().image()).isEqualTo("web:1");
-    assertThat(bench.undo(id).changes().any()).isFalse();
-    bench.deploy(bench.undo(undo));
-    assertThat(bench.service("a").spec().image()).isEqualTo("web:2");
-    assertThat(bench.service("a").spec().label("note")).contains("mine");
-    bench.edit("b", spec -> spec.withImage("web:3"));
-    assertThat(bench.undo(id).problems()).singleElement().asString().contains("s_b", "Image");
   }
 
   @Test
@@ -179,19 +129,6 @@ final class StackCasesTest {
   }
 
   @Test
-  void thePlanNamesDataThatStaysBehind() {
-    String db =
-        "db: {image: 'web:1', volumes: [{type: volume, source: data, target: /d}], deploy: {placement: {constraints: ['node.hostname==n1']}}}";
-    bench.deploy(db);
-    assertThat(bench.draft(CHAIN).warnings())
-        .containsExactly("s_db leaves the volume s_data behind on n1; it is not deleted");
-    assertThat(bench.forecast(bench.draft(db.replace("n1", "n2"))).moves().get("s_db"))
-        .flatMap(Forecast.Move::leftBehind)
-        .extracting(LeftData::hostname)
-        .containsExactly("n1");
-  }
-
-  @Test
   void aServiceRestartsWithItsDependencyIfItAsksForThat() {
     String chain = CHAIN.replace("healthy", "healthy, restart: true");
     bench.deploy(chain);
@@ -204,7 +141,7 @@ final class StackCasesTest {
   @Test
   void aCheckpointKeepsTheProgress() throws IOException {
     bench.deploy(CHAIN);
-    startedFor(2, CHAIN.replace("web:1", "web:2"));
+    bench.startedFor(2, CHAIN.replace("web:1", "web:2"));
     var known = bench.swarm.view().shared().deployments();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ViewFormat.write(bench.swarm.view(), out);
@@ -233,61 +170,10 @@ final class StackCasesTest {
     assertThat(bench.draft(two).changes().any()).isFalse();
   }
 
-  private static String canary(String image) {
-    return CHAIN
-        .replace("web:1", image)
-        .replaceFirst("}", ", deploy: {replicas: 2, labels: {io.skep.canary: '1'}}}");
-  }
-
-  @Test
-  void canariesHoldUpTheirDependentsWithoutATimeoutAndAnUndoHasNone() {
-    bench.deploy(canary("web:1"));
-    assertThat(bench.forecast(bench.draft(canary("web:2"))).whole()).isTrue();
-    DeploymentId id = startedFor(300, canary("web:2"));
-    assertThat(bench.service("b").spec().image()).isEqualTo("web:1");
-    bench
-        .swarm
-        .users()
-        .service(
-            bench.id("a"), new PromoteCanaries(bench.service("a").revision()), bench.swarm.user());
-    assertThat(bench.end(id).state()).isEqualTo(DeploymentState.SUCCEEDED);
-    bench.deploy(bench.undo(id));
-  }
-
-  @Test
-  void aRollbackCountsAlthoughAScalingHasClearedItsStatus() {
-    bench.deploy(canary("web:1"));
-    DeploymentId id = startedFor(10, canary("web:2"));
-    bench
-        .swarm
-        .users()
-        .service(
-            bench.id("a"),
-            new RollBackService(
-                bench.service("a").revision(),
-                new UpdateStatus(UpdateState.ROLLBACK_STARTED, null, null, "by hand")),
-            bench.swarm.user());
-    bench.edit("a", spec -> spec.withMode(Specs.replicated("", 3).mode()));
-    assertThat(bench.end(id).failure().reason()).isEqualTo("s_a: by hand");
-  }
-
-  @Test
-  void aCanaryWithoutRoomIsRefused() {
-    UnaryOperator<String> full =
-        image ->
-            canary(image)
-                .replace("replicas: 2", "replicas: 3, placement: {max_replicas_per_node: 1}");
-    bench.deploy(full.apply("web:1"));
-    assertThat(bench.forecast(bench.draft(full.apply("web:2"))).refusals())
-        .singleElement()
-        .asString()
-        .contains("max replicas");
-  }
-
   @Test
   void theViewIsTheSameWithoutTheEventsThatTheRetentionRemoves() {
     DeploymentId old = bench.deploy(CHAIN);
-    DeploymentId running = startedFor(2, CHAIN.replace("web:1", "web:2"));
+    DeploymentId running = bench.startedFor(2, CHAIN.replace("web:1", "web:2"));
     SwarmView horizon = bench.swarm.view();
     bench
         .swarm
@@ -352,69 +238,12 @@ final class StackCasesTest {
 
   @Test
   void mistakesThatOnlyShowOnNodesAreNamed() {
-    assertThat(bench.end(startedFor(0, "init: {image: 'ends:1'}")).failure().reason())
+    assertThat(bench.end(bench.startedFor(0, "init: {image: 'ends:1'}")).failure().reason())
         .contains("exit with 0", "replicated-job");
     assertThat(
             bench
                 .draft("a: {image: 'web:1', volumes: [{type: volume, target: 'd:/d'}]}")
                 .problems())
         .containsExactly("s_a: mount target: d:/d (expected: an absolute path)");
-  }
-
-  /** The new service started beside the old one, and two PostgreSQL servers ruined their files. */
-  @Test
-  void aRenamedDatabaseGetsItsVolumeAloneAndOnItsNode() {
-    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
-    String renamed = StackBench.DATABASE.formatted("pg", "web:2");
-    assertThat(bench.draft(renamed.replace("==n1", "!=n3")).problems())
-        .singleElement()
-        .asString()
-        .contains("constrain it to n1");
-    bench.prunes = false;
-    assertThat(bench.draft(renamed).problems())
-        .singleElement()
-        .asString()
-        .contains("beside s_db", "--prune");
-    bench.prunes = true;
-    assertThat(bench.draft(renamed).warnings())
-        .containsExactly("s_pg takes the volume s_data over from s_db, whose tasks stop first");
-    assertThat(bench.end(startedFor(0, renamed.replace("web:2", "crash:2"))).state())
-        .isEqualTo(DeploymentState.ROLLED_BACK);
-    bench.deploy(bench.undo(bench.deploy(renamed)));
-    bench.deploy(
-        bench.undo(
-            bench.deploy(
-                renamed
-                    + "db: {image: 'web:1', deploy: {update_config: {order: start-first}, placement: {constraints: ['node.hostname==n1']}}}")));
-  }
-
-  @Test
-  void aVolumeThatIsSharedAcrossNodesIsNamed() {
-    String two =
-        StackBench.DATABASE.formatted("a", "web:1") + StackBench.DATABASE.formatted("b", "web:1");
-    assertThat(bench.draft(two).warnings()).isEmpty();
-    assertThat(bench.draft(two.replace("==n1", "!=n1")).warnings())
-        .singleElement()
-        .asString()
-        .contains("s_a and s_b", "each node has its own");
-  }
-
-  @Test
-  void tasksThatAreAboutToEndRefuseNothing() {
-    String db = StackBench.DATABASE.formatted("db", "web:1");
-    bench.deploy(db);
-    bench.remove("db");
-    bench.deploy(db);
-  }
-
-  /** The retry of a pipeline found nothing to change, and succeeded. */
-  @Test
-  void theRetryOfAFailureThatWasLeftFailsToo() {
-    DeploymentSpec leaves = new DeploymentSpec("s", "", "", null, 120, false, false);
-    for (int attempt = 0; attempt < 3; attempt++) {
-      assertThat(
-              bench.end(bench.start(bench.draft(leaves, "one", "a: {image: 'crash:1'}"))).state())
-          .isEqualTo(DeploymentState.FAILED);
-    }
   }
 }

@@ -1,0 +1,44 @@
+package io.skep.simulation;
+
+import static io.skep.simulation.StackBench.CHAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.deployment.DeploymentState;
+import io.skep.model.DeploymentId;
+import io.skep.testdata.Seeds;
+import org.junit.jupiter.api.Test;
+
+/** Deployments that take an earlier one back. */
+final class StackUndoTest {
+  private final StackBench bench = new StackBench(Seeds.generator(1));
+
+  @Test
+  void withoutARollbackItStopsWhereItIsAndCanBeUndone() {
+    bench.deploy(CHAIN);
+    DeploymentId id = bench.startedFor(2, CHAIN.replace("web:1", "web:2"));
+    assertThat(bench.forecast(bench.draft(CHAIN)).refusals())
+        .singleElement()
+        .asString()
+        .contains("has the deployment " + id);
+    bench.cancel(id, false);
+    assertThat(bench.end(id).state()).isEqualTo(DeploymentState.FAILED);
+    assertThat(bench.service("a").spec().image()).isEqualTo("web:2");
+    bench.deploy(bench.undo(id));
+    assertThat(bench.draft(CHAIN).changes().any()).isFalse();
+  }
+
+  @Test
+  void anUndoKeepsLaterChangesAndCanBeUndone() {
+    bench.deploy(CHAIN);
+    DeploymentId id = bench.deploy(CHAIN.replace("web:1", "web:2"));
+    bench.edit("a", spec -> spec.withLabel("note", "mine"));
+    DeploymentId undo = bench.deploy(bench.undo(id));
+    assertThat(bench.service("a").spec().image()).isEqualTo("web:1");
+    assertThat(bench.undo(id).changes().any()).isFalse();
+    bench.deploy(bench.undo(undo));
+    assertThat(bench.service("a").spec().image()).isEqualTo("web:2");
+    assertThat(bench.service("a").spec().label("note")).contains("mine");
+    bench.edit("b", spec -> spec.withImage("web:3"));
+    assertThat(bench.undo(id).problems()).singleElement().asString().contains("s_b", "Image");
+  }
+}
