@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.skep.api.PlainBox;
 import io.skep.api.service.ServiceChanges;
+import io.skep.audit.history.ServiceRevisions;
 import io.skep.entity.CommandResult;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
@@ -40,6 +41,7 @@ import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
+import io.skep.testdata.FinishedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -235,6 +237,14 @@ final class StackBench {
 
   Service service(String name) {
     return swarm.view().service(id(name)).orElseThrow().value();
+  }
+
+  ServiceRevisions revisions(ServiceId id) {
+    return ServiceRevisions.of(
+            new FinishedLog(swarm.log().log()).history().eventsOf("service|" + id),
+            swarm.view(),
+            id)
+        .orElseThrow();
   }
 
   /** Changes a service as another user would. */

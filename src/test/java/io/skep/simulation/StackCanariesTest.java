@@ -3,6 +3,9 @@ package io.skep.simulation;
 import static io.skep.simulation.StackBench.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.history.Revision;
+import io.skep.audit.history.RevisionPage;
+import io.skep.audit.history.ServiceRevisions;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceCommand.PromoteCanaries;
 import io.skep.entity.service.ServiceCommand.RollBackService;
@@ -10,6 +13,8 @@ import io.skep.model.DeploymentId;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.testdata.Seeds;
+import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -66,5 +71,24 @@ final class StackCanariesTest {
         .singleElement()
         .asString()
         .contains("max replicas");
+  }
+
+  /** The scaling was listed as rolled back although it stayed, and the canaries as superseded. */
+  @Test
+  void theOutcomeOfCanariesBelongsToTheirRevisionAndNotToAScaling() {
+    bench.deploy(canary("web:1"));
+    DeploymentId id = bench.startedFor(10, canary("web:2"));
+    bench.edit("a", spec -> spec.withMode(Specs.replicated("", 3).mode()));
+    bench.swarm.run(Duration.ofSeconds(10));
+    assertThat(bench.revisions(bench.id("a")).get(2).orElseThrow().isSuperseded(3)).isFalse();
+    bench.cancel(id, true);
+    bench.end(id);
+    ServiceRevisions revisions = bench.revisions(bench.id("a"));
+    List<Revision> all = revisions.all().map(RevisionPage.Line::revision).toList();
+    assertThat(all)
+        .extracting(each -> each.outcome() == null ? "" : each.outcome().state())
+        .containsExactly("", "rollback_started", "", "rollback_completed");
+    all.forEach(each -> assertThat(revisions.get(each.number())).contains(each));
+    assertThat(all.getLast().spec().replicas()).contains(3L);
   }
 }

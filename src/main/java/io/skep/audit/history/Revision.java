@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param spec the spec as it is stored
  * @param registryAuth the registry credentials for its image
  * @param outcome the status of its rollout; null if no rollout was needed
+ * @param rolloutUntil the last revision that its rollout spans, as canaries outlast a scaling
  */
 public record Revision(
     long number,
@@ -34,7 +35,8 @@ public record Revision(
     boolean changesApplication,
     ServiceSpec spec,
     @Nullable Sealed registryAuth,
-    @Nullable UpdateStatus outcome) {
+    @Nullable UpdateStatus outcome,
+    long rolloutUntil) {
   /** What created a revision. */
   public enum Origin {
     /** The creation of the service. */
@@ -55,10 +57,18 @@ public record Revision(
   /** Whether a later revision has taken over while this one was being rolled out. */
   public boolean isSuperseded(long newest) {
     UpdateState rolling = sameAs == null ? UpdateState.UPDATING : UpdateState.ROLLBACK_STARTED;
-    return number < newest && outcome != null && rolling.is(outcome.state());
+    return rolloutUntil < newest && outcome != null && rolling.is(outcome.state());
   }
 
   Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth) {
+    return with(newOutcome, newAuth, rolloutUntil);
+  }
+
+  Revision spanning(long later) {
+    return with(outcome, registryAuth, later);
+  }
+
+  private Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth, long until) {
     return new Revision(
         number,
         index,
@@ -69,6 +79,7 @@ public record Revision(
         changesApplication,
         spec,
         newAuth,
-        newOutcome);
+        newOutcome,
+        until);
   }
 }

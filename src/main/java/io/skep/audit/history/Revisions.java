@@ -1,6 +1,7 @@
 package io.skep.audit.history;
 
 import io.skep.audit.history.Revision.Origin;
+import io.skep.entity.service.CanaryStep;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRolledBack;
@@ -11,7 +12,8 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.LoggedEvent;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Gatherer;
 import java.util.stream.Stream;
@@ -22,12 +24,19 @@ import org.jspecify.annotations.Nullable;
  * keeps the last two.
  */
 public final class Revisions {
+  /** Through so many later revisions the rollout of canaries is followed. */
+  private static final int MOST_SPANNED = 100;
+
   private long counted;
 
   /** Returns the last revision so far that has replaced the previous spec. */
   private LongSupplier lastChange;
 
-  private @Nullable Revision last;
+  /** The revisions that later events may still concern, the oldest first. */
+  private final List<Revision> open = new ArrayList<>();
+
+  /** Whether the first of them has the present rollout; one that keeps canaries has none. */
+  private boolean ownsRollout;
 
   private Revisions(long first, LongSupplier lastChange) {
     this.counted = first;
@@ -35,8 +44,8 @@ public final class Revisions {
   }
 
   /**
-   * Returns the revisions, the oldest first. Each is passed on as soon as the next one begins, so
-   * that the specs of all are never in memory together.
+   * Returns the revisions, the oldest first. Each is passed on as soon as the next rollout begins,
+   * so that the specs of all are never in memory together.
    *
    * @param history all events of one service, in order
    */
@@ -53,26 +62,45 @@ public final class Revisions {
     return history.gather(
         Gatherer.<LoggedEvent, Revisions, Revision>ofSequential(
             () -> new Revisions(first, lastChange),
-            (found, event, out) -> found.next(event).map(out::push).orElse(true),
-            (found, out) -> Optional.ofNullable(found.last).ifPresent(out::push)));
+            (found, event, out) -> found.next(event).stream().allMatch(out::push),
+            (found, out) -> found.open.forEach(out::push)));
   }
 
-  /** Returns the revision that this event has ended. */
-  private Optional<Revision> next(LoggedEvent logged) {
-    Optional<RevisionMark> mark = RevisionMark.of(logged.recorded());
-    Optional<Revision> amended =
-        Optional.ofNullable(last).map(known -> amended(known, logged.recorded().event()));
-    if (mark.isEmpty()) {
-      last = amended.orElse(null);
-      return Optional.empty();
+  /** Returns the revisions that this event has ended. */
+  private List<Revision> next(LoggedEvent logged) {
+    Object event = logged.recorded().event();
+    amend(event);
+    RevisionMark mark = RevisionMark.of(logged.recorded()).orElse(null);
+    if (mark == null) {
+      return List.of();
     }
-    long number = mark.get().number(counted);
-    last = begun(logged, mark.get(), number);
+    long number = mark.number(counted);
+    boolean keepsCanaries = event instanceof ServiceUpdated it && it.canaries() == CanaryStep.KEEP;
+    List<Revision> ended = List.of();
+    if (keepsCanaries && ownsRollout && open.size() <= MOST_SPANNED) {
+      open.set(0, open.getFirst().spanning(number));
+    } else {
+      ended = List.copyOf(open);
+      open.clear();
+      ownsRollout = !keepsCanaries;
+    }
+    open.add(begun(logged, mark, number));
     counted = number + 1;
-    if (mark.get().movesPrevious()) {
+    if (mark.movesPrevious()) {
       lastChange = () -> number;
     }
-    return amended;
+    return ended;
+  }
+
+  private void amend(Object event) {
+    if (event instanceof ServiceUpdated noted && noted.minor() == ServiceUpdated.Minor.NOTE) {
+      if (!open.isEmpty()) {
+        Revision last = open.removeLast();
+        open.add(last.with(last.outcome(), noted.registryAuth()));
+      }
+    } else if (ownsRollout) {
+      open.set(0, amended(open.getFirst(), event));
+    }
   }
 
   /** Adds what a later event says about a revision. A rollback ends a rollout in progress. */
@@ -84,8 +112,6 @@ public final class Revisions {
       case ServiceRolledBack back
           when UpdateState.UPDATING.is(state) || UpdateState.PAUSED.is(state) ->
           revision.with(back.status(), revision.registryAuth());
-      case ServiceUpdated noted when noted.minor() == ServiceUpdated.Minor.NOTE ->
-          revision.with(revision.outcome(), noted.registryAuth());
       default -> revision;
     };
   }
@@ -112,7 +138,8 @@ public final class Revisions {
         mark.changesApplication(),
         content.spec(),
         content.registryAuth(),
-        content.status());
+        content.status(),
+        number);
   }
 
   private record Content(

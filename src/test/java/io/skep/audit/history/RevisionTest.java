@@ -18,7 +18,7 @@ final class RevisionTest {
   void aRolloutIsSupersededIfALaterRevisionCameDuringIt(
       String state, Long sameAs, long newest, boolean superseded) {
     var status = new UpdateStatus(state, null, null, "");
-    var revision = new Revision(5, 9, null, null, sameAs, null, true, null, null, status);
+    var revision = new Revision(5, 9, null, null, sameAs, null, true, null, null, status, 5);
     assertThat(revision.isSuperseded(newest)).isEqualTo(superseded);
   }
 }
