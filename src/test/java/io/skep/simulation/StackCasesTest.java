@@ -3,12 +3,15 @@ package io.skep.simulation;
 import static io.skep.simulation.StackBench.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.difference.Differences;
+import io.skep.audit.history.RevisionPage;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.model.DeploymentId;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -245,5 +248,15 @@ final class StackCasesTest {
                 .draft("a: {image: 'web:1', volumes: [{type: volume, target: 'd:/d'}]}")
                 .problems())
         .containsExactly("s_a: mount target: d:/d (expected: an absolute path)");
+  }
+
+  @Test
+  void theRerunOfAJobIsNamedAmongItsRevisions() {
+    String services = CHAIN + "job: {image: 'job:1', deploy: {mode: replicated-job}}";
+    bench.deploy(services);
+    bench.deploy(services.replace("web:1", "web:2"));
+    RevisionPage.Line last = bench.revisions(bench.id("job")).all().toList().getLast();
+    assertThat(last.revision().changed(last.before(), Differences.in(Masking.ON)))
+        .isEqualTo("the job runs again");
   }
 }

@@ -8,6 +8,7 @@ import io.skep.model.Sealed;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +50,13 @@ public record Revision(
 
   /** Returns the changes since the previous revision; for the first one, its image. */
   public String changed(@Nullable Revision before, Differences specs) {
-    return before == null
-        ? SpecDiff.image(EventJson.tree(spec))
-        : Difference.words(specs.between(before.spec(), spec));
+    if (before == null) {
+      return SpecDiff.image(EventJson.tree(spec));
+    }
+    List<Difference> differences = specs.between(before.spec(), spec);
+    return differences.isEmpty() && origin == Origin.UPDATED && spec.runsToCompletion()
+        ? "the job runs again"
+        : Difference.words(differences);
   }
 
   /** Whether a later revision has taken over while this one was being rolled out. */
