@@ -10,24 +10,21 @@ import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.DrainDeadline;
-import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.orchestrator.Forecast.Move;
 import io.skep.orchestrator.Forecast.Outcome;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,15 +65,10 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
     for (ServiceId service : concerned(view, node)) {
       boolean global = GlobalDrain.isGlobal(view, service);
       Duration wait = global ? emptied : Duration.ZERO;
-      Meta then = new Meta(meta.time().plus(wait), meta.principal(), meta.cause());
-      Outcome outcome = Forecast.of(next, service, List.of(), then, ids, effort);
+      Outcome outcome = Forecast.ofDrain(next, service, meta.time().plus(wait), ids, effort);
       // When a global task leaves another draining node depends on services that are not planned
       // here.
-      Stream<Move> moves =
-          global
-              ? outcome.moves().stream().filter(move -> node.equals(move.node()))
-              : Stream.concat(prepared(next, service, outcome), outcome.moves().stream());
-      outcome = timed(outcome, moves.toList(), meta.time(), wait);
+      outcome = delayed(outcome, move -> !global || node.equals(move.node()), wait);
       outcomes.put(service, outcome);
       next = outcome.end();
       for (Move move : outcome.moves()) {
@@ -98,51 +90,22 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
             .toList();
   }
 
-  /** Returns the starts of replacements that a drain under way has placed already. */
-  private static Stream<Move> prepared(SwarmView view, ServiceId service, Outcome outcome) {
-    return SlotTasks.byNumber(view, service).stream()
-        .flatMap(slot -> slot.wanted().stream())
-        .filter(it -> it.task().state().isAfter(TaskState.PENDING) && it.task().runningAt() == null)
-        .filter(it -> outcome.end().task(it.id()).map(end -> end.value().runningAt()).isPresent())
-        .map(
-            it ->
-                new Move(
-                    Move.Kind.START,
-                    it.id(),
-                    it.task().slot(),
-                    it.task().nodeId(),
-                    Duration.ZERO,
-                    List.of(),
-                    false));
-  }
-
-  /**
-   * Counts the times from the start of the forecast. A replacement is placed ahead of its turn, so
-   * its move is dated by when it runs.
-   */
-  private static Outcome timed(Outcome outcome, List<Move> found, Instant start, Duration wait) {
-    List<Move> moves = new ArrayList<>();
-    for (Move move : found) {
-      Duration after =
-          outcome
-              .end()
-              .task(move.task())
-              .filter(_ -> move.kind() == Move.Kind.START)
-              .map(entry -> entry.value().runningAt())
-              .map(runs -> Duration.between(start, runs))
-              .orElse(move.after().plus(wait));
-      moves.add(
-          new Move(
-              move.kind(),
-              move.task(),
-              move.slot(),
-              move.node(),
-              after,
-              move.leftBehind(),
-              move.canary()));
-    }
-    moves.sort(
-        Comparator.comparing(Move::after).thenComparing(move -> move.kind() == Move.Kind.START));
+  /** Keeps some moves, and counts their times from the start of the drain. */
+  private static Outcome delayed(Outcome outcome, Predicate<Move> kept, Duration wait) {
+    List<Move> moves =
+        outcome.moves().stream()
+            .filter(kept)
+            .map(
+                move ->
+                    new Move(
+                        move.kind(),
+                        move.task(),
+                        move.slot(),
+                        move.node(),
+                        move.after().plus(wait),
+                        move.leftBehind(),
+                        move.canary()))
+            .toList();
     return new Outcome(
         outcome.end(),
         moves,

@@ -26,6 +26,7 @@ import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,6 +63,12 @@ public final class Forecast {
 
   /** The tasks that have changed since their agents last looked at them. */
   private final Set<TaskId> touched;
+
+  /** Whether a task's start counts when it runs, and not when it gets its node. */
+  private boolean startsWhenRunning;
+
+  /** The data that the tasks which are assigned, and do not run yet, leave behind. */
+  private final Map<TaskId, List<LeftData>> leaving = new HashMap<>();
 
   private Instant now;
 
@@ -157,6 +164,18 @@ public final class Forecast {
         .outcome(true);
   }
 
+  /**
+   * Predicts what a drain that the view has already does to a service. A replacement is placed
+   * ahead of its turn, so its start is listed when it runs.
+   */
+  static Outcome ofDrain(
+      SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, Effort effort) {
+    Forecast forecast =
+        new Forecast(view, id, new StepPlanner(id, ids, effort.limits()), now, effort);
+    forecast.startsWhenRunning = true;
+    return forecast.outcome(false);
+  }
+
   private Outcome outcome(boolean promotes) {
     boolean whole = run(promotes);
     return new Outcome(swarm.view(), moves, Duration.between(start, now), whole);
@@ -237,12 +256,17 @@ public final class Forecast {
       return;
     }
     if (logged.recorded().event() instanceof TaskEvent.TaskAssigned assigned && isOurs(state)) {
-      move(
-          Move.Kind.START,
-          task,
-          state,
-          assigned.nodeId(),
-          Objects.requireNonNullElse(assigned.leftBehind(), List.of()));
+      List<LeftData> left = Objects.requireNonNullElse(assigned.leftBehind(), List.of());
+      if (startsWhenRunning) {
+        leaving.put(task, left);
+      } else {
+        move(Move.Kind.START, task, state, assigned.nodeId(), left);
+      }
+    } else if (logged.recorded().event()
+        instanceof TaskEvent.TaskStatusChanged(TaskStatus status)) {
+      if (startsWhenRunning && status.state() == TaskState.RUNNING) {
+        move(Move.Kind.START, task, state, state.nodeId(), leaving.getOrDefault(task, List.of()));
+      }
     } else if (logged.recorded().event() instanceof TaskEvent.TaskDesired desired
         && desired.desired().isAfter(TaskState.COMPLETE)
         && state.isRunnable()) {

@@ -152,6 +152,27 @@ final class DrainLawsTest extends LawBench {
         .containsExactly(second, first);
   }
 
+  /** All that took no time was listed with its stops first, which read like an outage. */
+  @ParameterizedTest
+  @CsvSource({"start-first, 4", "stop-first, 3"})
+  void thePlanOfADrainDuringAnUpdateKeepsTheOrderOfItsMoves(String order, int fewest) {
+    start(web(4, order, 1, 0).build());
+    swarm.update(web, web(4, order, 1, 0).forced().build());
+    IdSource ids = new IdSource(Seeds.generator(1));
+    int running = 4;
+    for (Forecast.Move move :
+        DrainForecast.of(
+                swarm.view(), first, null, swarm.user(), () -> new TaskId(ids.next()), Effort.FULL)
+            .services()
+            .get(web)
+            .moves()) {
+      running += move.kind() == Forecast.Move.Kind.START ? 1 : -1;
+      serving.accept(running);
+    }
+    assertThat(serving.getMin()).isEqualTo(fewest);
+    assertThat(running).isEqualTo(4);
+  }
+
   /** Something else happens after each number of steps of the drain. */
   @ParameterizedTest
   @ValueSource(strings = {"another drain", "quick turn", "update", "called off"})
