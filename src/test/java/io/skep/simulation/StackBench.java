@@ -35,6 +35,7 @@ import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
 import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.SpecCheck;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
@@ -154,10 +155,14 @@ final class StackBench {
           spec,
           stack,
           new StackOptions(prunes, resolved, false, Map.of()),
-          new StackDraft.Tools(new PlainBox(), swarm::newId, check, swarm.user()));
+          new StackDraft.Tools(new PlainBox(), swarm::newId, check, past(), swarm.user()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private FormerObjects past() {
+    return new FormerObjects(new FinishedLog(swarm.log().log()).history());
   }
 
   Draft draft(String services) {
@@ -240,10 +245,7 @@ final class StackBench {
   }
 
   ServiceRevisions revisions(ServiceId id) {
-    return ServiceRevisions.of(
-            new FinishedLog(swarm.log().log()).history().eventsOf("service|" + id),
-            swarm.view(),
-            id)
+    return ServiceRevisions.of(past().history().eventsOf("service|" + id), swarm.view(), id)
         .orElseThrow();
   }
 

@@ -131,9 +131,13 @@ final class StackLaws implements TrialSwarm.Listener {
 
   private void ended(SwarmView view, DeploymentState outcome) {
     if (outcome == DeploymentState.ROLLED_BACK) {
+      Map<String, ServiceSpec> back = new HashMap<>(specs(first));
+      changes.services().stream()
+          .filter(step -> step.fallback() != null && changed.contains(step.name()))
+          .forEach(step -> back.put(step.name(), step.fallback().spec()));
       Laws.hold(
           "a rollback leaves all as it was",
-          specs(view).equals(specs(first)) && view.shared().names().equals(first.shared().names()),
+          specs(view).equals(back) && view.shared().names().equals(first.shared().names()),
           changed,
           takenBack);
     } else if (outcome == DeploymentState.SUCCEEDED) {

@@ -21,6 +21,7 @@ import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
@@ -53,7 +54,8 @@ public final class Drafts {
               spec,
               stack.spec(),
               options,
-              new StackDraft.Tools(swarm.secrets(), swarm.ids()::next, Drafts::checked, meta));
+              new StackDraft.Tools(
+                  swarm.secrets(), swarm.ids()::next, Drafts::checked, past(swarm), meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
       for (ServiceStep step : draft.changes().services()) {
         failure(view, step, meta.time()).ifPresent(warnings::add);
@@ -75,6 +77,10 @@ public final class Drafts {
           List.of(),
           refused.problems());
     }
+  }
+
+  private static FormerObjects past(ActiveSwarm swarm) {
+    return new FormerObjects(swarm.history());
   }
 
   /** A success must not pass for a sign that the services which it leaves alone are well. */

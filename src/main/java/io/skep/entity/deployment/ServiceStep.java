@@ -1,5 +1,6 @@
 package io.skep.entity.deployment;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param from the service when the step was planned; null if it creates or keeps the service
  * @param to null if it removes or keeps the service
  * @param successor the id under which a removed service comes back; null for other actions
+ * @param fallback where the way back leads if {@code from} is that of a paused update; else null
  */
 public record ServiceStep(
     ServiceId id,
@@ -23,7 +25,8 @@ public record ServiceStep(
     @Nullable Version from,
     @Nullable Version to,
     List<Dependency> dependencies,
-    @Nullable ServiceId successor) {
+    @Nullable ServiceId successor,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Version fallback) {
   /** What happens to the service. */
   public enum Action {
     CREATE,
@@ -50,6 +53,23 @@ public record ServiceStep(
   /** Copies the list. */
   public ServiceStep {
     dependencies = List.copyOf(dependencies);
+  }
+
+  /** A step whose way back leads to where it came from. */
+  public ServiceStep(
+      ServiceId id,
+      String name,
+      Action action,
+      @Nullable Version from,
+      @Nullable Version to,
+      List<Dependency> dependencies,
+      @Nullable ServiceId successor) {
+    this(id, name, action, from, to, dependencies, successor, null);
+  }
+
+  /** Returns what the service gets if the step is taken back; null if it is removed then. */
+  public @Nullable Version back() {
+    return fallback == null ? from : fallback;
   }
 
   /** Whether it changes the service. */

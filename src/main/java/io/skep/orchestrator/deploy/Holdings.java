@@ -38,7 +38,16 @@ public final class Holdings {
 
   /** Whether a service with this spec has anything to pass on. */
   static boolean any(ServiceSpec spec) {
-    return Stream.concat(ports(spec), storage(spec.taskTemplate())).findAny().isPresent();
+    return !all(spec).isEmpty();
+  }
+
+  /** Whether two specs have the same ports and storage. */
+  public static boolean areSame(ServiceSpec one, ServiceSpec other) {
+    return all(one).equals(all(other));
+  }
+
+  private static Set<String> all(ServiceSpec spec) {
+    return Stream.concat(ports(spec), storage(spec.taskTemplate())).collect(Collectors.toSet());
   }
 
   /**

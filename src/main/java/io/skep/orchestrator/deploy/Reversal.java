@@ -52,7 +52,7 @@ public final class Reversal {
                   step.name(),
                   action,
                   step.to(),
-                  step.from(),
+                  step.back(),
                   dependencies,
                   null));
     }

@@ -65,7 +65,7 @@ public record Draft(
     changes.removals().forEach(each -> lines.add(each.toString()));
     for (ServiceStep step : changes.services()) {
       lines.add(step.action() + " " + step.name() + " " + step.dependencies());
-      step.specs()
+      Stream.concat(step.specs(), Stream.ofNullable(step.fallback()).map(ServiceStep.Version::spec))
           .forEach(
               each ->
                   lines.add((Autoscaling.isAsked(each) ? each.withMode(null) : each).toString()));

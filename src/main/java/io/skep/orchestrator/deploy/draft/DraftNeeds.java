@@ -96,6 +96,11 @@ public final class DraftNeeds {
       return;
     }
     add(Needs.toDeploy(from == null ? null : from.spec(), to.spec(), references), step.name());
+    Version fallback = step.fallback();
+    if (fallback != null) {
+      add(verb, Kind.SERVICE, fallback.spec().labels(), step.name());
+      add(Needs.toDeploy(to.spec(), fallback.spec(), references), step.name());
+    }
     if (from != null
         && from.registryAuth() != null
         && from.registryAuth().equals(to.registryAuth())) {

@@ -74,7 +74,8 @@ public final class StackDraft {
    *
    * @param meta that of the request
    */
-  public record Tools(SecretBox box, Supplier<String> ids, SpecCheck check, Meta meta) {}
+  public record Tools(
+      SecretBox box, Supplier<String> ids, SpecCheck check, FormerObjects past, Meta meta) {}
 
   private StackDraft(SwarmView view, StackSpec stack, StackOptions options, Tools tools) {
     this.view = view;
@@ -134,6 +135,7 @@ public final class StackDraft {
                             null)
                         : step)
             .toList();
+    services.forEach(this::announceFallback);
     VolumeChecks volumes = new VolumeChecks(view, services, warnings, problems);
     volumes.check();
     orphans.forEach(volumes::checkBeside);
@@ -141,6 +143,15 @@ public final class StackDraft {
         new StackChanges(
             networks, payloads.steps, services, options.prune() ? payloads.outdated : List.of());
     return new Draft(spec, changes, view, payloads.compared, warnings, problems);
+  }
+
+  private void announceFallback(ServiceStep step) {
+    Version fallback = step.fallback();
+    if (fallback != null) {
+      warnings.add(
+          "%s has a paused update; if this deployment is taken back, it returns to revision %d"
+              .formatted(step.name(), fallback.revision()));
+    }
   }
 
   private void network(NetworkRequest request) {
@@ -239,7 +250,10 @@ public final class StackDraft {
                             auth,
                             0),
                         service.dependencies(),
-                        null));
+                        null,
+                        isStuck(id, present)
+                            ? tools.past().fallback(view, id, present).orElse(null)
+                            : null));
   }
 
   /**

@@ -10,18 +10,14 @@ import io.skep.entity.deployment.ServiceStep.Version;
 import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.Service;
-import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.orchestrator.deploy.Reversal;
 import io.skep.orchestrator.deploy.SharedSteps;
-import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -150,24 +146,14 @@ public final class UndoDraft {
     if (to == null) {
       return true;
     }
-    List<String> gone = new ArrayList<>();
-    Function<EntityKind, BinaryOperator<String>> look =
-        kind ->
-            (id, name) -> {
-              if (view.isGone(kind.persistenceId(id))) {
-                gone.add(kind + " " + name);
-              }
-              return id;
-            };
-    var _ = to.spec().withPayloadIds(look.apply(EntityKind.SECRET), look.apply(EntityKind.CONFIG));
-    Endpoints.networks(to.spec()).stream()
-        .filter(each -> Endpoints.idOf(each.target(), view.shared()) == null)
-        .forEach(each -> gone.add("network " + each.target()));
+    List<SharedObject> gone = GoneObjects.of(view, to.spec());
     gone.forEach(
         each ->
             problem(
                 step,
-                "it needs the " + each + ", which was removed; deploy the earlier files instead"));
+                "it needs the "
+                    + each.words()
+                    + ", which was removed; deploy the earlier files instead"));
     return gone.isEmpty();
   }
 

@@ -1,0 +1,49 @@
+package io.skep.audit.history;
+
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the revision that a service had before the updates that have not got through. */
+public final class LastRolledOut {
+  private static final int MOST_LINES = 50;
+
+  private LastRolledOut() {}
+
+  /** Returns the newest revision with tasks whose rollout has not failed; may read from disk. */
+  public static Optional<Revision> of(ServiceRevisions revisions) {
+    List<Revision> recent =
+        revisions
+            .page(Long.MAX_VALUE, MOST_LINES, true)
+            .lines()
+            .map(RevisionPage.Line::revision)
+            .toList()
+            .reversed();
+    // A scaling has no rollout of its own, so its tasks are judged by the revisions around it.
+    for (int newest = 0; newest < recent.size(); ) {
+      ServiceSpec spec = recent.get(newest).spec();
+      List<Revision> alike =
+          recent.stream()
+              .skip(newest)
+              .takeWhile(each -> RepeatedSpecs.sameTasks(each.spec(), spec))
+              .toList();
+      if (alike.stream()
+          .filter(each -> each.outcome() != null)
+          .findFirst()
+          .map(LastRolledOut::isComplete)
+          .orElse(true)) {
+        return Optional.of(alike.getFirst());
+      }
+      newest += alike.size();
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isComplete(Revision revision) {
+    UpdateStatus status = revision.outcome();
+    String state = status == null ? null : status.state();
+    return UpdateState.COMPLETED.is(state) || UpdateState.ROLLBACK_COMPLETED.is(state);
+  }
+}

@@ -1,0 +1,39 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.audit.history.LastRolledOut;
+import io.skep.audit.history.ServiceRevisions;
+import io.skep.audit.history.StoredEvents;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.service.Service;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.orchestrator.deploy.Holdings;
+import io.skep.state.SwarmView;
+import java.util.Optional;
+
+/** What a draft needs to know of the past. May read from disk. */
+public record FormerObjects(StoredEvents history) {
+  /**
+   * Returns where the way back leads for a service whose update is paused. Going back to the paused
+   * spec would replace the tasks that still serve. Empty if the service cannot return there.
+   */
+  Optional<Version> fallback(SwarmView view, ServiceId id, Service present) {
+    UpdateStatus status = present.updateStatus();
+    if (status == null || !UpdateState.PAUSED.is(status.state())) {
+      return Optional.empty();
+    }
+    return ServiceRevisions.of(
+            history.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id)
+        .flatMap(LastRolledOut::of)
+        .map(
+            good ->
+                new Version(
+                    good.spec().withMode(present.spec().mode()),
+                    good.registryAuth(),
+                    good.number()))
+        .filter(good -> Holdings.areSame(good.spec(), present.spec()))
+        .filter(good -> GoneObjects.of(view, good.spec()).isEmpty());
+  }
+}
