@@ -140,25 +140,25 @@ final class StackBench {
             .formatted(config, services.indent(4));
     try {
       StackSpec stack = ComposeStack.of("s", new YAMLMapper().readTree(model)).spec();
-      // Simulated hosts have no files, so their tasks only name configs.
-      SpecCheck check =
-          (view, sent, _, _) ->
-              Optional.of(
-                  ServiceChanges.checked(view, sent, null)
-                      .withPayloads(
-                          it -> it,
-                          it ->
-                              new ConfigReference(
-                                  null, new RuntimeTarget(), it.configId(), it.configName())));
       return StackDraft.of(
-          swarm.view(),
-          spec,
-          stack,
-          new StackOptions(prunes, resolved, false, Map.of()),
-          new StackDraft.Tools(new PlainBox(), swarm::newId, check, past(), swarm.user()));
+          swarm.view(), spec, stack, new StackOptions(prunes, resolved, false, Map.of()), tools());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private StackDraft.Tools tools() {
+    // Simulated hosts have no files, so their tasks only name configs.
+    SpecCheck check =
+        (view, sent, _, _) ->
+            Optional.of(
+                ServiceChanges.checked(view, sent, null)
+                    .withPayloads(
+                        it -> it,
+                        it ->
+                            new ConfigReference(
+                                null, new RuntimeTarget(), it.configId(), it.configName())));
+    return new StackDraft.Tools(new PlainBox(), swarm::newId, check, past(), swarm.user());
   }
 
   private FormerObjects past() {
@@ -170,7 +170,7 @@ final class StackBench {
   }
 
   Draft undo(DeploymentId id) {
-    return UndoDraft.of(swarm.view(), USUAL, started.get(id), swarm::newId);
+    return UndoDraft.of(swarm.view(), USUAL, started.get(id), tools());
   }
 
   DeploymentForecast.Outcome forecast(Draft draft) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.DeploymentId;
+import io.skep.model.EntityKind;
 import io.skep.testdata.Seeds;
 import org.junit.jupiter.api.Test;
 
@@ -40,5 +41,31 @@ final class StackUndoTest {
     assertThat(bench.service("a").spec().label("note")).contains("mine");
     bench.edit("b", spec -> spec.withImage("web:3"));
     assertThat(bench.undo(id).problems()).singleElement().asString().contains("s_b", "Image");
+  }
+
+  /** The undo of an undo was refused, as the stack's network had gone with it. */
+  @Test
+  void aNetworkComesBackWithItsServices() {
+    DeploymentId undo = bench.deploy(bench.undo(bench.deploy(CHAIN)));
+    assertThat(bench.swarm.view().shared().named(EntityKind.NETWORK, "s_default")).isEmpty();
+    assertThat(bench.undo(undo).fingerprint()).isEqualTo(bench.undo(undo).fingerprint());
+    DeploymentId again = bench.deploy(bench.undo(undo));
+    assertThat(bench.draft(CHAIN).changes().services()).noneMatch(step -> step.changes());
+    bench.deploy(bench.undo(again));
+    assertThat(bench.swarm.view().shared().named(EntityKind.NETWORK, "s_default")).isEmpty();
+  }
+
+  @Test
+  void aConfigThatIsGoneIsNamedUntilAnotherHasItsName() {
+    String services = "a: {image: 'web:1', configs: [{source: c}]}";
+    DeploymentId undo = bench.deploy(bench.undo(bench.deploy(services)));
+    assertThat(bench.undo(undo).problems())
+        .singleElement()
+        .asString()
+        .contains("needs the config s_c, which was removed");
+    bench.deploy(services.replace("a:", "b:"));
+    bench.deploy(bench.undo(undo));
+    assertThat(bench.service("a").spec().taskTemplate().containerSpec().configs())
+        .isEqualTo(bench.service("b").spec().taskTemplate().containerSpec().configs());
   }
 }

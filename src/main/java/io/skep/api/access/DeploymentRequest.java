@@ -61,8 +61,8 @@ record DeploymentRequest(
     JsonNode body = request.body().isEmpty() ? Json.object() : request.json();
     SwarmView view = swarm.view().current();
     String asked = rule.asked(request.target());
+    Meta meta = new Meta(Instant.now(), request.principal(), Cause.event(view.index()));
     if (rule.operation().equals("deploy")) {
-      Meta meta = new Meta(Instant.now(), request.principal(), Cause.event(view.index()));
       return of(Drafts.ofStack(swarm, view, asked, body, meta), swarm.secrets(), request, names);
     }
     FoundDeployment found =
@@ -70,7 +70,7 @@ record DeploymentRequest(
             swarm.history(), view, new Sight(request.principal().subject(), rights), asked);
     request.pin(rule.position(), found.id().value());
     if (rule.operation().equals("undo")) {
-      return of(Drafts.ofUndo(swarm, view, found, body), swarm.secrets(), request, names);
+      return of(Drafts.ofUndo(swarm, view, found, body, meta), swarm.secrets(), request, names);
     }
     Deployment deployment = found.value();
     if (rule.operation().equals("cancel")) {

@@ -63,7 +63,8 @@ public final class DeployRoutes {
         swarm,
         view,
         FoundDeployment.named(swarm.history(), view, Sight.ALL, request.variable("id")),
-        body);
+        body,
+        ErrorResponses.meta(request));
   }
 
   private Handler handler(Drafter drafter) {

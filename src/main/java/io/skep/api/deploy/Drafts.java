@@ -48,14 +48,7 @@ public final class Drafts {
     StackOptions options = body.options();
     try {
       ComposeStack stack = ComposeStack.of(name, json);
-      Draft draft =
-          StackDraft.of(
-              view,
-              spec,
-              stack.spec(),
-              options,
-              new StackDraft.Tools(
-                  swarm.secrets(), swarm.ids()::next, Drafts::checked, past(swarm), meta));
+      Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
       for (ServiceStep step : draft.changes().services()) {
         failure(view, step, meta.time()).ifPresent(warnings::add);
@@ -79,8 +72,13 @@ public final class Drafts {
     }
   }
 
-  private static FormerObjects past(ActiveSwarm swarm) {
-    return new FormerObjects(swarm.history());
+  private static StackDraft.Tools tools(ActiveSwarm swarm, Meta meta) {
+    return new StackDraft.Tools(
+        swarm.secrets(),
+        swarm.ids()::next,
+        Drafts::checked,
+        new FormerObjects(swarm.history()),
+        meta);
   }
 
   /** A success must not pass for a sign that the services which it leaves alone are well. */
@@ -108,7 +106,7 @@ public final class Drafts {
 
   /** Drafts the deployment that takes another one back. */
   public static Draft ofUndo(
-      ActiveSwarm swarm, SwarmView view, FoundDeployment found, JsonNode json) {
+      ActiveSwarm swarm, SwarmView view, FoundDeployment found, JsonNode json, Meta meta) {
     DeploymentSpec spec =
         DeployBody.of(json, DeployBody.OF_UNDO).spec(found.value().spec().stack(), found.id());
 
@@ -116,6 +114,6 @@ public final class Drafts {
       throw new ApiException(
           400, "deployment %s has failed, and is taken back already".formatted(found.id()));
     }
-    return UndoDraft.of(view, spec, found.changes(swarm.history(), view), swarm.ids()::next);
+    return UndoDraft.of(view, spec, found.changes(swarm.history(), view), tools(swarm, meta));
   }
 }

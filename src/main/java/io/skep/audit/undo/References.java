@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The networks, secrets and configs that services have used, some of which may be gone. */
-final class References {
+public final class References {
   /** Returns the id that takes the place of another. */
-  interface Replacement {
+  public interface Replacement {
     String of(EntityKind kind, String id, String name);
   }
 
@@ -47,7 +47,7 @@ final class References {
   }
 
   /** Returns the spec with other ids for all that it uses. */
-  ServiceSpec replaced(ServiceSpec service, Replacement replacement) {
+  public ServiceSpec replaced(ServiceSpec service, Replacement replacement) {
     BinaryOperator<String> secrets = (id, name) -> replacement.of(EntityKind.SECRET, id, name);
     BinaryOperator<String> configs = (id, name) -> replacement.of(EntityKind.CONFIG, id, name);
     UnaryOperator<String> networks = id -> replacement.of(EntityKind.NETWORK, id, name(id));

@@ -1,12 +1,15 @@
 package io.skep.orchestrator.deploy.draft;
 
 import io.skep.audit.history.LastRolledOut;
+import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.ServiceRevisions;
 import io.skep.audit.history.StoredEvents;
 import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.service.Service;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.deploy.Holdings;
@@ -34,6 +37,20 @@ public record FormerObjects(StoredEvents history) {
                     good.registryAuth(),
                     good.number()))
         .filter(good -> Holdings.areSame(good.spec(), present.spec()))
-        .filter(good -> GoneObjects.of(view, good.spec()).isEmpty());
+        .filter(good -> Successors.areNeedless(view, good.spec()));
+  }
+
+  /** Returns the spec of a removed network; empty if the retention has removed that too. */
+  Optional<NetworkSpec> network(String id) {
+    return history
+        .eventsOf(EntityKind.NETWORK.persistenceId(id))
+        .from(1)
+        .findFirst()
+        .map(first -> LoggedEvents.of(first).recorded().event())
+        .flatMap(
+            event ->
+                event instanceof NetworkCreated created
+                    ? Optional.of(created.spec())
+                    : Optional.empty());
   }
 }

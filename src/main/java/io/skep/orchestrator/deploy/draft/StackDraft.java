@@ -3,7 +3,6 @@ package io.skep.orchestrator.deploy.draft;
 import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.deployment.Deployment;
-import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.deployment.ServiceStep;
@@ -15,7 +14,6 @@ import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand.UpdateService;
-import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
@@ -33,10 +31,7 @@ import io.skep.model.stack.Dependency;
 import io.skep.model.stack.StackPayload;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
-import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.deploy.JobOutcome;
-import io.skep.orchestrator.deploy.SharedSteps;
-import io.skep.orchestrator.deploy.TrialOrders;
 import io.skep.state.Deployments;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -95,24 +90,7 @@ public final class StackDraft {
     stack.networks().forEach(this::network);
     stack.secrets().forEach(each -> payload(EntityKind.SECRET, each));
     stack.configs().forEach(each -> payload(EntityKind.CONFIG, each));
-    // Without new labels, as rights to what exists go by those that it has.
-    StackChanges creations =
-        new StackChanges(
-            networks,
-            payloads.steps.stream().filter(step -> step.from() == null).toList(),
-            List.of(),
-            List.of());
-    for (DeploymentOrder order : SharedSteps.first(view, creations, _ -> false)) {
-      TrialOrders.Tried tried =
-          TrialOrders.of(view, new DeploymentId("draft"), order, tools.meta());
-      view = tried.view();
-      if (Optional.ofNullable(tried.refusal())
-              .flatMap(why -> order.refused(why, false))
-              .orElse(null)
-          instanceof FailDeployment fail) {
-        problems.add(fail.failure().reason());
-      }
-    }
+    view = new TrialCreations(networks, payloads.steps).in(view, tools.meta(), problems::add);
     if (problems.isEmpty()) {
       stack.services().stream()
           .sorted(Comparator.comparing(StackService::name))

@@ -11,6 +11,7 @@ import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.orchestrator.deploy.Reversal;
 import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.state.SwarmView;
@@ -27,24 +28,26 @@ import java.util.function.Supplier;
 public final class UndoDraft {
   private final SwarmView view;
   private final Supplier<String> ids;
+  private final Successors successors;
   private final List<String> warnings = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private UndoDraft(SwarmView view, Supplier<String> ids) {
+  private UndoDraft(SwarmView view, StackDraft.Tools tools) {
     this.view = view;
-    this.ids = ids;
+    this.ids = tools.ids();
+    this.successors = new Successors(view, tools.past(), ids);
   }
 
   /** Compares the reverse of these changes with the swarm. */
   public static Draft of(
-      SwarmView view, DeploymentSpec spec, StackChanges made, Supplier<String> ids) {
-    UndoDraft undo = new UndoDraft(view, ids);
+      SwarmView view, DeploymentSpec spec, StackChanges made, StackDraft.Tools tools) {
+    UndoDraft undo = new UndoDraft(view, tools);
     StackChanges reverse = Reversal.of(made, _ -> true, null);
     List<ServiceStep> services = reverse.services().stream().map(undo::step).toList();
     new VolumeChecks(view, services, undo.warnings, undo.problems).check();
     StackChanges changes =
         new StackChanges(
-            List.of(),
+            undo.successors.networks(),
             reverse.payloads().stream()
                 .filter(
                     step ->
@@ -54,7 +57,10 @@ public final class UndoDraft {
                 .toList(),
             services,
             reverse.removals().stream().filter(undo::mustGo).toList());
-    return new Draft(spec, changes, view, List.of(), undo.warnings, undo.problems);
+    SwarmView prepared =
+        new TrialCreations(changes.networks(), List.of())
+            .in(view, tools.meta(), undo.problems::add);
+    return new Draft(spec, changes, prepared, List.of(), undo.warnings, undo.problems);
   }
 
   /** Later versions of a secret or config stay, so that the undo can be undone in turn. */
@@ -80,7 +86,7 @@ public final class UndoDraft {
                   ? problem(step, "it was removed since")
                   : reversion(step, id, present);
         };
-    return due.filter(this::hasAllItNeeds)
+    return due.map(this::withSuccessors)
         .orElseGet(
             () ->
                 new ServiceStep(
@@ -141,20 +147,27 @@ public final class UndoDraft {
             null));
   }
 
-  private boolean hasAllItNeeds(ServiceStep step) {
+  private ServiceStep withSuccessors(ServiceStep step) {
     Version to = step.to();
     if (to == null) {
-      return true;
+      return step;
     }
-    List<SharedObject> gone = GoneObjects.of(view, to.spec());
-    gone.forEach(
-        each ->
-            problem(
-                step,
-                "it needs the "
-                    + each.words()
-                    + ", which was removed; deploy the earlier files instead"));
-    return gone.isEmpty();
+    ServiceSpec spec =
+        successors.in(
+            to.spec(),
+            missing ->
+                problem(
+                    step,
+                    "it needs the %s, which was removed; create it again, or deploy the earlier files"
+                        .formatted(missing)));
+    return new ServiceStep(
+        step.id(),
+        step.name(),
+        step.action(),
+        step.from(),
+        new Version(spec, to.registryAuth(), to.revision()),
+        step.dependencies(),
+        step.successor());
   }
 
   private Optional<ServiceStep> problem(ServiceStep step, String words) {

@@ -1,0 +1,97 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.audit.undo.References;
+import io.skep.entity.deployment.StackChanges.NewNetwork;
+import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.model.EntityKind;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.state.Endpoints;
+import io.skep.state.SwarmView;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Finds what takes the place of the removed networks, secrets and configs that earlier specs name:
+ * whatever has their name now. A network is created again if need be.
+ */
+final class Successors {
+  private final SwarmView view;
+  private final FormerObjects past;
+  private final Supplier<String> ids;
+  private final Map<String, NewNetwork> networks = new LinkedHashMap<>();
+
+  Successors(SwarmView view, FormerObjects past, Supplier<String> ids) {
+    this.view = view;
+    this.past = past;
+    this.ids = ids;
+  }
+
+  /** Whether all that the spec names still exists. */
+  static boolean areNeedless(SwarmView view, ServiceSpec spec) {
+    References references = new References();
+    return references
+        .replaced(spec, (kind, id, _) -> isGone(view, kind, id) ? "" : id)
+        .equals(references.replaced(spec, (_, id, _) -> id));
+  }
+
+  private static boolean isGone(SwarmView view, EntityKind kind, String id) {
+    return kind == EntityKind.NETWORK
+        ? Endpoints.idOf(id, view.shared()) == null
+        : view.isGone(kind.persistenceId(id));
+  }
+
+  /** Returns the networks that have to be created for the specs so far. */
+  List<NewNetwork> networks() {
+    return List.copyOf(networks.values());
+  }
+
+  /**
+   * Returns the spec with the successors of what is gone.
+   *
+   * @param missing gets each object that has none, in words
+   */
+  ServiceSpec in(ServiceSpec spec, Consumer<String> missing) {
+    return areNeedless(view, spec)
+        ? spec
+        : new References()
+            .replaced(
+                spec,
+                (kind, id, name) -> {
+                  Optional<String> next = of(kind, id, name);
+                  if (next.isEmpty()) {
+                    missing.accept(kind + " " + name);
+                  }
+                  return next.orElse(id);
+                });
+  }
+
+  private Optional<String> of(EntityKind kind, String id, String name) {
+    if (!isGone(view, kind, id)) {
+      return Optional.of(id);
+    }
+    return kind == EntityKind.NETWORK
+        ? past.network(id).map(this::network)
+        : view.shared().named(kind, name);
+  }
+
+  private String network(NetworkSpec spec) {
+    String name = String.valueOf(spec.name());
+    return view.shared()
+        .named(EntityKind.NETWORK, name)
+        .orElseGet(
+            () ->
+                networks
+                    .computeIfAbsent(
+                        name,
+                        _ ->
+                            new NewNetwork(
+                                new SharedObject(EntityKind.NETWORK, ids.get(), name), spec))
+                    .object()
+                    .id());
+  }
+}

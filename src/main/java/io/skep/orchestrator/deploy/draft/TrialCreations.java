@@ -1,0 +1,41 @@
+package io.skep.orchestrator.deploy.draft;
+
+import io.skep.entity.deployment.DeploymentCommand.FailDeployment;
+import io.skep.entity.deployment.StackChanges;
+import io.skep.entity.deployment.StackChanges.NewNetwork;
+import io.skep.entity.deployment.StackChanges.PayloadStep;
+import io.skep.model.DeploymentId;
+import io.skep.model.Meta;
+import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.deploy.SharedSteps;
+import io.skep.orchestrator.deploy.TrialOrders;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Creates the networks, secrets and configs of a draft in a copy of the view. */
+record TrialCreations(List<NewNetwork> networks, List<PayloadStep> payloads) {
+  /** Returns the view with them, and names each that is refused. */
+  SwarmView in(SwarmView start, Meta meta, Consumer<String> problem) {
+    // Without new labels, as rights to what exists go by those that it has.
+    StackChanges creations =
+        new StackChanges(
+            networks,
+            payloads.stream().filter(step -> step.from() == null).toList(),
+            List.of(),
+            List.of());
+    SwarmView view = start;
+    for (DeploymentOrder order : SharedSteps.first(view, creations, _ -> false)) {
+      TrialOrders.Tried tried = TrialOrders.of(view, new DeploymentId("draft"), order, meta);
+      view = tried.view();
+      if (Optional.ofNullable(tried.refusal())
+              .flatMap(why -> order.refused(why, false))
+              .orElse(null)
+          instanceof FailDeployment fail) {
+        problem.accept(fail.failure().reason());
+      }
+    }
+    return view;
+  }
+}
