@@ -31,6 +31,7 @@ import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,11 +96,12 @@ public final class DeploymentForecast {
   }
 
   private boolean begin() {
-    // The tasks of removed services are about to make room.
+    // The tasks of removed services are about to make room, and so are those that are stopping.
     view.tasksByService().keySet().stream()
         .filter(id -> view.service(OneOff.owner(id)).isEmpty())
         .toList()
-        .forEach(id -> dropTasks(id, new ArrayList<>(), origin));
+        .forEach(id -> dropTasks(view.tasksOf(id), new ArrayList<>(), origin));
+    dropStragglers(origin);
     Map<ServiceId, ServiceSpec> specs = new LinkedHashMap<>();
     for (ServiceStep step : started.changes().services()) {
       Optional.ofNullable(step.to())
@@ -142,7 +144,10 @@ public final class DeploymentForecast {
     }
     if (planned.order() instanceof DeploymentOrder.ToService to
         && to.command() instanceof RemoveService) {
-      dropTasks(to.id(), movesOf(to.name()), own);
+      dropTasks(view.tasksOf(to.id()), movesOf(to.name()), own);
+    }
+    if (planned.order() instanceof DeploymentOrder.ToService) {
+      dropStragglers(own);
     }
   }
 
@@ -174,9 +179,23 @@ public final class DeploymentForecast {
     return view.tasksOf(id).stream().sorted().map(task -> view.task(task).orElseThrow().value());
   }
 
-  private void dropTasks(ServiceId removed, List<Forecast.Move> stops, Meta meta) {
+  /** Like jobs, the commands of {@code skep run} are taken to end at once. */
+  private void dropStragglers(Meta meta) {
+    List<TaskId> ending =
+        new Stragglers(view, started.changes())
+            .all()
+            .filter(
+                id -> {
+                  Task task = view.task(id).orElseThrow().value();
+                  return !task.isRunnable() || OneOff.is(task.serviceId());
+                })
+            .toList();
+    dropTasks(ending, new ArrayList<>(), meta);
+  }
+
+  private void dropTasks(Collection<TaskId> dropped, List<Forecast.Move> stops, Meta meta) {
     TrialSwarm swarm = new TrialSwarm(view, (before, after, event) -> {});
-    for (TaskId id : new TreeSet<>(view.tasksOf(removed))) {
+    for (TaskId id : new TreeSet<>(dropped)) {
       Task task = view.task(id).orElseThrow().value();
       if (task.isRunnable()) {
         stops.add(

@@ -1,5 +1,6 @@
 package io.skep.orchestrator.deploy;
 
+import io.skep.entity.task.Task;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.TaskId;
@@ -8,8 +9,10 @@ import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.Planner;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -34,12 +37,14 @@ public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> 
       return all(after);
     }
     TaskId task = new TaskId(event.id());
-    String service =
-        after
-            .task(task)
-            .or(() -> before.task(task))
-            .map(each -> each.value().serviceName())
-            .orElse("");
+    Optional<Task> state = after.task(task).or(() -> before.task(task)).map(Versioned::value);
+    if (state
+        .filter(it -> !it.isRunnable() || it.state().isTerminal())
+        .flatMap(it -> Holdings.storage(it.spec()).findAny())
+        .isPresent()) {
+      return all(after); // It may be one of the stragglers of any stack.
+    }
+    String service = state.map(Task::serviceName).orElse("");
     return all(after).stream()
         .filter(
             id ->

@@ -2,6 +2,7 @@ package io.skep.orchestrator.deploy;
 
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.task.Task;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -69,13 +70,23 @@ public final class Holdings {
   static boolean writes(SwarmView view, ServiceId service) {
     return view.tasksOf(service).stream()
         .map(id -> view.task(id).orElseThrow().value())
-        .filter(task -> !task.state().isTerminal() && storage(task.spec()).findAny().isPresent())
-        .anyMatch(
-            task ->
-                Optional.ofNullable(task.nodeId())
-                    .flatMap(view::node)
-                    .filter(node -> !node.value().isDown())
-                    .isPresent());
+        .anyMatch(task -> isAlive(view, task) && storage(task.spec()).findAny().isPresent());
+  }
+
+  /** Whether a task has not ended, and is on a node that can report its end. */
+  static boolean isAlive(SwarmView view, Task task) {
+    return !task.state().isTerminal()
+        && Optional.ofNullable(task.nodeId())
+            .flatMap(view::node)
+            .filter(node -> !node.value().isDown())
+            .isPresent();
+  }
+
+  /** Returns the volumes and host paths that a step begins to write to. */
+  public static Set<String> takenStorage(ServiceStep step) {
+    Set<String> taken = of(step.to(), spec -> storage(spec.taskTemplate()));
+    taken.removeAll(of(step.from(), spec -> storage(spec.taskTemplate())));
+    return taken;
   }
 
   private static Set<String> passed(

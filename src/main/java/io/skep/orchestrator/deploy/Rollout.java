@@ -154,7 +154,22 @@ public record Rollout(
     return ofTasks(step)
         .map(
             own ->
-                own.state() == Readiness.State.READY && holdsStorage(step) ? stopping(step) : own);
+                own.state() == Readiness.State.READY && holdsStorage(step)
+                    ? stopping(step, "its old tasks stop")
+                    : own)
+        .or(() -> behindStragglers(step));
+  }
+
+  /** Returns how a step is doing that waits for nothing but {@link Stragglers}. */
+  private Optional<Readiness> behindStragglers(ServiceStep step) {
+    if (Holdings.takenStorage(step).isEmpty() || !awaited(step).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(new Stragglers(view, changes).before(step))
+        .filter(names -> !names.isEmpty())
+        .map(
+            names ->
+                stopping(step, "the old tasks of " + String.join(", ", names) + " stop first"));
   }
 
   /** That of a removed service may also be taken by the next deployment. */
@@ -163,8 +178,8 @@ public record Rollout(
         || changes.services().stream().anyMatch(taker -> Holdings.stillWrites(view, step, taker));
   }
 
-  /** A service that passes storage on is done only when its old containers have ended. */
-  private Readiness stopping(ServiceStep step) {
+  /** Waits for the containers that have storage which is passed on, until the timeout. */
+  private Readiness stopping(ServiceStep step, String detail) {
     Instant since =
         Stream.concat(
                 service(step).map(Service::updatedAt).stream(),
@@ -172,7 +187,7 @@ public record Rollout(
             .reduce(deployment.updatedAt(), (one, other) -> one.isAfter(other) ? one : other);
     Instant end = since.plusSeconds(deployment.spec().timeoutSeconds());
     return now.isBefore(end)
-        ? new Readiness(Readiness.State.STARTING, "its old tasks stop", lastTurn(), end)
+        ? new Readiness(Readiness.State.STARTING, detail, lastTurn(), end)
         : plainly(
             Readiness.State.FAILED,
             "an old task is not known to have ended, and may still write to its volume");
