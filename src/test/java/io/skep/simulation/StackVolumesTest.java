@@ -4,10 +4,17 @@ import static io.skep.simulation.StackBench.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.model.LeftData;
+import io.skep.model.ServiceId;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.testdata.Seeds;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What deployments do with volumes. */
 final class StackVolumesTest {
@@ -70,5 +77,42 @@ final class StackVolumesTest {
     bench.deploy(db);
     bench.remove("db");
     bench.deploy(db);
+  }
+
+  /** Only services that the same deployment pruned were awaited, so two servers had the files. */
+  @ParameterizedTest
+  @ValueSource(strings = {"db", "pg"})
+  void aNewServiceWaitsForTheContainersOfOneThatWasRemovedBefore(String name) {
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    ServiceId old = bench.id("db");
+    bench.remove("db");
+    Draft draft = bench.draft(StackBench.DATABASE.formatted(name, "web:2"));
+    assertThat(bench.forecast(draft).refusals()).isEmpty();
+    List<Boolean> wasAlone = new ArrayList<>();
+    bench.swarm.listen(
+        (before, _, logged) -> {
+          if (logged.recorded().event() instanceof ServiceCreated) {
+            wasAlone.add(
+                before.tasksOf(old).stream()
+                    .allMatch(task -> Past.task(before, task).state().isTerminal()));
+          }
+        });
+    assertThat(bench.end(bench.start(draft)).state()).isEqualTo(DeploymentState.SUCCEEDED);
+    assertThat(wasAlone).containsExactly(true);
+  }
+
+  @Test
+  void aRenameInTwoStepsDoesNotMissTheData() {
+    String anywhere = StackBench.DATABASE.replace("==n1", "!=n3");
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    bench.deploy(CHAIN);
+    assertThat(bench.draft(anywhere.formatted("db", "web:1")).problems()).isEmpty();
+    assertThat(bench.draft(anywhere.formatted("pg", "web:1")).problems())
+        .singleElement()
+        .asString()
+        .contains("over from s_db", "constrain it to n1");
+    bench.deploy(StackBench.DATABASE.formatted("pg", "web:1"));
+    bench.deploy(CHAIN);
+    assertThat(bench.draft(anywhere.formatted("db", "web:1")).problems()).isEmpty();
   }
 }

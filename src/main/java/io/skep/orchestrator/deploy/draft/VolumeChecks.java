@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what a deployment would do to data that its author is unlikely to want. */
@@ -34,12 +35,17 @@ record VolumeChecks(
                 .toList();
         takers.forEach(taker -> passed(volume, step, taker));
         if (takers.isEmpty() && !local(step.to()).contains(volume)) {
-          Set<NodeId> nodes = nodesWith(step, volume);
+          Set<NodeId> nodes = nodesWith(step.name(), volume);
           warnings.add(
               "%s leaves the volume %s behind%s; it is not deleted"
                   .formatted(step.name(), volume, nodes.isEmpty() ? "" : " on " + names(nodes)));
         }
       }
+    }
+    for (ServiceStep step : steps) {
+      local(step.to()).stream()
+          .filter(volume -> !local(step.from()).contains(volume))
+          .forEach(volume -> inherited(volume, step));
     }
     steps.stream()
         .flatMap(
@@ -49,22 +55,48 @@ record VolumeChecks(
         .forEach(this::shared);
   }
 
-  /** Data is found by the name of its service, so another service needs constraints to find it. */
   private void passed(String volume, ServiceStep giver, ServiceStep taker) {
+    if (findsData(volume, giver.name(), taker)) {
+      warnings.add(
+          "%s takes the volume %s over from %s, whose tasks stop first"
+              .formatted(taker.name(), volume, giver.name()));
+    }
+  }
+
+  /** Checks a volume whose last writer is a service that has given it up before. */
+  private void inherited(String volume, ServiceStep taker) {
+    view.shared().homes().services().keySet().stream()
+        .flatMap(name -> homes(name, volume).map(home -> Map.entry(home.writer(), name)))
+        .max(Map.Entry.comparingByKey())
+        .map(Map.Entry::getValue)
+        .filter(
+            last ->
+                view.serviceNamed(last)
+                    .flatMap(view::service)
+                    .filter(
+                        it ->
+                            LocalVolumes.of(DeclaredSpec.task(it.value().spec())).contains(volume))
+                    .isEmpty())
+        .ifPresent(last -> findsData(volume, last, taker));
+  }
+
+  /**
+   * Data is found by the name of its service, so another service needs constraints to find it. Adds
+   * a problem if it lacks them.
+   */
+  private boolean findsData(String volume, String giver, ServiceStep taker) {
     ServiceSpec spec = requireNonNull(taker.to()).spec();
     Set<NodeId> nodes = nodesWith(giver, volume);
     if (nodes.isEmpty()
         || isFree(spec)
         || nodes.containsAll(eligible(spec))
-        || nodes.equals(nodesWith(taker, volume))) {
-      warnings.add(
-          "%s takes the volume %s over from %s, whose tasks stop first"
-              .formatted(taker.name(), volume, giver.name()));
-    } else {
-      problems.add(
-          "%s: it takes the volume %s over from %s, but may start without the data; constrain it to %s, or label it %s=freely"
-              .formatted(taker.name(), volume, giver.name(), names(nodes), DataPolicy.LABEL));
+        || nodes.equals(nodesWith(taker.name(), volume))) {
+      return true;
     }
+    problems.add(
+        "%s: it takes the volume %s over from %s, but may start without the data; constrain it to %s, or label it %s=freely"
+            .formatted(taker.name(), volume, giver, names(nodes), DataPolicy.LABEL));
+    return false;
   }
 
   private void shared(String volume) {
@@ -119,11 +151,14 @@ record VolumeChecks(
     return DataPolicy.of(spec) instanceof DataPolicy.Freely;
   }
 
-  private Set<NodeId> nodesWith(ServiceStep step, String volume) {
-    return view.shared().homes().of(step.name()).values().stream()
+  private Set<NodeId> nodesWith(String service, String volume) {
+    return homes(service, volume).map(SlotData.Home::node).collect(Collectors.toSet());
+  }
+
+  private Stream<SlotData.Home> homes(String service, String volume) {
+    return view.shared().homes().of(service).values().stream()
         .flatMap(slot -> slot.of(List.of(volume)).stream())
-        .map(SlotData.Home::node)
-        .collect(Collectors.toSet());
+        .filter(home -> view.node(home.node()).isPresent());
   }
 
   private Set<NodeId> eligible(ServiceSpec spec) {
