@@ -136,10 +136,10 @@ final class StackBench {
    */
   Draft draft(DeploymentSpec spec, String config, String services) {
     String model =
-        "compose:\n  volumes: {data: {}}\n  configs: {c: {content: %s}}\n  services:\n%s"
+        "compose:\n  volumes: {data: {name: s_data}}\n  configs: {c: {content: %s}}\n  services:\n%s"
             .formatted(config, services.indent(4));
     try {
-      StackSpec stack = ComposeStack.of("s", new YAMLMapper().readTree(model)).spec();
+      StackSpec stack = ComposeStack.of(spec.stack(), new YAMLMapper().readTree(model)).spec();
       return StackDraft.of(
           swarm.view(), spec, stack, new StackOptions(prunes, resolved, false, Map.of()), tools());
     } catch (IOException e) {

@@ -3,8 +3,10 @@ package io.skep.simulation;
 import static io.skep.simulation.StackBench.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
+import io.skep.model.DeploymentId;
 import io.skep.model.LeftData;
 import io.skep.model.ServiceId;
 import io.skep.orchestrator.Forecast;
@@ -114,5 +116,48 @@ final class StackVolumesTest {
     bench.deploy(StackBench.DATABASE.formatted("pg", "web:1"));
     bench.deploy(CHAIN);
     assertThat(bench.draft(anywhere.formatted("db", "web:1")).problems()).isEmpty();
+  }
+
+  @Test
+  void aRenameWithAnotherImageNeedsPruningToo() {
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    bench.prunes = false;
+    String renamed = StackBench.DATABASE.formatted("pg", "slow:1");
+    assertThat(bench.draft(renamed).problems()).singleElement().asString().contains("--prune");
+    Draft backup = bench.draft(renamed.replace("target: /d", "target: /backup"));
+    assertThat(backup.problems()).isEmpty();
+    assertThat(backup.warnings()).anyMatch(each -> each.contains("s_data beside s_db"));
+  }
+
+  /** Under a new name of the stack, a second database opened the volume of the first. */
+  @Test
+  void anotherStackStartsNoSecondInstanceOnAVolume() {
+    DeploymentSpec other = new DeploymentSpec("t", "", "", null, 120, false, true);
+    String db = StackBench.DATABASE.formatted("db", "web:1");
+    bench.deploy(db);
+    assertThat(bench.draft(other, "one", db).problems())
+        .singleElement()
+        .asString()
+        .contains("t_db: it would write to s_data beside s_db; if it replaces");
+    Draft backup = bench.draft(other, "one", db.replace("web:1", "slow:1"));
+    assertThat(backup.problems()).isEmpty();
+    assertThat(backup.warnings()).singleElement().asString().contains("beside s_db");
+    bench.remove("db");
+    assertThat(bench.draft(other, "one", db.replace("==n1", "!=n3")).problems())
+        .singleElement()
+        .asString()
+        .contains("constrain it to n1");
+    bench.deploy(bench.draft(other, "one", db));
+  }
+
+  @Test
+  void theUndoOfAnEarlierRenameStartsNoSecondInstance() {
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    DeploymentId first = bench.deploy(StackBench.DATABASE.formatted("pg", "web:1"));
+    bench.deploy(StackBench.DATABASE.formatted("postgres", "web:1"));
+    assertThat(bench.undo(first).problems())
+        .singleElement()
+        .asString()
+        .contains("s_db: it would write to s_data beside s_postgres");
   }
 }

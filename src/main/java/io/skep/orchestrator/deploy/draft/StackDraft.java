@@ -61,7 +61,6 @@ public final class StackDraft {
   private final Set<String> visited = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
-  private final List<Service> orphans = new ArrayList<>();
   private SwarmView view;
 
   /**
@@ -114,9 +113,10 @@ public final class StackDraft {
                         : step)
             .toList();
     services.forEach(this::announceFallback);
-    VolumeChecks volumes = new VolumeChecks(view, services, warnings, problems);
-    volumes.check();
-    orphans.forEach(volumes::checkBeside);
+    new VolumeChecks(view, services, warnings, problems).check();
+    if (problems.isEmpty()) {
+      new SecondWriters(services, warnings, problems).check(view, stack.name());
+    }
     StackChanges changes =
         new StackChanges(
             networks, payloads.steps, services, options.prune() ? payloads.outdated : List.of());
@@ -283,7 +283,6 @@ public final class StackDraft {
               List.of(),
               new ServiceId(tools.ids().get())));
     } else {
-      orphans.add(service);
       warnings.add(name + " is not in the files, and stays; --prune removes it");
     }
   }

@@ -45,6 +45,7 @@ public final class UndoDraft {
     StackChanges reverse = Reversal.of(made, _ -> true, null);
     List<ServiceStep> services = reverse.services().stream().map(undo::step).toList();
     new VolumeChecks(view, services, undo.warnings, undo.problems).check();
+    new SecondWriters(services, undo.warnings, undo.problems).check(view, spec.stack());
     StackChanges changes =
         new StackChanges(
             undo.successors.networks(),

@@ -3,13 +3,11 @@ package io.skep.orchestrator.deploy.draft;
 import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.deployment.ServiceStep;
-import io.skep.entity.service.Service;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.deploy.Holdings;
@@ -44,7 +42,7 @@ record VolumeChecks(
     }
     for (ServiceStep step : steps) {
       local(step.to()).stream()
-          .filter(volume -> !local(step.from()).contains(volume))
+          .filter(volume -> !local(step.from()).contains(volume) && !volume.contains(".Service."))
           .forEach(volume -> inherited(volume, step));
     }
     steps.stream()
@@ -123,31 +121,7 @@ record VolumeChecks(
     }
   }
 
-  /** Adds the findings about a service of the stack that is not in the files, and keeps running. */
-  void checkBeside(Service orphan) {
-    Set<String> written =
-        Holdings.storage(orphan.spec().taskTemplate()).collect(Collectors.toSet());
-    for (ServiceStep step : steps) {
-      if (step.action() == ServiceStep.Action.CREATE) {
-        ServiceSpec spec = requireNonNull(step.to()).spec();
-        boolean isRenamed = repository(spec).equals(repository(orphan.spec())) && !isFree(spec);
-        Holdings.storage(spec.taskTemplate())
-            .filter(written::contains)
-            .forEach(
-                storage ->
-                    (isRenamed ? problems : warnings)
-                        .add(
-                            "%s: it would write to %s beside %s; add --prune if it replaces that service, or else label it %s=freely"
-                                .formatted(step.name(), storage, orphan.name(), DataPolicy.LABEL)));
-      }
-    }
-  }
-
-  private static String repository(ServiceSpec spec) {
-    return ImageName.familiar(spec.image()).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
-  }
-
-  private static boolean isFree(ServiceSpec spec) {
+  static boolean isFree(ServiceSpec spec) {
     return DataPolicy.of(spec) instanceof DataPolicy.Freely;
   }
 

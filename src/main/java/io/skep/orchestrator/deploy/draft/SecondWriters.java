@@ -1,0 +1,121 @@
+package io.skep.orchestrator.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.service.Service;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ImageName;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.stack.StackSpec;
+import io.skep.orchestrator.deploy.Holdings;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the services that would begin to write to the storage of one that is not in the files, and
+ * keeps running. Sharing may be meant, so only what looks like a second instance is refused.
+ */
+record SecondWriters(List<ServiceStep> steps, List<String> warnings, List<String> problems) {
+  /** Adds the findings about all services for which the stack has no step. */
+  void check(SwarmView view, String stack) {
+    Set<ServiceId> known = steps.stream().map(ServiceStep::id).collect(Collectors.toSet());
+    for (ServiceId id : new TreeMap<>(view.serviceNames()).values()) {
+      Service other = view.service(id).orElseThrow().value();
+      if (known.contains(id)) {
+        continue;
+      }
+      if (other.spec().label(StackSpec.NAMESPACE).filter(stack::equals).isPresent()) {
+        besideOrphan(other);
+      } else {
+        besideStranger(other);
+      }
+    }
+  }
+
+  private void besideOrphan(Service orphan) {
+    ServiceSpec old = orphan.spec();
+    for (ServiceStep step : steps) {
+      for (String storage : common(step, Holdings.storage(old.taskTemplate()).toList())) {
+        ServiceSpec spec = requireNonNull(step.to()).spec();
+        boolean isRenamed =
+            step.from() == null
+                && (sameProgram(spec, old)
+                    || (local(old).contains(storage)
+                        && targets(spec, storage).equals(targets(old, storage))));
+        add(
+            step,
+            storage,
+            orphan,
+            isRenamed,
+            "if it replaces that service, remove that, as --prune does");
+      }
+    }
+  }
+
+  /** Paths of hosts are often shared between stacks, so only volumes count. */
+  private void besideStranger(Service other) {
+    ServiceSpec old = other.spec();
+    for (ServiceStep step : steps) {
+      for (String volume : common(step, local(old))) {
+        ServiceSpec spec = requireNonNull(step.to()).spec();
+        boolean isRenamed = sameProgram(spec, old) && isSingle(spec) && isSingle(old);
+        add(step, volume, other, isRenamed, "if it replaces that service, remove that first");
+      }
+    }
+  }
+
+  private void add(
+      ServiceStep step, String storage, Service other, boolean isRenamed, String remedy) {
+    if (VolumeChecks.isFree(requireNonNull(step.to()).spec())) {
+      return;
+    }
+    String words =
+        "%s: it would write to %s beside %s; %s"
+            .formatted(step.name(), storage, other.name(), remedy);
+    if (isRenamed) {
+      problems.add(words + ", or else label it " + DataPolicy.LABEL + "=freely");
+    } else {
+      warnings.add(words);
+    }
+  }
+
+  private static List<String> common(ServiceStep step, List<String> written) {
+    return written.isEmpty()
+        ? List.of()
+        : Holdings.takenStorage(step).stream().filter(written::contains).toList();
+  }
+
+  /** A template gives each service volumes of its own if it has the service's name in it. */
+  private static List<String> local(ServiceSpec spec) {
+    return LocalVolumes.of(DeclaredSpec.task(spec)).stream()
+        .filter(volume -> !volume.contains(".Service."))
+        .toList();
+  }
+
+  private static boolean isSingle(ServiceSpec spec) {
+    return !spec.runsToCompletion() && spec.replicas().filter(count -> count == 1).isPresent();
+  }
+
+  private static Set<String> targets(ServiceSpec spec, String storage) {
+    return Holdings.mounts(spec.taskTemplate())
+        .filter(mount -> storage.equals(mount.source()))
+        .map(Mount::target)
+        .map(String::valueOf)
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean sameProgram(ServiceSpec one, ServiceSpec other) {
+    return repository(one).equals(repository(other));
+  }
+
+  private static String repository(ServiceSpec spec) {
+    return ImageName.familiar(spec.image()).replaceFirst("@.*", "").replaceFirst(":[^/]*$", "");
+  }
+}
