@@ -40,6 +40,7 @@ import io.skep.orchestrator.deploy.draft.SpecCheck;
 import io.skep.orchestrator.deploy.draft.StackDraft;
 import io.skep.orchestrator.deploy.draft.StackOptions;
 import io.skep.orchestrator.deploy.draft.UndoDraft;
+import io.skep.orchestrator.oneoff.Leases;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.FinishedLog;
@@ -82,10 +83,13 @@ final class StackBench {
   StackBench(RandomGenerator random, UnaryOperator<PlannedCommand.OfDeployment> defect) {
     swarm = new SimulatedSwarm(random, 200);
     swarm.listen(laws);
+    Leases leases = new Leases(() -> 0);
     swarm.equipLeaders(
-        leader ->
-            leader.add(
-                new Defective(new DeploymentPlanner(Limits.DEFAULT), defect), leader.commands()));
+        leader -> {
+          leader.add(
+              new Defective(new DeploymentPlanner(Limits.DEFAULT), defect), leader.commands());
+          leader.add(leases.lead(), leader.commands());
+        });
     swarm
         .users()
         .network(

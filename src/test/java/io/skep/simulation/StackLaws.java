@@ -10,6 +10,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.LocalVolumes;
@@ -94,8 +95,9 @@ final class StackLaws implements TrialSwarm.Listener {
                             Laws.hold(
                                 "a volume has one service at a time",
                                 writers
-                                    .computeIfAbsent(volume, _ -> task.serviceName())
-                                    .equals(task.serviceName()),
+                                    .computeIfAbsent(
+                                        volume, _ -> OneOff.ownerName(task.serviceName()))
+                                    .equals(OneOff.ownerName(task.serviceName())),
                                 volume)));
   }
 

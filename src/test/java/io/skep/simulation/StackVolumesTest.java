@@ -6,14 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
+import io.skep.entity.task.TaskCommand.CreateTask;
+import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.model.Decision;
 import io.skep.model.DeploymentId;
 import io.skep.model.LeftData;
-import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.oneoff.OneOffs;
+import io.skep.orchestrator.oneoff.RunRequest;
 import io.skep.testdata.Seeds;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,19 +95,11 @@ final class StackVolumesTest {
   @ValueSource(strings = {"db", "pg"})
   void aNewServiceWaitsForTheContainersOfOneThatWasRemovedBefore(String name) {
     bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
-    ServiceId old = bench.id("db");
+    var old = bench.swarm.view().tasksOf(bench.id("db"));
     bench.remove("db");
     Draft draft = bench.draft(StackBench.DATABASE.formatted(name, "web:2"));
     assertThat(bench.forecast(draft).refusals()).isEmpty();
-    List<Boolean> wasAlone = new ArrayList<>();
-    bench.swarm.listen(
-        (before, _, logged) -> {
-          if (logged.recorded().event() instanceof ServiceCreated) {
-            wasAlone.add(
-                before.tasksOf(old).stream()
-                    .allMatch(task -> Past.task(before, task).state().isTerminal()));
-          }
-        });
+    List<Boolean> wasAlone = atEachCreation(old::contains);
     assertThat(bench.end(bench.start(draft)).state()).isEqualTo(DeploymentState.SUCCEEDED);
     assertThat(wasAlone).containsExactly(true);
   }
@@ -159,5 +160,56 @@ final class StackVolumesTest {
         .singleElement()
         .asString()
         .contains("s_db: it would write to s_data beside s_postgres");
+  }
+
+  /** The new service started while a command of the old one still had the files. */
+  @Test
+  void aRenameWaitsForTheCommandsOfTheOldService() {
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    bench.edit("db", spec -> spec.withMode(Specs.replicated("", 0).mode()));
+    bench.swarm.run(Duration.ofSeconds(30));
+    TaskId command = new TaskId(bench.swarm.newId());
+    RunRequest run =
+        new RunRequest(
+            List.of("sh"),
+            List.of(),
+            "",
+            "",
+            List.of(),
+            null,
+            "",
+            false,
+            false,
+            true,
+            false,
+            false);
+    var created =
+        (Decision.Accepted<TaskCreated>)
+            OneOffs.create(bench.swarm.view(), bench.id("db"), command, run, null);
+    bench
+        .swarm
+        .log()
+        .task(command, new CreateTask(created.events().getFirst()), bench.swarm.user());
+    bench.swarm.log().task(command, new DesireTaskState(TaskState.COMPLETE), bench.swarm.user());
+    bench.swarm.run(Duration.ofSeconds(10));
+    assertThat(Past.task(bench.swarm.view(), command).state()).isEqualTo(TaskState.RUNNING);
+    List<Boolean> wasAlone = atEachCreation(command::equals);
+    bench.deploy(StackBench.DATABASE.formatted("pg", "web:1"));
+    assertThat(wasAlone).containsExactly(true);
+  }
+
+  /** Notes for each new service whether these tasks had ended by then. */
+  private List<Boolean> atEachCreation(Predicate<TaskId> old) {
+    List<Boolean> hadEnded = new ArrayList<>();
+    bench.swarm.listen(
+        (before, _, logged) -> {
+          if (logged.recorded().event() instanceof ServiceCreated) {
+            hadEnded.add(
+                before.tasks().keySet().stream()
+                    .filter(old)
+                    .allMatch(task -> Past.task(before, task).state().isTerminal()));
+          }
+        });
+    return hadEnded;
   }
 }
