@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.ca.PemContext;
 import io.skep.daemon.DaemonMain;
+import io.skep.releases.Kept;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
-import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,7 +15,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,9 +61,7 @@ final class ClientCaTest {
 
   @Test
   void theEventWaitsForTheEndOfAnUpgrade() throws IOException {
-    String release = "src/test/resources/releases/0.2.0.tar.gz";
-    Ran.of(LocalDaemon.SOON, List.of("tar", "-xf", release, "-C", folder.toString())).orThrow();
-    try (LocalDaemon swarm = new LocalDaemon(folder.resolve("data"))) {
+    try (LocalDaemon swarm = new LocalDaemon(new Kept("3278b6cb").data(folder))) {
       swarm.skep("access", "enable").orThrow();
       assertThat(swarm.skep("access", "rotate-ca", "--force").err())
           .contains("skep upgrade finish");
