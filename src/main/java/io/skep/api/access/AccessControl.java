@@ -78,7 +78,7 @@ public final class AccessControl implements RequestFilter {
       approvals.require(request, rule, swarm, wanted);
     } else if (identities.policy().ca() != null
         && rule.kind() != Kind.ACCESS
-        && ApprovalFilter.mayHoldBack(request, rule)) {
+        && ApprovalFilter.concerns(rule)) {
       // The engine's own networks must work without a leader.
       if (rule.kind().isShared() && rule.kind() != Kind.NETWORK) {
         ApiException.await(Gate.upToDate(lifecycle));

@@ -32,19 +32,18 @@ record ApprovalFilter(ApprovalLog log) {
   private static final int DIGITS = 32;
   private static final int UNAVAILABLE = 503;
 
-  /** Reads, dry runs and the later steps of an exec need none. */
-  static boolean mayHoldBack(IncomingRequest request, RouteRule rule) {
-    if (rule.scope() == Scope.CONTAINER) {
-      return rule.recording() == Recording.ENTRY;
-    }
-    boolean dry =
-        rule.kind() == Kind.SERVICE
-            && rule.method().equals("POST")
-            && request.query().flag("dryRun");
-    return rule.kind().isShared()
-        && rule.scope() != Scope.SOME
-        && !rule.method().equals("GET")
-        && !dry;
+  /** Reads and the later steps of an exec need none, and a dry run only learns of it. */
+  static boolean concerns(RouteRule rule) {
+    return rule.scope() == Scope.CONTAINER
+        ? rule.recording() == Recording.ENTRY
+        : rule.kind().isShared() && rule.scope() != Scope.SOME && !rule.method().equals("GET");
+  }
+
+  private static boolean isDry(IncomingRequest request, RouteRule rule) {
+    return rule.scope() != Scope.CONTAINER
+        && rule.kind() == Kind.SERVICE
+        && rule.method().equals("POST")
+        && request.query().flag("dryRun");
   }
 
   /** Returns if the request needs no approval or has one; otherwise asks for one, and throws. */
@@ -52,7 +51,7 @@ record ApprovalFilter(ApprovalLog log) {
       throws IOException {
     Policy policy = swarm.view().current().policy();
     AccessEnabled ca = policy.ca();
-    if (ca == null || !mayHoldBack(request, rule)) {
+    if (ca == null || !concerns(rule)) {
       return;
     }
     List<Action> needed =
@@ -60,14 +59,18 @@ record ApprovalFilter(ApprovalLog log) {
     if (needed.isEmpty() || wanted.isHarmless()) {
       return;
     }
+    if (isDry(request, rule)) {
+      if (!wanted.changesNothing() && !isApproved(request, swarm, ca, wanted)) {
+        request.setHeader(ApprovalHeader.LACKING, "true");
+      }
+      return;
+    }
     Optional<ApiResponse> unchanged = wanted.answerIfUnchanged();
     if (unchanged.isPresent()) {
       request.answerWith(unchanged.get());
       return;
     }
-    // With a secret in it, so that the id tells nothing about the body.
-    String id =
-        Tokens.fingerprint(ClientCaKey.of(swarm, ca) + wanted.identity()).substring(0, DIGITS);
+    String id = id(swarm, ca, wanted.identity(request.target().rawQuery()));
     Approval known = policy.approval(id, Instant.now()).orElse(null);
     boolean ends = swarm.view().current().format() >= OfApproval.ENDS_FORMAT;
     if (known == null || known.state() != Approval.State.APPROVED) {
@@ -96,6 +99,33 @@ record ApprovalFilter(ApprovalLog log) {
       }
       request.name(new ApprovalHeader(isLogged ? Use.ON_SUCCESS : Use.IN_ADVANCE, approved));
     }
+  }
+
+  /** With a secret in it, so that the id tells nothing about the body. */
+  private static String id(ActiveSwarm swarm, AccessEnabled ca, String identity) {
+    return Tokens.fingerprint(ClientCaKey.of(swarm, ca) + identity).substring(0, DIGITS);
+  }
+
+  /** Whether the request that a dry run stands for has its approval. */
+  private static boolean isApproved(
+      IncomingRequest request, ActiveSwarm swarm, AccessEnabled ca, RequestActions wanted)
+      throws IOException {
+    String dry = request.target().rawQuery();
+    for (String real :
+        List.of(
+            dry.replaceAll("(^|&)(dryRun|reveal)=[^&]*", "").replaceFirst("^&", ""),
+            dry.replace("dryRun=true", "dryRun=false"))) {
+      if (swarm
+          .view()
+          .current()
+          .policy()
+          .approval(id(swarm, ca, wanted.identity(real)), Instant.now())
+          .filter(known -> known.state() == Approval.State.APPROVED)
+          .isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Has a step of an approval wait for a request that is using it. */

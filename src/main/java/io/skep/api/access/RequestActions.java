@@ -169,6 +169,11 @@ final class RequestActions {
     return isOfEngine || missing != null;
   }
 
+  /** Whether it asks for what is so already. */
+  boolean changesNothing() {
+    return unchanged != null;
+  }
+
   /**
    * Returns the answer to a request that asks for what is so already. Its handler would store it
    * all the same, which might undo a change that comes in between.
@@ -395,7 +400,7 @@ final class RequestActions {
   }
 
   /** All that decides what the request does, but not the version of the object that it has seen. */
-  String identity() throws IOException {
+  String identity(String rawQuery) throws IOException {
     String body = request.head().method().equals("PUT") ? "" : request.body().utf8String();
     return String.join(
         "\n",
@@ -403,7 +408,7 @@ final class RequestActions {
         request.head().method(),
         request.target().path(),
         object,
-        request.target().rawQuery().replaceAll("(^|&)version=\\d+", ""),
+        rawQuery.replaceAll("(^|&)version=\\d+", ""),
         outcome.isEmpty() ? body : outcome);
   }
 }

@@ -9,6 +9,7 @@ import io.skep.api.gate.Questions;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
@@ -137,8 +138,10 @@ public final class DeployRoutes {
   }
 
   private static ObjectNode json(ApiRequest request, Planned planned) {
-    return new DraftJson(planned.draft(), Masking.unless(request.query().flag("reveal")))
-        .json(planned.outcome());
+    return ApprovalHeader.announced(
+        request,
+        new DraftJson(planned.draft(), Masking.unless(request.query().flag("reveal")))
+            .json(planned.outcome()));
   }
 
   private CompletionStage<ApiResponse> start(ApiRequest request, Planned planned) {

@@ -1,5 +1,6 @@
 package io.skep.api.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.message.Headers;
 import io.skep.model.Approved;
 import java.net.URLDecoder;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ApprovalHeader(Use use, Approved approved) {
   public static final String NAME = "X-Skep-Approval";
+
+  /** Tells the handler of a dry run that the real request would be held back. */
+  public static final String LACKING = NAME + "-Lacking";
 
   /** What the request does with the approval. */
   public enum Use {
@@ -41,6 +45,13 @@ public record ApprovalHeader(Use use, Approved approved) {
   /** Returns the consent under which a request is carried out; null if it needs none. */
   public static @Nullable Approved consent(Headers headers) {
     return of(headers).filter(it -> it.use != Use.DECISION).map(it -> it.approved).orElse(null);
+  }
+
+  /** Adds {@code needsApproval} to the answer of a dry run, if the real request lacks one. */
+  public static ObjectNode announced(ApiRequest request, ObjectNode plan) {
+    return request.isDryRun() && request.headers().value(LACKING).isPresent()
+        ? plan.put("needsApproval", true)
+        : plan;
   }
 
   String value() {

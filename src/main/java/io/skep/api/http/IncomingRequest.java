@@ -139,8 +139,13 @@ public final class IncomingRequest {
 
   /** Names the request's approval to its handler; null for none, whatever the client has sent. */
   public void name(@Nullable ApprovalHeader approval) {
-    if (approval != null || head.headers().value(ApprovalHeader.NAME).isPresent()) {
-      var others = head.headers().without(ApprovalHeader.NAME::equalsIgnoreCase);
+    if (approval != null
+        || head.headers().value(ApprovalHeader.NAME).isPresent()
+        || head.headers().value(ApprovalHeader.LACKING).isPresent()) {
+      var others =
+          head.headers()
+              .without(ApprovalHeader.NAME::equalsIgnoreCase)
+              .without(ApprovalHeader.LACKING::equalsIgnoreCase);
       head =
           head.withHeaders(
               approval == null ? others : others.with(ApprovalHeader.NAME, approval.value()));

@@ -8,6 +8,7 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Questions;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApprovalHeader;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
@@ -89,7 +90,10 @@ public final class DryRun {
                       () -> new TaskId(swarm.ids().next()),
                       swarm.questions().effort(request));
               Masking masking = Masking.unless(request.query().flag("reveal"));
-              return ApiResponse.json(200, new DryRun(view, id, before, outcome).json(masking));
+              return ApiResponse.json(
+                  200,
+                  ApprovalHeader.announced(
+                      request, new DryRun(view, id, before, outcome).json(masking)));
             });
   }
 

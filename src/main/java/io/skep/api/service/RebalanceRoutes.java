@@ -9,6 +9,7 @@ import io.skep.api.gate.Questions;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ErrorResponses;
@@ -107,7 +108,7 @@ public final class RebalanceRoutes {
         view = plan.end();
       }
     }
-    return ApiResponse.json(200, result);
+    return ApiResponse.json(200, ApprovalHeader.announced(request, result));
   }
 
   private static List<ServiceId> all(SwarmView view, JsonNode among) {

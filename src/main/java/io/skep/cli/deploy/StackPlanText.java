@@ -1,6 +1,7 @@
 package io.skep.cli.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.output.ApprovalNote;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ final class StackPlanText {
     }
     plan.path("warnings").forEach(each -> out.println("warning: " + each.asText()));
     plan.path("refusals").forEach(each -> out.println("refused: " + each.asText()));
+    ApprovalNote.print(out, plan);
     if (!plan.path("whole").asBoolean() && plan.path("refusals").isEmpty()) {
       out.println("warning: the deployment could not be predicted to its end");
     }

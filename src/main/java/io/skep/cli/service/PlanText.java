@@ -1,6 +1,7 @@
 package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.output.ApprovalNote;
 import java.io.PrintWriter;
 
 /** Formats a plan for people. */
@@ -29,6 +30,7 @@ final class PlanText {
             : "not settled",
         plan.path("seconds").asText(),
         plan.path("assumes").asText());
+    ApprovalNote.print(out, plan);
     out.println("nothing was changed");
   }
 

@@ -3,6 +3,7 @@ package io.skep.cli.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.output.ApprovalNote;
 import io.skep.cli.output.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class RebalanceCommand implements Runnable {
             result
                 .path("skipped")
                 .forEachEntry((name, why) -> out.println(name + " stays: " + why.asText()));
+            ApprovalNote.print(out, result);
           });
     }
   }

@@ -190,6 +190,7 @@ components:
         services: { type: array, items: { $ref: "#/components/schemas/StackServicePlan" } }
         refusals: { type: array, items: { type: string }, description: why it would not start }
         whole: { type: boolean, description: whether it was predicted to its end }
+        needsApproval: { type: boolean, description: true in a dry run if the request lacks an approval }
     StackObjectPlan:
       type: object
       required: [action, kind, name]

@@ -65,6 +65,7 @@ components:
         told: { type: string, description: "the changes, for people; missing for a new service" }
         updateStatus: { type: string, description: the state in which the update would end }
         assumes: { type: string }
+        needsApproval: { type: boolean, description: true in a dry run if the request lacks an approval }
         service: { $ref: "#/components/schemas/PlannedService" }
         moves:
           type: array
@@ -170,6 +171,7 @@ components:
           additionalProperties: { type: string }
           description: the reason, by the name of the service
         warnings: { type: array, items: { type: string } }
+        needsApproval: { type: boolean, description: true in a dry run if the request lacks an approval }
     RebalanceMove:
       type: object
       required: [task, from, to]

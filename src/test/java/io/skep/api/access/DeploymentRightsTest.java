@@ -66,6 +66,10 @@ final class DeploymentRightsTest {
     return held.body().replaceFirst("(?s).*approve ([0-9a-f]+).*", "$1");
   }
 
+  private static boolean needsApproval(String path, String body) {
+    return swarm.send("alice", "POST", path, body).ok().json().path("needsApproval").asBoolean();
+  }
+
   private static void approve(String id) {
     swarm.send("adam", "POST", "/skep/v1/access/approvals/" + id, "").ok();
   }
@@ -111,7 +115,12 @@ final class DeploymentRightsTest {
     succeeded(deploy("alice", "bank", body("eA==", guarded, "")));
     assertThat(deploy("alice", "bank", body("eA==", guarded, "")).status()).isEqualTo(200);
     String next = body("eQ==", guarded, "");
-    swarm.send("alice", "POST", "/skep/v1/stacks/bank/deploy?dryRun=true", next).ok();
+    String dry = "/skep/v1/stacks/bank/deploy?dryRun=true";
+    assertThat(needsApproval(dry, body("eA==", guarded, ""))).isFalse();
+    assertThat(needsApproval(dry, next)).isTrue();
+    assertThat(swarm.root().skep("plan", "update", "bank_one", "--image", "a:2").orThrow())
+        .contains("needs the approval of a second person");
+    assertThat(swarm.access("approvals")).doesNotContain("bank");
     String asked = approval(deploy("alice", "bank", next));
     assertThat(swarm.access("approvals"))
         .contains(
@@ -120,6 +129,7 @@ final class DeploymentRightsTest {
             "update service bank_one",
             "update service bank_two");
     approve(asked);
+    assertThat(needsApproval(dry + "&reveal=true", next)).isFalse();
     assertThat(approval(deploy("alice", "bank", body("eg==", guarded, "")))).isNotEqualTo(asked);
     String id = succeeded(deploy("alice", "bank", next));
     assertThat(swarm.root().skep("revisions", "bank_two").orThrow()).contains("alice", "adam");
