@@ -165,7 +165,7 @@ final class StackBench {
     return new StackDraft.Tools(new PlainBox(), swarm::newId, check, past(), swarm.user());
   }
 
-  private FormerObjects past() {
+  FormerObjects past() {
     return new FormerObjects(new FinishedLog(swarm.log().log()).history());
   }
 

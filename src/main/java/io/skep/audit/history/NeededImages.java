@@ -6,6 +6,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.ImageName;
+import io.skep.state.Deployments;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.HashMap;
@@ -17,10 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Finds the images that no node may remove: those of the last revisions of each service, wherever
- * it runs, and those of tasks that have not ended. May read from disk. Thread-safe.
+ * it runs, and those of tasks and deployments that have not ended. May read from disk. Thread-safe.
  */
 public final class NeededImages {
   private static final int PAGE = 16;
@@ -58,6 +60,12 @@ public final class NeededImages {
                 images.add(service.previousSpec().image());
               }
             });
+    Deployments deployments = view.shared().deployments();
+    deployments.underWay().keySet().stream()
+        .flatMap(id -> deployments.get(id).orElseThrow().changes().services().stream())
+        .flatMap(
+            step -> Stream.concat(Stream.ofNullable(step.back()), Stream.ofNullable(step.to())))
+        .forEach(version -> images.add(version.spec().image()));
     for (Versioned<Task> task : view.tasks().values()) {
       ContainerSpec container = task.value().spec().containerSpec();
       if (!task.value().state().isTerminal() && container != null && container.image() != null) {
