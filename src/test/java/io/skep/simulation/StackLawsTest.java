@@ -156,7 +156,10 @@ final class StackLawsTest {
             chance.any("c", "d"),
             bad,
             "ports: [{target: 80, published: '80'}],"
-                + chance.any("", "depends_on: {b: {condition: service_started}},"))
+                + chance.any(
+                    "",
+                    "depends_on: {b: {condition: service_started}},",
+                    "depends_on: {b: {condition: service_started, restart: true}},"))
         + (chance.half() ? service(chance, "global", bad, "") : "");
   }
 

@@ -3,6 +3,7 @@ package io.skep.simulation;
 import static io.skep.simulation.StackBench.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
@@ -67,5 +68,25 @@ final class StackUndoTest {
     bench.deploy(bench.undo(undo));
     assertThat(bench.service("a").spec().taskTemplate().containerSpec().configs())
         .isEqualTo(bench.service("b").spec().taskTemplate().containerSpec().configs());
+  }
+
+  /** The service restarted before its dependency went back, and so kept its dead connections. */
+  @Test
+  void aRestartFollowsItsDependencyOnTheWayBackToo() {
+    String first =
+        """
+        a: {image: 'web:1'}
+        b: {image: 'web:3', depends_on: {a: {condition: service_healthy, restart: true}}}
+        c: {image: 'web:1', depends_on: {b: {condition: service_healthy}}}
+        """;
+    bench.deploy(first);
+    DeploymentId undo = bench.deploy(bench.undo(bench.deploy(first.replace("web:1", "web:2"))));
+    assertThat(bench.get(undo).finished())
+        .extracting(StepFinished::object)
+        .containsExactly("s_c", "s_a", "s_b");
+    assertThat(bench.get(bench.deploy(bench.undo(undo))).finished())
+        .extracting(StepFinished::object)
+        .containsSubsequence("s_a", "s_b")
+        .containsSubsequence("s_a", "s_c");
   }
 }

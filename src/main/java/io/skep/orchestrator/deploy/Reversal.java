@@ -14,8 +14,10 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.stack.Dependency;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +38,9 @@ public final class Reversal {
     for (ServiceStep step : changes.services().reversed()) {
       Action action = wasMade.test(step) ? opposite(step.action()) : Action.KEEP;
       List<Dependency> dependencies =
-          changes.services().stream()
-              .filter(other -> !step.id().equals(culprit) && action != Action.CREATE)
-              .filter(
-                  other ->
-                      other.follows(step.name())
-                          || (action == Action.REVERT && comesBackFirst(other)))
-              .map(other -> new Dependency(other.name(), Dependency.Condition.STARTED, false))
-              .toList();
+          step.id().equals(culprit) || action == Action.CREATE
+              ? List.of()
+              : dependencies(changes, step, action);
       services.add(
           action == Action.KEEP
               ? new ServiceStep(step.id(), step.name(), action, null, null, dependencies, null)
@@ -64,6 +61,51 @@ public final class Reversal {
                         .map(from -> new PayloadStep(step.object(), step.to(), from, null)))
             .toList();
     return new StackChanges(List.of(), labels, services, changes.created());
+  }
+
+  private static List<Dependency> dependencies(
+      StackChanges changes, ServiceStep step, Action action) {
+    if (onlyRestarts(step)) {
+      return step.dependencies().stream()
+          .filter(Dependency::restart)
+          .map(each -> new Dependency(each.service(), Dependency.Condition.STARTED, true))
+          .toList();
+    }
+    return Stream.concat(
+            dependents(changes, step),
+            changes.services().stream()
+                .filter(other -> action == Action.REVERT && comesBackFirst(other)))
+        .map(other -> new Dependency(other.name(), Dependency.Condition.STARTED, false))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the services that depend on one, passing over those that only restart. */
+  private static Stream<ServiceStep> dependents(StackChanges changes, ServiceStep step) {
+    Set<String> passed = new HashSet<>(Set.of(step.name()));
+    for (boolean hasGrown = true; hasGrown; ) {
+      hasGrown =
+          passed.addAll(
+              changes.services().stream()
+                  .filter(other -> onlyRestarts(other) && passed.stream().anyMatch(other::follows))
+                  .map(ServiceStep::name)
+                  .toList());
+    }
+    return changes.services().stream()
+        .filter(other -> !onlyRestarts(other) && passed.stream().anyMatch(other::follows));
+  }
+
+  /** A restart for the sake of another service must follow that one's change, either way. */
+  private static boolean onlyRestarts(ServiceStep step) {
+    return step.from() != null
+        && step.to() != null
+        && step.dependencies().stream().anyMatch(Dependency::restart)
+        && step.specs().map(spec -> spec.withTaskTemplate(null)).distinct().count() == 1
+        && step.specs()
+                .map(spec -> requireNonNull(spec.taskTemplate()).withForceUpdate(0))
+                .distinct()
+                .count()
+            == 1;
   }
 
   /**
