@@ -89,7 +89,7 @@ final class Mounts {
         volume.get("target").required("a path in the container"),
         volume.get("read_only").flag(),
         volume.get("consistency").textOrNull(),
-        type.equals("bind") ? bindOptions(options) : null,
+        type.equals("bind") ? bindOptions(volume, options) : null,
         volumeOptions,
         type.equals("image") && options.isSet()
             ? new ImageOptions(options.get("subpath").textOrNull())
@@ -115,9 +115,14 @@ final class Mounts {
         external || driver.equals(new LogDriver(null, null)) ? null : driver);
   }
 
-  private static @Nullable BindOptions bindOptions(Value bind) {
-    if (bind.get("create_host_path").flag()) {
-      bind.get("create_host_path").ignore("the path must exist on the node");
+  private @Nullable BindOptions bindOptions(Value volume, Value bind) {
+    // Compose 5 leaves the key out if it is true.
+    Value creates = bind.get("create_host_path");
+    if (creates.flag()
+        || (bind.isSet() && !creates.isSet() && project.format() == FileFormat.COMPOSE)) {
+      volume.warn(
+          volume.get("source").text()
+              + " is not created if it is missing; it must exist on each node that may run the service");
     }
     String propagation = bind.get("propagation").textOrNull();
     String recursive = bind.get("recursive").oneOf("enabled", "disabled", "writable", "readonly");

@@ -94,6 +94,9 @@ final class Ports {
           if (wanted.size() > 1 && "ingress".equals(port.publishMode()) && wanted.remove("::1")) {
             list.warn("::1 is ignored: only ports in host mode can have this address");
           }
+          if ("ingress".equals(port.publishMode()) && wanted.remove("::1")) {
+            list.refuse("::1", "127.0.0.1, or mode: host, as the routing mesh cannot have ::1");
+          }
           if (wanted.isEmpty()) {
             return;
           }

@@ -76,6 +76,18 @@ final class ComposeStackTest {
         .contains("ignored");
   }
 
+  /** The short syntax, as Compose 2 and Compose 5 print it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"{create_host_path: true}", "{}"})
+  void saysThatThePathOfABindMountIsNotCreated(String bind) throws IOException {
+    String keys = "scale: 1, volumes: [{type: bind, source: /srv/db, target: /d, bind: %s}]";
+    assertThat(web(keys.formatted(bind)).warnings())
+        .singleElement()
+        .asString()
+        .contains("services.web.volumes", "/srv/db is not created");
+    assertThat(web(keys.formatted("{create_host_path: false}")).warnings()).isEmpty();
+  }
+
   @Test
   void namesAllProblemsAtOnceButNoPassword() {
     assertThat(
@@ -121,6 +133,7 @@ final class ComposeStackTest {
       scale: 1, network_mode: 'service:vpn' | network_mode: "service:vpn"
       scale: 1, deploy: {replicas: 2} | the same as services.web.deploy.replicas
       ports: [{target: 80, published: 9-8}] | published: "9-8"
+      ports: [{target: 80, published: 80, host_ip: '::1'}] | services.web.ports: ::1 (expected:
       ports: [{target: 80, host_ip: localhost}] | host_ip: "localhost"
       ports: [{target: 80, host_ip: 127.0.0.1}, {target: 81}] | one address for all ports
       deploy: {resources: {reservations: {devices: [{driver: nvidia}]}}} | driver: cdi
