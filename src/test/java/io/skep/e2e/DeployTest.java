@@ -1,6 +1,7 @@
 package io.skep.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.testbed.DockerCli;
@@ -45,6 +46,32 @@ final class DeployTest {
       volumes: {data: {}}
       secrets: {pw: {file: content}}
       configs: {page: {file: content}}
+      """;
+
+  private static final String CANARY =
+      """
+      services:
+        web:
+          image: busybox
+          command: sleep 60%s
+          stop_signal: SIGKILL
+          deploy: {labels: {io.skep.canary: "1"}, update_config: {monitor: 200ms}}
+      """;
+
+  /** A server that takes its time to stop. */
+  private static final String LOCKING =
+      """
+      services:
+        %s:
+          image: busybox
+          command:
+            - sh
+            - -c
+            - echo open >>/data/log; trap 'sleep 8; echo close >>/data/log; exit' TERM; sleep 600 & wait
+          stop_grace_period: 1m
+          volumes: ["data:/data"]
+          deploy: {update_config: {monitor: 200ms}}
+      volumes: {data: {}}
       """;
 
   @TempDir Path folder;
@@ -105,6 +132,48 @@ final class DeployTest {
           .contains("revert service shop_web", "succeeded");
       assertThat(inWeb()).containsExactly("1", "1", "step 0", "step 1", "step 2", "step 3");
       assertThat(deploy("1", 0, "--dry-run").orThrow()).contains("needs no change");
+    }
+  }
+
+  private Ran deployAs(String service) throws IOException {
+    Path file = Files.writeString(folder.resolve("db.yaml"), LOCKING.formatted(service));
+    return daemon.skep("deploy", "-c", "" + file, "--resolve-image=never", "--prune", "bank");
+  }
+
+  @Test
+  void whyNamesThePromotionThatIsAwaited(EngineHost host) throws IOException {
+    try (SkepDaemon started = SkepDaemon.start(host)) {
+      started.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      Path file = folder.resolve("app.yaml");
+      for (String release : List.of("1", "2")) {
+        Files.writeString(file, CANARY.formatted(release));
+        String option = release.equals("1") ? "--yes" : "--detach";
+        started.skep("deploy", "-c", "" + file, "--resolve-image=never", option, "app").orThrow();
+      }
+      await()
+          .atMost(LocalDaemon.SOON)
+          .untilAsserted(
+              () ->
+                  assertThat(started.skep("why", "app").orThrow())
+                      .contains("RUNNING  app_web: ", "promot", "Next: skep promote app_web"));
+      started.skep("promote", "app_web").orThrow();
+      started.skep("deployment", "watch", "app").orThrow();
+      assertThat(started.skep("why", "app").orThrow()).contains("SUCCEEDED").doesNotContain("Next");
+    }
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void aVolumeNeverHasTwoServers(EngineHost host) throws IOException {
+    try (SkepDaemon started = SkepDaemon.start(host)) {
+      daemon = started;
+      daemon.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
+      deployAs("db").orThrow();
+      deployAs("pg").orThrow();
+      daemon.docker().ok("service", "rm", "bank_pg");
+      deployAs("db").orThrow();
+      assertThat(daemon.docker().lines("exec", "bank_db.1", "cat", "/data/log"))
+          .containsExactly("open", "close", "open", "close", "open");
     }
   }
 

@@ -24,6 +24,7 @@ import io.skep.audit.history.NamedObject;
 import io.skep.diagnosis.verdict.ConstraintMatches;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.task.Task;
+import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -130,7 +131,7 @@ public final class AuditRoutes {
         : Optional.empty();
   }
 
-  private static ObjectNode story(
+  private ObjectNode story(
       Audit source,
       SwarmView now,
       EventSight sight,
@@ -173,6 +174,12 @@ public final class AuditRoutes {
             line ->
                 because.addObject().put("time", line.time().toString()).put("text", line.text()));
     causeReport.next().forEach(json.putArray("next")::add);
+    object
+        .filter(it -> it.kind() == EntityKind.DEPLOYMENT)
+        .ifPresent(
+            it ->
+                DeploymentStory.addTo(
+                    json, now, new DeploymentId(it.id()), time, gate.manager().limits()));
     TasksConcerned.addTo(json, now, chain, before, sight.sight().rights());
     return json;
   }

@@ -34,6 +34,13 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
     }
   }
 
+  /** Whether the deployment waits for this service's own tasks. */
+  public boolean isBusy() {
+    return stage == Stage.ROLLING_OUT
+        || stage == Stage.ROLLING_BACK
+        || (stage == Stage.UNCHANGED && !detail.isEmpty());
+  }
+
   /** Returns that of each service of a deployment. */
   public static List<Progress> of(
       SwarmView view, DeploymentId id, Deployment deployment, Instant now, Limits limits) {
