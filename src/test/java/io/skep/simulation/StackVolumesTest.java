@@ -212,4 +212,16 @@ final class StackVolumesTest {
         });
     return hadEnded;
   }
+
+  @Test
+  void aHostPathThatChangesHandsIsNamed() {
+    String db =
+        StackBench.DATABASE.replace("type: volume, source: data", "type: bind, source: /srv");
+    bench.deploy(db.formatted("db", "web:1"));
+    String renamed = db.formatted("pg", "web:1");
+    String taken = "s_pg takes the host path /srv over from s_db, whose tasks stop first";
+    assertThat(bench.draft(renamed).warnings()).containsExactly(taken);
+    assertThat(bench.draft(renamed.replace("n1", "n2")).warnings())
+        .containsExactly(taken + "; it may start on another node than n1");
+  }
 }

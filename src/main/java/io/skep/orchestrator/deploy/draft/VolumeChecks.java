@@ -3,6 +3,7 @@ package io.skep.orchestrator.deploy.draft;
 import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.spec.DataPolicy;
@@ -41,6 +42,7 @@ record VolumeChecks(
       }
     }
     for (ServiceStep step : steps) {
+      steps.forEach(giver -> passedPaths(giver, step));
       local(step.to()).stream()
           .filter(volume -> !local(step.from()).contains(volume) && !volume.contains(".Service."))
           .forEach(volume -> inherited(volume, step));
@@ -58,6 +60,29 @@ record VolumeChecks(
       warnings.add(
           "%s takes the volume %s over from %s, whose tasks stop first"
               .formatted(taker.name(), volume, giver.name()));
+    }
+  }
+
+  /** A host path may be on a shared file system, so another node is no reason to refuse. */
+  private void passedPaths(ServiceStep giver, ServiceStep taker) {
+    for (String path : Holdings.passedStorage(giver, taker)) {
+      if (path.startsWith("/")) {
+        Set<NodeId> nodes =
+            view.tasksOf(giver.id()).stream()
+                .map(id -> view.task(id).orElseThrow().value())
+                .filter(Task::isRunnable)
+                .flatMap(task -> Stream.ofNullable(task.nodeId()))
+                .collect(Collectors.toSet());
+        boolean stays =
+            nodes.isEmpty() || nodes.containsAll(eligible(requireNonNull(taker.to()).spec()));
+        warnings.add(
+            "%s takes the host path %s over from %s, whose tasks stop first%s"
+                .formatted(
+                    taker.name(),
+                    path,
+                    giver.name(),
+                    stays ? "" : "; it may start on another node than " + names(nodes)));
+      }
     }
   }
 
