@@ -102,7 +102,13 @@ final class NodeDrainTest {
                           + options)
                       .split(" ")));
       words.addAll(
-          List.of("--health-cmd", "wget -q -O - 127.0.0.1", "busybox", "sh", "-c", SERVER));
+          List.of(
+              "--health-cmd",
+              "wget -q -O - 127.0.0.1 && test ! -e /ill",
+              "busybox",
+              "sh",
+              "-c",
+              SERVER));
       swarm.docker(2).ok(words.toArray(String[]::new));
     }
     soon()
@@ -203,6 +209,19 @@ final class NodeDrainTest {
     set(1, "pause");
     drained.join();
     assertNoneLost(2, "mesh");
+  }
+
+  /** It was stopped while all nodes still sent it connections. */
+  @Test
+  void aTaskThatBecomesUnhealthyLeavesTheMeshBeforeItStops() {
+    create("two -p 9002:80 --replicas 2");
+    client(1, "mesh", "host", port(2, 9002), port(0, 9002));
+    client(2, "names", "back", "two");
+    docker("exec two.1 touch /ill");
+    soon().until(() -> docker("service ps two").contains("Failed"));
+    soon().until(() -> docker("service ls").contains("2/2"));
+    assertNoneLost(1, "mesh");
+    assertNoneLost(2, "names");
   }
 
   /** Also shows that the clients notice an outage. */

@@ -83,6 +83,12 @@ public interface ContainerNetworks extends AutoCloseable {
    */
   void drain(String task, long pid, Duration limit);
 
+  /**
+   * Waits until the clients of a task that was reported as unhealthy have turned to the others of
+   * its service, if there are any, but not longer than the limit.
+   */
+  void withdraw(String task, Duration limit);
+
   /** Answers a manager that looks for faults; may take some seconds. */
   AgentAnswer answer(AgentQuestion question) throws InterruptedException;
 

@@ -58,6 +58,11 @@ final class NoContainerNetworks implements ContainerNetworks {
   }
 
   @Override
+  public void withdraw(String task, Duration limit) {
+    // Likewise.
+  }
+
+  @Override
   public AgentAnswer answer(AgentQuestion question) {
     return new AgentAnswer.Unable(trouble);
   }

@@ -186,6 +186,8 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         case TaskPlan.Prepare prepare when !record.awaitsAuth() -> prepare(task);
         case TaskPlan.Prepare prepare -> {}
         case TaskPlan.Start start when due -> step(steps.start(task, dismissed::get));
+        case TaskPlan.Look look when TaskStatus.UNHEALTHY.equals(record.status().err()) ->
+            step(steps.stopUnhealthy(task, record.status()));
         case TaskPlan.Look look when due -> step(steps.look(task));
         case TaskPlan.Start start -> {}
         case TaskPlan.Look look -> {}
@@ -288,8 +290,11 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     busy = false;
     backoff.reset();
     StepResult result = message.result();
-    if (result.unhealthy()) {
-      step(steps.stopUnhealthy(record.task(), record.status().message()));
+    if (result.unhealthy() && record.status().runsWell() && TaskWork.isConnected(record.task())) {
+      // The managers learn of it first, so that other tasks get the new connections.
+      write(List.of(steps.statuses().waiting(record.status(), TaskStatus.UNHEALTHY)));
+    } else if (result.unhealthy()) {
+      step(steps.stopUnhealthy(record.task(), record.status()));
     } else if (record.news(result.statuses()).isEmpty()) {
       advance();
     } else {

@@ -10,6 +10,7 @@ import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.session.Backoff;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.Mount;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.TaskReport;
@@ -22,7 +23,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -204,8 +204,8 @@ final class TaskSteps {
     return seen == Word.RUNS ? shutDown(task) : quick(() -> work.clear(task));
   }
 
-  CompletableFuture<TaskMessage> stopUnhealthy(AssignedTask task, @Nullable String message) {
-    return stopping(task, () -> new Done(work.stopUnhealthy(task, message)));
+  CompletableFuture<TaskMessage> stopUnhealthy(AssignedTask task, TaskStatus last) {
+    return stopping(task, () -> new Done(work.stopUnhealthy(task, last)));
   }
 
   CompletableFuture<TaskMessage> shutDown(AssignedTask task) {

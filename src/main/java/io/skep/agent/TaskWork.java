@@ -39,8 +39,6 @@ final class TaskWork {
   /** How long a container may take until it accepts connections, before it counts as running. */
   private static final Duration LISTENING = Duration.ofSeconds(2);
 
-  private static final String UNHEALTHY = "dockerexec: unhealthy container";
-
   private final Engine engine;
   private final ContainerNetworks networks;
   private final TaskStatuses taskStatuses;
@@ -186,7 +184,7 @@ final class TaskWork {
   }
 
   /** Whether the task is in a network that spans the swarm. */
-  private static boolean isConnected(AssignedTask task) {
+  static boolean isConnected(AssignedTask task) {
     return !task.met().overlays().isEmpty() || !ContainerRequest.ingressPorts(task).isEmpty();
   }
 
@@ -258,19 +256,22 @@ final class TaskWork {
             .endedBy(Ending.of(Ending.Kind.REMOVED)));
   }
 
-  /**
-   * Stops a container whose health check failed; {@code message} is that of the previous status.
-   */
-  StepResult stopUnhealthy(AssignedTask task, @Nullable String message) {
+  /** Stops a container whose health check failed; {@code last} is its status so far. */
+  StepResult stopUnhealthy(AssignedTask task, TaskStatus last) {
     Optional<ContainerView> found = engine.inspect(task.name());
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {
+      if (TaskStatus.UNHEALTHY.equals(last.err())) {
+        networks.withdraw(task.id().value(), grace(task));
+      }
       halt(task, found.get().id());
       found = engine.inspect(task.name());
     }
     long code = found.map(ContainerView::exitCode).orElse(0L);
-    String words = code == 0 ? UNHEALTHY : TaskStatuses.exit(code, UNHEALTHY);
+    String words = code == 0 ? TaskStatus.UNHEALTHY : TaskStatuses.exit(code, TaskStatus.UNHEALTHY);
     return StepResult.of(
-        taskStatuses.failed(message, words, found).endedBy(Ending.of(Ending.Kind.UNHEALTHY)));
+        taskStatuses
+            .failed(last.message(), words, found)
+            .endedBy(Ending.of(Ending.Kind.UNHEALTHY)));
   }
 
   /** A container that was stopped from outside has failed, whatever its exit code is. */

@@ -101,7 +101,7 @@ final class DrainedTasks {
     return view.tasksOf(service).stream()
         .flatMap(id -> view.task(id).stream())
         .map(Versioned::value)
-        .filter(task -> task.state() == TaskState.RUNNING && task.isRunnable())
+        .filter(task -> task.status().runsWell() && task.isRunnable())
         .flatMap(task -> Optional.ofNullable(task.nodeId()).flatMap(view::node).stream())
         .anyMatch(node -> !node.value().isDown() && !node.value().isSilent());
   }

@@ -294,8 +294,7 @@ public final class NetworkFeed {
         addresses.put(each.network().value(), each.ip());
       }
     }
-    boolean ready =
-        task.state() == TaskState.RUNNING && !task.desired().isAfter(TaskState.COMPLETE);
+    boolean ready = task.status().runsWell() && !task.desired().isAfter(TaskState.COMPLETE);
     return Optional.of(
         new TaskEndpoint(
             id.value(),

@@ -69,6 +69,7 @@ final class DrainPace {
   boolean standsIn(SlotTask task, SlotTask leaving) {
     return !task.id().equals(leaving.id())
         && runs(task)
+        && task.task().status().runsWell()
         && (!isSilent(task) || isSilent(leaving))
         && isProven(task);
   }

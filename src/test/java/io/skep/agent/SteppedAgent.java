@@ -266,7 +266,7 @@ public final class SteppedAgent {
 
   private List<TaskStatus> result(TaskRecord record, StepResult result) {
     return result.unhealthy()
-        ? work.stopUnhealthy(record.task(), record.status().message()).statuses()
+        ? work.stopUnhealthy(record.task(), record.status()).statuses()
         : result.statuses();
   }
 

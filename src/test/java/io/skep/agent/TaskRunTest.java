@@ -207,6 +207,28 @@ final class TaskRunTest extends AgentBench {
     }
   }
 
+  /** It got its stop signal while all nodes still sent it connections. */
+  @Test
+  void aTaskWithClientsIsReportedAsUnhealthyBeforeItIsStopped() {
+    engine.withImage("app", Program.checked(Duration.ZERO, true));
+    AssignedTask published =
+        Tasks.of(
+            "t1",
+            "{\"ContainerSpec\":{\"Image\":\"app\"}}",
+            List.of(new PortConfig(null, "tcp", 80, 8080, "ingress")));
+    try (TestDispatcher testDispatcher = dispatcher().open(published)) {
+      testDispatcher.until(published, STARTING);
+      await().until(() -> container(published).phase() == Phase.RUNNING);
+      engine.tick();
+      testDispatcher.until(published, RUNNING);
+      engine.health(published.name(), Health.UNHEALTHY);
+      TaskStatus failed = testDispatcher.until(published, FAILED);
+      assertThat(testDispatcher.errors(published))
+          .containsExactly("running: " + TaskStatus.UNHEALTHY, "failed: " + failed.err());
+      assertThat(container(published).phase()).isEqualTo(Phase.ENDED);
+    }
+  }
+
   @Test
   void aTaskThatFallsIllIsStoppedAndFails() {
     engine.withImage("app", Program.checked(Duration.ZERO, true));

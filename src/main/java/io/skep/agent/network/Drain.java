@@ -13,6 +13,9 @@ final class Drain {
   /** How long the last task of a service may take for a request. */
   static final Duration LAST_REQUESTS = Duration.ofSeconds(2);
 
+  /** How long it takes until an unhealthy task's report has reached all nodes and their clients. */
+  private static final Duration WITHDRAWAL = NameAnswers.REMEMBERED.plusSeconds(1);
+
   /** The interval at which a container's open requests are counted. */
   private static final Duration LOOK = Duration.ofMillis(50);
 
@@ -41,6 +44,24 @@ final class Drain {
     return hasNames(state, task) && elapsed.compareTo(NameAnswers.REMEMBERED) < 0
         ? Awaited.CLIENTS
         : Awaited.REQUESTS;
+  }
+
+  /** Whether an unhealthy task still waits. Its open requests do not count, as they may hang. */
+  static boolean withdraws(NetworkState state, String id, Duration elapsed, Duration limit) {
+    TaskEndpoint task = state.tasks().get(id);
+    return elapsed.compareTo(WITHDRAWAL) < 0
+        && elapsed.compareTo(limit) < 0
+        && task != null
+        && anotherServes(state, task);
+  }
+
+  /** Waits until an unhealthy task may be stopped. */
+  static void withdraw(Supplier<NetworkState> state, String task, Duration limit)
+      throws InterruptedException {
+    long begin = System.nanoTime();
+    while (withdraws(state.get(), task, Duration.ofNanos(System.nanoTime() - begin), limit)) {
+      Thread.sleep(LOOK);
+    }
   }
 
   private static boolean anotherServes(NetworkState state, TaskEndpoint task) {

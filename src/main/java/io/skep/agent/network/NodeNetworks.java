@@ -142,6 +142,16 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
+  public void withdraw(String task, Duration limit) {
+    try {
+      Drain.withdraw(rounds::state, task, limit);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw EngineException.unavailable("given up while a container's clients turn away", e);
+    }
+  }
+
+  @Override
   public AgentAnswer answer(AgentQuestion question) throws InterruptedException {
     return faults.answer(question);
   }

@@ -39,6 +39,12 @@ public record TaskStatus(
   public static final String NEEDS_ROOM =
       "waiting for the previous task to make room beside its data";
 
+  /**
+   * The error of a task whose health check has failed. While it still runs with this error, it is
+   * about to be stopped, and gets no new connections.
+   */
+  public static final String UNHEALTHY = "dockerexec: unhealthy container";
+
   /** A status without an ending. */
   public TaskStatus(
       @Nullable Instant timestamp,
@@ -48,6 +54,11 @@ public record TaskStatus(
       @Nullable ContainerStatus containerStatus,
       @Nullable PortStatus portStatus) {
     this(timestamp, state, message, err, containerStatus, portStatus, null);
+  }
+
+  /** Whether the task runs, and its health check has not failed since. */
+  public boolean runsWell() {
+    return state == TaskState.RUNNING && !UNHEALTHY.equals(err);
   }
 
   /** Returns this status with what has ended the container. */

@@ -148,7 +148,7 @@ final class ServiceWatch {
           State.FAILED, "a task has failed, and its restart policy allows no other");
     }
     List<Task> live = awaited.stream().filter(ServiceWatch::isWanted).toList();
-    if (!isPlanned || live.stream().anyMatch(task -> task.state() != TaskState.RUNNING)) {
+    if (!isPlanned || live.stream().anyMatch(task -> !task.status().runsWell())) {
       return new Readiness(
           restarts() > 0 ? State.RETRYING : State.STARTING,
           counts() + obstacle(),

@@ -58,4 +58,15 @@ final class DrainTest {
     swarm.ready("web.2", 2, OTHER).silent(2);
     assertThat(after(5)).isEqualTo(Awaited.NOTHING);
   }
+
+  @Test
+  void anUnhealthyTaskWaitsBrieflyAndOnlyWhileAnotherServes() {
+    Duration grace = Duration.ofSeconds(30);
+    Duration second = Duration.ofSeconds(1);
+    assertThat(Drain.withdraws(swarm.state(), STOPPING, second, grace)).isFalse();
+    swarm.ready("web.2", 2, OTHER);
+    assertThat(Drain.withdraws(swarm.state(), STOPPING, second, grace)).isTrue();
+    assertThat(Drain.withdraws(swarm.state(), STOPPING, second, second)).isFalse();
+    assertThat(Drain.withdraws(swarm.state(), STOPPING, Duration.ofSeconds(4), grace)).isFalse();
+  }
 }
