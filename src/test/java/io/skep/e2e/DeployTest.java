@@ -128,7 +128,13 @@ final class DeployTest {
           .contains("deployment taken back")
           .doesNotContain("skep rollback");
 
-      assertThat(daemon.skep("undo", "--yes", "--stack", "shop").orThrow())
+      assertThat(daemon.skep("undo", "--yes", "--stack", "shop").err())
+          .contains("taken back already");
+      String second =
+          LocalDaemon.json(daemon.skep("deployment", "ls", "--json").orThrow())
+              .at("/1/id")
+              .asText();
+      assertThat(daemon.skep("undo", "--yes", second).orThrow())
           .contains("revert service shop_web", "succeeded");
       assertThat(inWeb()).containsExactly("1", "1", "step 0", "step 1", "step 2", "step 3");
       assertThat(deploy("1", 0, "--dry-run").orThrow()).contains("needs no change");

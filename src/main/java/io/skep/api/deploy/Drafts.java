@@ -112,7 +112,9 @@ public final class Drafts {
 
     if (found.value().state() == DeploymentState.ROLLED_BACK) {
       throw new ApiException(
-          400, "deployment %s has failed, and is taken back already".formatted(found.id()));
+          400,
+          "deployment %s has failed, and is taken back already; to undo an earlier one, give its ID from 'skep deployment ls'"
+              .formatted(found.id()));
     }
     return UndoDraft.of(view, spec, found.changes(swarm.history(), view), tools(swarm, meta));
   }

@@ -9,7 +9,6 @@ import io.skep.api.gate.Sights;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.Json;
-import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.EntityKind;
 import io.skep.state.Deployments;
 import io.skep.state.SwarmView;
@@ -40,14 +39,13 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView now, ApiRequest request, Stac
     return FoundDeployment.withId(swarm.history(), now, Sights.of(request), id);
   }
 
-  /** Returns the last deployment that has left changes, unless Docker's client came after it. */
+  /**
+   * Returns the last deployment, unless Docker's client came after it. One that was taken back
+   * counts too, or an undo after a failure would go back one release too far.
+   */
   private Optional<FoundDeployment> lastOf(String stack) {
     Deployments all = now.shared().deployments();
-    return all
-        .newest(
-            each ->
-                each.spec().stack().equals(stack) && each.state() != DeploymentState.ROLLED_BACK)
-        .stream()
+    return all.newest(each -> each.spec().stack().equals(stack)).stream()
         .findFirst()
         .filter(
             id ->
