@@ -165,6 +165,9 @@ final class DeployTest {
       started.skep("promote", "app_web").orThrow();
       started.skep("deployment", "watch", "app").orThrow();
       assertThat(started.skep("why", "app").orThrow()).contains("SUCCEEDED").doesNotContain("Next");
+      assertThat(started.skep("promote", "app_web").err())
+          .contains("no canaries")
+          .doesNotContain("rpc error");
     }
   }
 

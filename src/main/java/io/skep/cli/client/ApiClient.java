@@ -309,7 +309,9 @@ public final class ApiClient implements AutoCloseable {
     String text = new String(body, StandardCharsets.UTF_8).strip();
     try {
       JsonNode message = JSON.readTree(text).path("message");
-      return message.isTextual() ? message.asText() : status + ": " + text;
+      return message.isTextual()
+          ? message.asText().replaceFirst("^rpc error: code = \\w+ desc = ", "")
+          : status + ": " + text;
     } catch (JsonProcessingException e) {
       return status + ": " + text;
     }
