@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.skep.api.PlainBox;
 import io.skep.api.service.ServiceChanges;
+import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.ServiceRevisions;
 import io.skep.entity.CommandResult;
 import io.skep.entity.deployment.Deployment;
@@ -273,14 +274,21 @@ final class StackBench {
     swarm.users().service(id(name), new RemoveService(), swarm.user());
   }
 
+  NodeId node(String hostname) {
+    return new DisplayNames(swarm.view()).nodeNamed(hostname).orElseThrow();
+  }
+
   void availability(NodeId node, String next) {
+    availability(node, next, Map.of());
+  }
+
+  void availability(NodeId node, String next, Map<String, String> labels) {
     swarm
         .users()
         .node(
             node,
             new UpdateNode(
-                Specs.node(next, Map.of()),
-                swarm.view().node(node).orElseThrow().value().revision()),
+                Specs.node(next, labels), swarm.view().node(node).orElseThrow().value().revision()),
             swarm.user());
   }
 }

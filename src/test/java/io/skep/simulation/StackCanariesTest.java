@@ -10,8 +10,10 @@ import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceCommand.PromoteCanaries;
 import io.skep.entity.service.ServiceCommand.RollBackService;
 import io.skep.model.DeploymentId;
+import io.skep.model.limit.Limits;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.orchestrator.deploy.Progress;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +36,17 @@ final class StackCanariesTest {
     assertThat(bench.forecast(bench.draft(canary("web:2"))).whole()).isTrue();
     DeploymentId id = bench.startedFor(300, canary("web:2"));
     assertThat(bench.service("b").spec().image()).isEqualTo("web:1");
+    assertThat(
+            Progress.of(
+                    bench.swarm.view(),
+                    id,
+                    bench.get(id),
+                    bench.swarm.clock().instant(),
+                    Limits.DEFAULT)
+                .getFirst()
+                .detail())
+        .contains("promot")
+        .doesNotContain("tasks are up");
     bench
         .swarm
         .users()

@@ -112,7 +112,8 @@ final class StackPlanText {
             .path("moves")
             .valueStream()
             .filter(move -> move.path("action").asText().equals(kind))
-            .map(move -> move.path("name").asText("no node"))
+            .filter(move -> move.has("name")) // One that waits for a node has nothing to stop.
+            .map(move -> move.path("name").asText())
             .toList();
     Set<String> nodes = new TreeSet<>(all);
     return all.isEmpty()

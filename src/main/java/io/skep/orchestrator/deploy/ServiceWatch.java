@@ -17,7 +17,9 @@ import io.skep.orchestrator.JobRuns;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.SpecDrift;
 import io.skep.orchestrator.deploy.Readiness.State;
+import io.skep.state.CanaryProgress;
 import io.skep.state.Deployments;
+import io.skep.state.NodeDrain;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -124,7 +126,15 @@ final class ServiceWatch {
             State.FAILED,
             lastFailure().isPresent()
                 ? "the job has failed"
-                : "the job has lost its node, or found none");
+                : wasDrained()
+                    ? "the deadline of a drain has stopped the job"
+                    : "the job has lost its node, or found none");
+  }
+
+  private boolean wasDrained() {
+    return newest().stream()
+        .filter(task -> isRecent(task) && task.state() == TaskState.SHUTDOWN)
+        .anyMatch(task -> NodeDrain.of(view, task.nodeId()).isPresent());
   }
 
   private Readiness ofService() {
@@ -158,7 +168,8 @@ final class ServiceWatch {
     if (isUpdating) {
       return new Readiness(
           State.WATCHED,
-          counts() + "; " + Objects.requireNonNull(service.updateStatus()).message(),
+          (service.awaitsPromotion() ? "" : counts() + "; ")
+              + Objects.requireNonNull(service.updateStatus()).message(),
           latest(),
           nextTimeout());
     }
@@ -323,6 +334,10 @@ final class ServiceWatch {
   }
 
   private String counts() {
+    Optional<CanaryProgress> canaries = CanaryProgress.of(view, id);
+    if (canaries.isPresent()) {
+      return canaries.get().words();
+    }
     long all =
         service
             .spec()
