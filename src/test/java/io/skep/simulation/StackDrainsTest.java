@@ -2,8 +2,12 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.DeploymentId;
+import io.skep.orchestrator.deploy.DrainConflict;
 import io.skep.testdata.Seeds;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -19,5 +23,21 @@ final class StackDrainsTest {
             "job: {image: 'web:1', deploy: {mode: replicated-job, restart_policy: {condition: none}, placement: {constraints: ['node.hostname==n1']}}}");
     bench.availability(bench.node("n1"), "drain", Map.of("io.skep.drain.deadline", "5s"));
     assertThat(bench.end(id).failure().reason()).contains("the deadline of a drain");
+  }
+
+  /** The node had no task, and the rollback started the database elsewhere without a word. */
+  @Test
+  void aDrainDuringARenameIsAConflictAndSpoilsTheRollback() {
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1").replace("==n1", "!=n3"));
+    DeploymentId id = bench.startedFor(5, StackBench.DATABASE.formatted("pg", "missing:1"));
+    assertThat(DrainConflict.of(bench.swarm.view(), bench.node("n1")))
+        .containsExactly(new DrainConflict(id, "s", List.of("s_db")));
+    assertThat(DrainConflict.of(bench.swarm.view(), bench.node("n2")))
+        .containsExactly(new DrainConflict(id, "s", List.of()));
+    bench.availability(bench.node("n1"), "drain");
+    Deployment end = bench.end(id);
+    assertThat(end.state()).isEqualTo(DeploymentState.FAILED);
+    assertThat(end.finished("s_db", true).orElseThrow().problem()).contains("without its data");
   }
 }

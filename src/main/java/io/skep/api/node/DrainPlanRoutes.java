@@ -19,6 +19,7 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.DrainDeadline;
 import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.Forecast;
+import io.skep.orchestrator.deploy.DrainConflict;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.util.Optional;
@@ -79,6 +80,14 @@ public record DrainPlanRoutes(Gate gate) {
               }
               services.add(effects);
             });
+    for (DrainConflict each : DrainConflict.of(view, node)) {
+      ObjectNode deployment =
+          json.withArrayProperty("deployments")
+              .addObject()
+              .put("id", each.id().value())
+              .put("stack", each.stack());
+      each.withData().forEach(deployment.putArray("withData")::add);
+    }
     return ApiResponse.json(200, json);
   }
 }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,10 +113,16 @@ public final class DrainCommand implements Callable<Integer> {
 
   private static void requireNoDataLeft(JsonNode plan) {
     String services =
-        plan.path("services")
-            .valueStream()
-            .filter(service -> service.findValue("leftBehind") != null)
-            .map(service -> service.at("/service/name").asText())
+        Stream.concat(
+                plan.path("services")
+                    .valueStream()
+                    .filter(service -> service.findValue("leftBehind") != null)
+                    .map(service -> service.at("/service/name")),
+                plan.path("deployments")
+                    .valueStream()
+                    .flatMap(each -> each.path("withData").valueStream()))
+            .map(JsonNode::asText)
+            .distinct()
             .collect(Collectors.joining(", "));
     if (!services.isEmpty()) {
       throw new CommandFailed(

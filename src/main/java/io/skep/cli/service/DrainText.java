@@ -26,6 +26,11 @@ final class DrainText {
         out.println("its tasks on the node are stopping");
       }
     }
+    for (JsonNode deployment : plan.path("deployments")) {
+      out.printf(
+          "warning: a deployment of %s is under way; the plan lacks the tasks that it will start%n",
+          deployment.path("stack").asText());
+    }
     if (plan.path("services").isEmpty()) {
       out.println(plan.path("name").asText() + " has no tasks");
     } else if (plan.has("deadlineAfter")) {

@@ -20,6 +20,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the next commands of a deployment. The way back has the same rules as the way there, except
@@ -144,9 +146,24 @@ final class RolloutPlan {
   private void follow(Watched each) {
     Readiness readiness = each.readiness();
     if (readiness.state() == State.READY) {
-      note(new FinishStep(new StepFinished(each.step().name(), back, null)), readiness.cause());
+      note(
+          new FinishStep(new StepFinished(each.step().name(), back, lostData(each.step()))),
+          readiness.cause());
     }
     Optional.ofNullable(readiness.wakeAt()).ifPresent(wakes::add);
+  }
+
+  /** A service that has come back without its data is not as it was. */
+  private @Nullable String lostData(ServiceStep step) {
+    boolean hasMoved =
+        back
+            && step.action() == Action.CREATE
+            && rollout.view().shared().homes().of(step.name()).values().stream()
+                .flatMap(slot -> Stream.ofNullable(slot.move()))
+                .anyMatch(move -> move.index() > rollout.lastTurn());
+    return hasMoved
+        ? "it runs without its data; 'skep why %s' says where that is".formatted(step.name())
+        : null;
   }
 
   private void send(ServiceStep step) {

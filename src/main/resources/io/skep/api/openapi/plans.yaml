@@ -136,6 +136,18 @@ components:
         viewIndex: { type: integer }
         deadlineAfter: { type: integer, description: seconds until the deadline; absent for never }
         services: { type: array, items: { $ref: "#/components/schemas/DrainEffect" } }
+        deployments: { type: array, items: { $ref: "#/components/schemas/DrainConflict" } }
+    DrainConflict:
+      type: object
+      description: A deployment under way, whose further tasks the plan does not have.
+      required: [id, stack, withData]
+      properties:
+        id: { type: string }
+        stack: { type: string }
+        withData:
+          type: array
+          items: { type: string }
+          description: its services that would start without their data on the node
     DrainEffect:
       type: object
       required: [service, moves, tasks, seconds, whole]
