@@ -31,6 +31,9 @@ final class Turnover {
   boolean isEarly(Versioned<Task> entry) {
     Task task = entry.value();
     Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
+    if (service != null && isEmptied(service)) {
+      return true;
+    }
     if (service == null || service.revision() != task.revision()) {
       return false;
     }
@@ -48,6 +51,12 @@ final class Turnover {
     }
     return !view.shared().homes().of(service.name()).isEmpty()
         && filledSlots(task) < service.spec().replicas().orElse(0L);
+  }
+
+  /** A slot that has waited must not take the room of one with data while both are removed. */
+  private boolean isEmptied(Service service) {
+    return service.stable().spec().replicas().orElse(1L) == 0
+        && !view.shared().homes().of(service.name()).isEmpty();
   }
 
   private long filledSlots(Task task) {

@@ -9,13 +9,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /** Base of tests with short scenarios in a simulated swarm. */
 abstract class LawBench {
   static final Duration LONG = Duration.ofMinutes(10);
 
-  final Simulation swarm = new Simulation(Seeds.generator(7));
+  final Simulation swarm;
+
+  LawBench() {
+    this(Seeds.generator(7));
+  }
+
+  LawBench(RandomGenerator random) {
+    swarm = new Simulation(random);
+  }
 
   List<Task> running(ServiceId id) {
     return swarm.tasks(id).stream()
