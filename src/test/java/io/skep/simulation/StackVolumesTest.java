@@ -224,4 +224,14 @@ final class StackVolumesTest {
     assertThat(bench.draft(renamed.replace("n1", "n2")).warnings())
         .containsExactly(taken + "; it may start on another node than n1");
   }
+
+  @Test
+  void aRenameNamesTheNodeThatCannotConfirmTheStop() {
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    bench.swarm.nodes().stream()
+        .filter(node -> node.id().equals(bench.node("n1")))
+        .forEach(SimulatedNode::powerOff);
+    DeploymentId id = bench.startedFor(0, StackBench.DATABASE.formatted("pg", "web:1"));
+    assertThat(bench.end(id).failure().reason()).endsWith("its volume; n1 does not answer");
+  }
 }

@@ -9,8 +9,10 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
+import io.skep.model.spec.node.NodeDescription;
 import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,6 +73,21 @@ public final class Holdings {
     return view.tasksOf(service).stream()
         .map(id -> view.task(id).orElseThrow().value())
         .anyMatch(task -> isAlive(view, task) && storage(task.spec()).findAny().isPresent());
+  }
+
+  /** Returns the names of the nodes that cannot say whether a task of the service has ended. */
+  static List<String> silentNodes(SwarmView view, ServiceId service) {
+    return view.tasksOf(service).stream()
+        .map(id -> view.task(id).orElseThrow().value())
+        .filter(task -> !task.state().isTerminal())
+        .flatMap(task -> Optional.ofNullable(task.nodeId()).flatMap(view::node).stream())
+        .map(Versioned::value)
+        .filter(node -> !node.isReady())
+        .flatMap(
+            node -> Optional.ofNullable(node.description()).map(NodeDescription::hostname).stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Whether a task has not ended, and is on a node that can report its end. */

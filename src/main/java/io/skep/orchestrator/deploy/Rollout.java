@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -186,11 +187,15 @@ public record Rollout(
                 applied(step).map(Applied::time).stream())
             .reduce(deployment.updatedAt(), (one, other) -> one.isAfter(other) ? one : other);
     Instant end = since.plusSeconds(deployment.spec().timeoutSeconds());
+    String away =
+        Holdings.silentNodes(view, step.id()).stream()
+            .map(name -> "; " + name + " does not answer")
+            .collect(Collectors.joining());
     return now.isBefore(end)
-        ? new Readiness(Readiness.State.STARTING, detail, lastTurn(), end)
+        ? new Readiness(Readiness.State.STARTING, detail + away, lastTurn(), end)
         : plainly(
             Readiness.State.FAILED,
-            "an old task is not known to have ended, and may still write to its volume");
+            "an old task is not known to have ended, and may still write to its volume" + away);
   }
 
   private Optional<Readiness> ofTasks(ServiceStep step) {
