@@ -53,7 +53,7 @@ final class DeployTest {
       services:
         web:
           image: busybox
-          command: sleep 60%s
+          command: sleep 60RELEASE
           stop_signal: SIGKILL
           deploy: {labels: {io.skep.canary: "1"}, update_config: {monitor: 200ms}}
       """;
@@ -62,7 +62,7 @@ final class DeployTest {
   private static final String LOCKING =
       """
       services:
-        %s:
+        NAME:
           image: busybox
           command:
             - sh
@@ -142,7 +142,7 @@ final class DeployTest {
   }
 
   private Ran deployAs(String service) throws IOException {
-    Path file = Files.writeString(folder.resolve("db.yaml"), LOCKING.formatted(service));
+    Path file = Files.writeString(folder.resolve("db.yaml"), LOCKING.replace("NAME", service));
     return daemon.skep("deploy", "-c", "" + file, "--resolve-image=never", "--prune", "bank");
   }
 
@@ -152,7 +152,7 @@ final class DeployTest {
       started.docker().ok("swarm", "init", "--advertise-addr", "127.0.0.1");
       Path file = folder.resolve("app.yaml");
       for (String release : List.of("1", "2")) {
-        Files.writeString(file, CANARY.formatted(release));
+        Files.writeString(file, CANARY.replace("RELEASE", release));
         String option = release.equals("1") ? "--yes" : "--detach";
         started.skep("deploy", "-c", "" + file, "--resolve-image=never", option, "app").orThrow();
       }
