@@ -21,7 +21,7 @@ import java.util.TreeSet;
  *
  * @param withData those slots by number; empty if the service may move freely
  */
-record SlotChoice(Map<Long, SlotData> withData) {
+record SlotChoice(Map<Long, SlotData> withData, Service service) {
   static SlotChoice of(SwarmView view, Service service) {
     Map<Long, SlotData> slots = new HashMap<>(view.shared().homes().of(service.name()));
     if (!slots.isEmpty()) {
@@ -31,12 +31,13 @@ record SlotChoice(Map<Long, SlotData> withData) {
           .entrySet()
           .removeIf(slot -> free || slot.getKey() == 0 || slot.getValue().of(sources).isEmpty());
     }
-    return new SlotChoice(slots);
+    return new SlotChoice(slots, service);
   }
 
   /**
    * Selects the slots to keep when scaling down: those with data by number; of the others first
-   * those that run, then those that keep the nodes evenly loaded, then those with lower numbers.
+   * those with promoted canaries, then those that run, then those that keep the nodes evenly
+   * loaded, then those with lower numbers.
    */
   List<SlotTasks> keep(List<SlotTasks> occupied, long wanted) {
     if (occupied.size() <= wanted) {
@@ -58,11 +59,18 @@ record SlotChoice(Map<Long, SlotData> withData) {
         Comparator.comparingLong(
                 (SlotTasks slot) ->
                     withData.containsKey(number(slot)) ? number(slot) : Long.MAX_VALUE)
+            .thenComparing(slot -> !hasPromotedCanary(slot))
             .thenComparing(slot -> !slot.isRunning())
             .thenComparingInt(slot -> rankOnNode.getOrDefault(number(slot), 0)));
     List<SlotTasks> kept = new ArrayList<>(order.subList(0, (int) wanted));
     kept.sort(Comparator.comparingLong(SlotChoice::number));
     return kept;
+  }
+
+  /** An update that lowers the replicas does so at the promotion, while the canaries serve. */
+  private boolean hasPromotedCanary(SlotTasks slot) {
+    return !service.hasSettled()
+        && slot.wanted().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));
   }
 
   /** Selects the free slots to fill: those with data that were used last, then the lowest. */

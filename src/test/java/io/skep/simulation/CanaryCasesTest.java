@@ -217,4 +217,14 @@ final class CanaryCasesTest extends LawBench {
     swarm.settle(LONG);
     assertThat(tags()).isEqualTo("111");
   }
+
+  /** The scaling took the canary's slot, and the update the last old task: nothing served. */
+  @Test
+  void theCanaryStaysIfItsUpdateLowersTheReplicas() {
+    deploy(labelled(NEW.replicas(1)));
+    TaskId canary = canary();
+    promote();
+    swarm.settle(LONG);
+    assertThat(running(id)).containsExactly(Past.task(swarm.view(), canary));
+  }
 }
