@@ -71,11 +71,24 @@ final class StackRetriesTest {
   }
 
   @Test
-  void thePlanOfARetryHasTheTasksThatThePauseHasSpared() {
+  void thePlanOfARetryHasAllTasksThatItReplaces() {
     bench.deploy(WEB.formatted("web:1"));
     paused("sick:1");
     assertThat(bench.forecast(bench.draft(WEB.formatted("sick:1"))).moves().get("s_a"))
         .filteredOn(move -> move.kind() == Forecast.Move.Kind.STOP)
-        .hasSize(3);
+        .hasSize(4);
+  }
+
+  /** Each retry went on with the next healthy task, until none was left. */
+  @Test
+  void retriesBeginWithTheSlotThatHasFailed() {
+    bench.deploy(WEB.formatted("web:1"));
+    for (int attempt = 0; attempt < 5; attempt++) {
+      paused("sick:1");
+      assertThat(serving()).containsExactly("web:1", "web:1", "web:1");
+    }
+    assertThat(bench.end(bench.startedFor(0, WEB.formatted("sick:1"))).state())
+        .isEqualTo(DeploymentState.ROLLED_BACK);
+    assertThat(serving()).hasSize(4).containsOnly("web:1");
   }
 }

@@ -224,7 +224,7 @@ public final class StackDraft {
                         version(present),
                         new Version(
                             restarted(
-                                service, present, DeclaredSpec.inOrderOf(present.spec(), spec)),
+                                service, id, present, DeclaredSpec.inOrderOf(present.spec(), spec)),
                             auth,
                             0),
                         service.dependencies(),
@@ -236,15 +236,18 @@ public final class StackDraft {
 
   /**
    * Forces an update if {@code depends_on} asks for a restart with a service that gets new tasks.
+   * So does the retry of a paused update, which would else go on with the tasks that still serve,
+   * and not try the failed ones again first.
    */
-  private ServiceSpec restarted(StackService service, Service present, ServiceSpec spec) {
+  private ServiceSpec restarted(
+      StackService service, ServiceId id, Service present, ServiceSpec spec) {
     TaskSpec task = DeclaredSpec.task(spec);
     boolean isDue =
         service.dependencies().stream()
             .filter(Dependency::restart)
             .flatMap(each -> Stream.ofNullable(steps.get(each.service())))
             .anyMatch(other -> other.specs().map(DeclaredSpec::task).distinct().count() > 1);
-    return isDue && task.equals(present.spec().taskTemplate())
+    return (isDue || isStuck(id, present)) && task.equals(present.spec().taskTemplate())
         ? spec.withTaskTemplate(task.withForceUpdate(task.forceUpdate() + 1))
         : spec;
   }
