@@ -175,7 +175,11 @@ final class StackBench {
   }
 
   Draft undo(DeploymentId id) {
-    return UndoDraft.of(swarm.view(), USUAL, started.get(id), tools());
+    return UndoDraft.of(
+        swarm.view(),
+        new DeploymentSpec("s", "", "", id, 120, false, true),
+        started.get(id),
+        tools());
   }
 
   DeploymentForecast.Outcome forecast(Draft draft) {

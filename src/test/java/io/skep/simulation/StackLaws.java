@@ -125,10 +125,17 @@ final class StackLaws implements TrialSwarm.Listener {
           "a service changes after those that it depends on",
           each.condition() == Dependency.Condition.STARTED
               || !changes.service(each.service()).orElseThrow().changes()
-              || proven.contains(each.service()),
+              || proven.contains(each.service())
+              || (changed.contains(each.service()) && isResting(each.service())),
           name,
           each);
     }
+  }
+
+  /** An undo gives a job its spec without running it. */
+  private boolean isResting(String name) {
+    ServiceStep step = changes.service(name).orElseThrow();
+    return step.action() == ServiceStep.Action.REVERT && step.to().spec().runsToCompletion();
   }
 
   private void ended(SwarmView view, DeploymentState outcome) {

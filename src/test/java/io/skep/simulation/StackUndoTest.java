@@ -8,6 +8,7 @@ import io.skep.entity.deployment.DeploymentState;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.testdata.Seeds;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Deployments that take an earlier one back. */
@@ -88,5 +89,24 @@ final class StackUndoTest {
         .extracting(StepFinished::object)
         .containsSubsequence("s_a", "s_b")
         .containsSubsequence("s_a", "s_c");
+  }
+
+  /** The migration ran before its database, and failed. */
+  @Test
+  void theUndoOfAnUndoHasTheOrderOfTheDeployment() {
+    String services =
+        """
+        db: {image: 'slow:1'}
+        job: {image: 'job:1', depends_on: {db: {condition: service_healthy}}}
+        app: {image: 'web:1', depends_on: {job: {condition: service_completed_successfully}}}
+        """;
+    for (String release :
+        List.of(services, services.replace(":1'", ":2'").replace("slow", "web"))) {
+      DeploymentId again =
+          bench.deploy(bench.undo(bench.deploy(bench.undo(bench.deploy(release)))));
+      assertThat(bench.get(again).finished())
+          .extracting(StepFinished::object)
+          .containsExactly("s_db", "s_job", "s_app");
+    }
   }
 }

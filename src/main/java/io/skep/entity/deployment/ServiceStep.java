@@ -87,6 +87,11 @@ public record ServiceStep(
     return dependencies.stream().anyMatch(each -> each.service().equals(service));
   }
 
+  /** Returns the step with other dependencies. */
+  public ServiceStep after(List<Dependency> others) {
+    return new ServiceStep(id, name, action, from, to, others, successor, fallback);
+  }
+
   /** Returns the step without specs. */
   public ServiceStep outline() {
     return new ServiceStep(id, name, action, null, null, List.of(), null);

@@ -4,9 +4,12 @@ import io.skep.audit.history.LastRolledOut;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.ServiceRevisions;
 import io.skep.audit.history.StoredEvents;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.service.Service;
+import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.NetworkSpec;
@@ -42,15 +45,29 @@ public record FormerObjects(StoredEvents history) {
 
   /** Returns the spec of a removed network; empty if the retention has removed that too. */
   Optional<NetworkSpec> network(String id) {
+    return first(EntityKind.NETWORK.persistenceId(id), NetworkCreated.class)
+        .map(NetworkCreated::spec);
+  }
+
+  /** Returns the changes that a deployment has taken back; empty if it is no undo. */
+  Optional<StackChanges> undoneBy(DeploymentId id) {
+    return start(id)
+        .map(started -> started.spec().undoes())
+        .flatMap(this::start)
+        .map(DeploymentStarted::changes);
+  }
+
+  private Optional<DeploymentStarted> start(DeploymentId id) {
+    return first(EntityKind.DEPLOYMENT.persistenceId(id.value()), DeploymentStarted.class);
+  }
+
+  private <E> Optional<E> first(String persistenceId, Class<E> type) {
     return history
-        .eventsOf(EntityKind.NETWORK.persistenceId(id))
+        .eventsOf(persistenceId)
         .from(1)
         .findFirst()
-        .map(first -> LoggedEvents.of(first).recorded().event())
-        .flatMap(
-            event ->
-                event instanceof NetworkCreated created
-                    ? Optional.of(created.spec())
-                    : Optional.empty());
+        .<Object>map(stored -> LoggedEvents.of(stored).recorded().event())
+        .filter(type::isInstance)
+        .map(type::cast);
   }
 }

@@ -43,7 +43,19 @@ public final class UndoDraft {
       SwarmView view, DeploymentSpec spec, StackChanges made, StackDraft.Tools tools) {
     UndoDraft undo = new UndoDraft(view, tools);
     StackChanges reverse = Reversal.of(made, _ -> true, null);
-    List<ServiceStep> services = reverse.services().stream().map(undo::step).toList();
+    // The undo of an undo is the first deployment again, and a reversal has lost its conditions.
+    Optional<StackChanges> first =
+        Optional.ofNullable(spec.undoes()).flatMap(tools.past()::undoneBy);
+    List<ServiceStep> services =
+        reverse.services().stream()
+            .map(
+                step ->
+                    first
+                        .flatMap(changes -> changes.service(step.name()))
+                        .map(then -> step.after(then.dependencies()))
+                        .orElse(step))
+            .map(undo::step)
+            .toList();
     new VolumeChecks(view, services, undo.warnings, undo.problems).check();
     new SecondWriters(services, undo.warnings, undo.problems).check(view, spec.stack());
     StackChanges changes =
