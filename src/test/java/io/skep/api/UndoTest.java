@@ -93,6 +93,20 @@ final class UndoTest extends ApiBench {
     assertThat(service("web").at("/Mode/Replicated/Replicas").asInt()).isEqualTo(3);
   }
 
+  /** After the rename of a stack, the old database came back beside the new one. */
+  @Test
+  void aServiceDoesNotComeBackToAVolumeThatItsSuccessorHas() throws IOException {
+    String mount = "\"Mounts\":[{\"Type\":\"volume\",\"Source\":\"v\",\"Target\":\"/d\"}],\"Image";
+    change("POST", "/services/create", spec("db", "a:1", 1, "x").replace("\"Image", mount));
+    String removed = change("DELETE", "/services/db", "");
+    change("POST", "/services/create", spec("pg", "a:2", 1, "x").replace("\"Image", mount));
+    assertThat(plan(removed).path("conflicts").toString())
+        .contains("db: it would write to v beside pg");
+
+    change("DELETE", "/services/pg", "");
+    assertThat(undo(removed)).containsExactly("create db: ");
+  }
+
   @Test
   void aServiceThatIsCreatedAgainNeedsItsConfigs() throws IOException {
     String config = "{\"Name\":\"c\",\"Data\":\"eA==\"}";

@@ -98,13 +98,15 @@ public final class UndoRoutes {
     if (!indexes.isEmpty()) {
       LostHistory.requireKept(now, indexes.first() - 1);
     }
-    UndoPlan plan =
+    SwarmView readable = sight.view(now);
+    UndoPlan reverse =
         UndoPlan.of(
             indexes.reversed().stream().map(index -> history.after(index - 1, 1).getFirst()),
             index -> swarm.view().at(index - 1, after -> history.after(after, SwarmHistory.PAGE)),
             now,
-            sight.view(now),
+            readable,
             Masking.unless(request.query().flag("reveal")));
+    UndoPlan plan = UndoneWriters.checked(reverse, readable);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode steps = json.putArray("steps");
     plan.steps().forEach(step -> steps.add(json(step)));

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
  * Finds the services that would begin to write to the storage of one that is not in the files, and
  * keeps running. Sharing may be meant, so only what looks like a second instance is refused.
  */
-record SecondWriters(List<ServiceStep> steps, List<String> warnings, List<String> problems) {
+public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List<String> problems) {
   /** Adds the findings about all services for which the stack has no step. */
-  void check(SwarmView view, String stack) {
+  public void check(SwarmView view, String stack) {
     Set<ServiceId> known = steps.stream().map(ServiceStep::id).collect(Collectors.toSet());
     for (ServiceId id : new TreeMap<>(view.serviceNames()).values()) {
       Service other = view.service(id).orElseThrow().value();

@@ -1,0 +1,42 @@
+package io.skep.api.undo;
+
+import io.skep.audit.undo.UndoPlan;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.deployment.ServiceStep.Version;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.orchestrator.deploy.draft.SecondWriters;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Holds the undo of ordinary requests to the rule of deployments about {@link SecondWriters}. */
+final class UndoneWriters {
+  private UndoneWriters() {}
+
+  /** Returns the plan with the findings about the services that a client can read. */
+  static UndoPlan checked(UndoPlan plan, SwarmView readable) {
+    List<String> conflicts = new ArrayList<>(plan.conflicts());
+    List<String> notes = new ArrayList<>(plan.notes());
+    List<ServiceStep> steps =
+        plan.steps().stream()
+            .filter(step -> step.kind() == EntityKind.SERVICE)
+            .map(step -> of(step, readable))
+            .toList();
+    new SecondWriters(steps, notes, conflicts).check(readable, "");
+    return new UndoPlan(plan.steps(), conflicts, notes);
+  }
+
+  private static ServiceStep of(UndoPlan.Step step, SwarmView view) {
+    ServiceId id = new ServiceId(step.id());
+    return new ServiceStep(
+        id,
+        step.name(),
+        ServiceStep.Action.valueOf(step.action().name()),
+        view.service(id).map(it -> new Version(it.value().spec(), null, 0)).orElse(null),
+        step.spec() instanceof ServiceSpec spec ? new Version(spec, null, 0) : null,
+        List.of(),
+        null);
+  }
+}
