@@ -40,4 +40,12 @@ final class StackDrainsTest {
     assertThat(end.state()).isEqualTo(DeploymentState.FAILED);
     assertThat(end.finished("s_db", true).orElseThrow().problem()).contains("without its data");
   }
+
+  @Test
+  void aServiceThatIsConstrainedToItsDataCannotLeaveThem() {
+    bench.deploy(StackBench.DATABASE.formatted("db", "web:1"));
+    DeploymentId id = bench.startedFor(1, StackBench.DATABASE.formatted("pg", "web:1"));
+    assertThat(DrainConflict.of(bench.swarm.view(), bench.node("n1")))
+        .containsExactly(new DrainConflict(id, "s", List.of()));
+  }
 }

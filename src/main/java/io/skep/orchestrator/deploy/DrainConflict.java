@@ -6,7 +6,10 @@ import io.skep.model.DeploymentId;
 import io.skep.model.NodeId;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.orchestrator.Eligibility;
 import io.skep.state.Deployments;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -45,6 +48,15 @@ public record DrainConflict(DeploymentId id, String stack, List<String> withData
     return !(policy instanceof DataPolicy.Never || policy instanceof DataPolicy.Freely)
         && view.shared().homes().of(String.valueOf(spec.name())).values().stream()
             .flatMap(slot -> slot.of(volumes).stream())
-            .anyMatch(home -> home.node().equals(node));
+            .anyMatch(home -> home.node().equals(node))
+        && fitsElsewhere(view, spec, node);
+  }
+
+  private static boolean fitsElsewhere(SwarmView view, ServiceSpec spec, NodeId node) {
+    Placement placement =
+        Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);
+    return view.nodes().entrySet().stream()
+        .filter(other -> !other.getKey().equals(node))
+        .anyMatch(other -> Eligibility.meets(other.getKey(), other.getValue().value(), placement));
   }
 }
