@@ -74,8 +74,12 @@ final class StackVolumesTest {
   @Test
   void aVolumeThatIsSharedAcrossNodesIsNamed() {
     String two =
-        StackBench.DATABASE.formatted("a", "web:1") + StackBench.DATABASE.formatted("b", "web:1");
+        StackBench.DATABASE.formatted("a", "web:1") + StackBench.DATABASE.formatted("b", "web:2");
     assertThat(bench.draft(two).warnings()).isEmpty();
+    assertThat(bench.draft(two.replace("web:2", "web:1")).warnings())
+        .singleElement()
+        .asString()
+        .contains("s_a and s_b run the same program on the volume s_data");
     assertThat(bench.draft(two.replace("==n1", "!=n1")).warnings())
         .singleElement()
         .asString()

@@ -9,10 +9,12 @@ import io.skep.model.SlotData;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.deploy.Holdings;
 import io.skep.state.SwarmView;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,6 +138,22 @@ record VolumeChecks(
                     Holdings.mounts(spec.taskTemplate())
                         .anyMatch(mount -> volume.equals(mount.source())))
             .toList();
+    List<ServiceSpec> writers =
+        users.stream()
+            .filter(
+                spec -> LocalVolumes.of(DeclaredSpec.task(spec)).contains(volume) && !isFree(spec))
+            .toList();
+    for (int i = 0; i < writers.size(); i++) {
+      ServiceSpec one = writers.get(i);
+      writers.stream()
+          .skip(i + 1L)
+          .filter(other -> program(other).equals(program(one)))
+          .forEach(
+              other ->
+                  warnings.add(
+                      "%s and %s run the same program on the volume %s; a database would ruin its files"
+                          .formatted(one.name(), other.name(), volume)));
+    }
     if (users.size() > 1
         && users.stream().flatMap(spec -> eligible(spec).stream()).distinct().count() > 1) {
       warnings.add(
@@ -144,6 +162,11 @@ record VolumeChecks(
                   users.stream().map(ServiceSpec::name).collect(Collectors.joining(" and ")),
                   volume));
     }
+  }
+
+  private static List<?> program(ServiceSpec spec) {
+    ContainerSpec container = requireNonNull(DeclaredSpec.task(spec).containerSpec());
+    return Arrays.asList(container.image(), container.command(), container.args(), container.env());
   }
 
   static boolean isFree(ServiceSpec spec) {
