@@ -59,7 +59,9 @@ public record DraftJson(Draft draft, Masking masking) {
     Optional.ofNullable(draft.spec().undoes()).ifPresent(id -> json.put("undoes", id.value()));
     json.set("objects", objects());
     ArrayNode services = json.putArray("services");
-    draft.changes().services().forEach(step -> service(services.addObject(), step, outcome));
+    draft.changes().services().stream()
+        .filter(step -> step.changes() || draft.view().service(step.id()).isPresent())
+        .forEach(step -> service(services.addObject(), step, outcome));
     draft.warnings().forEach(json.putArray("warnings")::add);
     outcome.refusals().forEach(json.putArray("refusals")::add);
     return json.put("whole", outcome.whole());
