@@ -165,8 +165,8 @@ final class DeployTest {
       started.skep("promote", "app_web").orThrow();
       started.skep("deployment", "watch", "app").orThrow();
       assertThat(started.skep("why", "app").orThrow()).contains("SUCCEEDED").doesNotContain("Next");
-      assertThat(started.skep("promote", "app_web").err())
-          .contains("no canaries")
+      assertThat(started.skep("deployment", "cancel", "app").err())
+          .contains("succeeded")
           .doesNotContain("rpc error");
     }
   }
