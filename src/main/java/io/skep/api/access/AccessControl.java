@@ -79,8 +79,10 @@ public final class AccessControl implements RequestFilter {
     } else if (identities.policy().ca() != null
         && rule.kind() != Kind.ACCESS
         && ApprovalFilter.concerns(rule)) {
-      // The engine's own networks must work without a leader.
-      if (rule.kind().isShared() && rule.kind() != Kind.NETWORK) {
+      // The engine's own networks must work without a leader, and so must an outdated plan.
+      boolean isStale =
+          ApprovalFilter.isDry(request, rule) && Gate.takesStale(request.head().headers());
+      if (rule.kind().isShared() && rule.kind() != Kind.NETWORK && !isStale) {
         ApiException.await(Gate.upToDate(lifecycle));
       }
       approvals.require(

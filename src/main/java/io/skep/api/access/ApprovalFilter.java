@@ -39,7 +39,7 @@ record ApprovalFilter(ApprovalLog log) {
         : rule.kind().isShared() && rule.scope() != Scope.SOME && !rule.method().equals("GET");
   }
 
-  private static boolean isDry(IncomingRequest request, RouteRule rule) {
+  static boolean isDry(IncomingRequest request, RouteRule rule) {
     return rule.scope() != Scope.CONTAINER
         && rule.kind() == Kind.SERVICE
         && rule.method().equals("POST")

@@ -5,6 +5,7 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.Handler;
+import io.skep.api.http.message.Headers;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -230,7 +231,12 @@ public final class Gate {
   }
 
   private static boolean takesStale(ApiRequest request) {
-    return request.headers().value(STALE).filter(ALLOWED::equalsIgnoreCase).isPresent();
+    return takesStale(request.headers());
+  }
+
+  /** Whether the client accepts outdated data. */
+  public static boolean takesStale(Headers headers) {
+    return headers.value(STALE).filter(ALLOWED::equalsIgnoreCase).isPresent();
   }
 
   private static CompletionStage<ApiResponse> marked(

@@ -59,6 +59,11 @@ final class TeamSwarm implements AutoCloseable {
     return root;
   }
 
+  /** Stops the manager that users talk to. */
+  void stopLast() {
+    managers.removeLast().close();
+  }
+
   String access(String words) {
     return root.skep(("access " + words).split(" ")).orThrow();
   }
