@@ -27,6 +27,7 @@
     <docker.java.version>3.7.1</docker.java.version>
     <picocli.version>4.7.7</picocli.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
+    <grpc.version>1.85.1</grpc.version>
     <jagged.version>1.0.0</jagged.version>
     <prometheus.version>1.4.3</prometheus.version>
     <error.prone.version>2.50.0</error.prone.version>
@@ -131,6 +132,22 @@
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-client</artifactId>
       <version>${ratis.version}</version>
+    </dependency>
+    <dependency>
+      <!-- This and the next two call CSI drivers; they are loaded with the first such call. -->
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <version>${grpc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+      <version>${grpc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>4.36.2</version>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
