@@ -16,6 +16,7 @@ import io.skep.agent.engine.EngineEvent;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineException.Kind;
 import io.skep.agent.engine.EngineOverlay;
+import io.skep.agent.engine.EnginePlugin;
 import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.ImageStore;
 import io.skep.agent.engine.LogRequest;
@@ -95,6 +96,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     NodeDescription node =
         NodeReader.read(api.get("/info", QueryString.NONE), listed("/plugins"), resources);
     return local ? node.withRoutes(routes.read(() -> listed("/networks"))) : node;
+  }
+
+  @Override
+  public List<EnginePlugin> plugins() {
+    return PluginReader.read(api.get("/plugins", QueryString.NONE));
   }
 
   private JsonNode listed(String path) {

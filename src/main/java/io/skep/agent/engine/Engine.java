@@ -20,6 +20,9 @@ public interface Engine {
   /** The node's description, without its TLS information, which the caller adds. */
   NodeDescription describe();
 
+  /** The managed plugins that are installed, enabled or not. */
+  List<EnginePlugin> plugins();
+
   /** What files need so that containers can read them. */
   Confinement confinement();
 

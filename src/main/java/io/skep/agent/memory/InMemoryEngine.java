@@ -9,6 +9,7 @@ import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineEvent;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.EnginePlugin;
 import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
@@ -35,6 +36,7 @@ public final class InMemoryEngine implements Engine {
   private final InstantSource clock;
   private final Map<String, Program> images = new HashMap<>();
   private final Map<String, MemoryContainer> containers = new LinkedHashMap<>();
+  private final Map<String, EnginePlugin> plugins = new LinkedHashMap<>();
   private final MemoryNetworks networks = new MemoryNetworks();
   private final CallLog log = new CallLog();
   private final EventFeed feed = new EventFeed();
@@ -49,6 +51,12 @@ public final class InMemoryEngine implements Engine {
   /** Adds an image whose containers run this program. */
   public synchronized InMemoryEngine withImage(String image, Program program) {
     images.put(image, program);
+    return this;
+  }
+
+  /** Installs a plugin, in place of one with the same id. */
+  public synchronized InMemoryEngine withPlugin(EnginePlugin plugin) {
+    plugins.put(plugin.id(), plugin);
     return this;
   }
 
@@ -113,6 +121,11 @@ public final class InMemoryEngine implements Engine {
   @Override
   public NodeDescription describe() {
     return call(Operation.LIST, "", () -> MemoryNode.DESCRIPTION);
+  }
+
+  @Override
+  public List<EnginePlugin> plugins() {
+    return call(Operation.LIST, "plugins", () -> List.copyOf(plugins.values()));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EnginePlugin;
 import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
@@ -95,6 +96,11 @@ final class CertifiedEngine implements Engine {
   @Override
   public void pull(String image, @Nullable String registryAuth, Runnable answered) {
     images.pull(image, () -> engine.pull(image, registryAuth, answered));
+  }
+
+  @Override
+  public List<EnginePlugin> plugins() {
+    return engine.plugins();
   }
 
   @Override
