@@ -34,6 +34,7 @@ final class RoomsTest {
           "scheduler",
           "orchestrator",
           "orchestrator.oneoff",
+          "orchestrator.volume",
           "automation",
           "orchestrator.deploy.*",
           "whatif",

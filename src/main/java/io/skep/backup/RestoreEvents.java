@@ -26,15 +26,20 @@ import io.skep.entity.node.NodeStatus;
 import io.skep.entity.subscription.Subscription;
 import io.skep.entity.subscription.SubscriptionCommand.StopDelivery;
 import io.skep.entity.subscription.SubscriptionDecider;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeCommand;
+import io.skep.entity.volume.VolumeDecider;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.IdSource;
 import io.skep.model.NodeId;
+import io.skep.model.VolumeId;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.spec.node.Reachability;
 import io.skep.node.SwarmState;
 import io.skep.state.Deployments;
+import io.skep.state.Volumes;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +98,22 @@ final class RestoreEvents {
           new DeploymentDecider(id.value()),
           all.get(id).orElseThrow(),
           new CancelDeployment("the swarm was restored", false));
+    }
+  }
+
+  /**
+   * Keeps the drivers of cluster volumes from being called. They know what happened after the
+   * backup, and the old swarm may still use the volumes.
+   */
+  void suspendVolumes() {
+    Volumes volumes = past.view().shared().volumes();
+    for (VolumeId id : new TreeSet<>(volumes.all().keySet())) {
+      Volume volume = volumes.get(id).orElseThrow();
+      commands.execute(
+          EntityKind.VOLUME.persistenceId(id.value()),
+          new VolumeDecider(id.value()),
+          volume,
+          new VolumeCommand.SuspendVolume(Volumes.suspects(past.view(), volume)));
     }
   }
 

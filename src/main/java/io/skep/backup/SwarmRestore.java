@@ -191,6 +191,7 @@ public final class SwarmRestore {
       stopped = appended.stopWebhooks();
     }
     appended.stopDeployments();
+    appended.suspendVolumes();
     appended.replaceNodes(state, request.drain());
     try (EventTarget target =
         RaftEventTarget.create(JournalPlace.folder(folder), state.nodeId().value(), state.raft())) {

@@ -14,6 +14,7 @@ import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.task.TaskCommand;
+import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
@@ -23,6 +24,7 @@ import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -60,6 +62,9 @@ public interface Commands {
    * service uses the network.
    */
   CompletionStage<CommandResult> network(NetworkId id, NetworkCommand command, Meta meta);
+
+  /** Sends a command to a cluster volume. Refuses the creation if the name is in use. */
+  CompletionStage<CommandResult> volume(VolumeId id, VolumeCommand command, Meta meta);
 
   /**
    * Sends a command to a subscription. Refuses the creation if the name is in use.

@@ -19,10 +19,12 @@ import io.skep.entity.secret.SecretDecider;
 import io.skep.entity.service.ServiceDecider;
 import io.skep.entity.subscription.SubscriptionDecider;
 import io.skep.entity.task.TaskDecider;
+import io.skep.entity.volume.VolumeDecider;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
+import io.skep.model.VolumeId;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -51,6 +53,13 @@ final class EntityActors {
       case SECRET -> EventSourcedEntity.create(pid, new SecretDecider(id));
       case CONFIG -> EventSourcedEntity.create(pid, new ConfigDecider(id));
       case NETWORK -> EventSourcedEntity.create(pid, new NetworkDecider(id));
+      case VOLUME ->
+          resumed(
+              pid,
+              new VolumeDecider(id),
+              states.of(
+                  view ->
+                      Optional.ofNullable(view.shared().volumes().all().get(new VolumeId(id)))));
       case SUBSCRIPTION ->
           resumed(
               pid,

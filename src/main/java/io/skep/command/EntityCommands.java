@@ -9,6 +9,7 @@ import io.skep.command.admission.PayloadUseRules;
 import io.skep.command.admission.Quorum;
 import io.skep.command.admission.ServiceRules;
 import io.skep.command.admission.SubscriptionRules;
+import io.skep.command.admission.VolumeRules;
 import io.skep.entity.CommandResult;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
@@ -30,6 +31,7 @@ import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.subscription.SubscriptionCommand.Acknowledge;
 import io.skep.entity.task.TaskCommand;
+import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
@@ -41,6 +43,7 @@ import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -225,6 +228,11 @@ public final class EntityCommands implements Commands {
                     id.value(),
                     AddressReservations.network(view(), command),
                     meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> volume(VolumeId id, VolumeCommand command, Meta meta) {
+    return jointly(VolumeRules.of(id, command), EntityKind.VOLUME, id.value(), command, meta);
   }
 
   @Override

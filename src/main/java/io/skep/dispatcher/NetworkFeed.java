@@ -124,6 +124,7 @@ public final class NetworkFeed {
         case SWARM,
             SECRET,
             CONFIG,
+            VOLUME,
             SUBSCRIPTION,
             DEPLOYMENT,
             REQUEST,

@@ -15,6 +15,7 @@ import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.subscription.SubscriptionEvent;
 import io.skep.entity.task.TaskEvent;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.EntityKind;
 import java.util.Arrays;
 import java.util.Map;
@@ -150,6 +151,25 @@ final class EventManifests {
               entry(SubscriptionEvent.RedeliveryStarted.class, "redelivery-started", 1),
               entry(SubscriptionEvent.RedeliveryFinished.class, "redelivery-finished", 1),
               entry(SubscriptionEvent.SubscriptionRemoved.class, "subscription-removed", 1));
+      case VOLUME ->
+          Stream.of(
+              entry(VolumeEvent.VolumeCreated.class, "volume-created", 1),
+              entry(VolumeEvent.VolumeProvisioned.class, "volume-provisioned", 1),
+              entry(VolumeEvent.VolumeUpdated.class, "volume-updated", 1),
+              entry(VolumeEvent.VolumeGranted.class, "volume-granted", 1),
+              entry(VolumeEvent.VolumeAttached.class, "volume-attached", 1),
+              entry(VolumeEvent.VolumeMounted.class, "volume-mounted", 1),
+              entry(VolumeEvent.VolumeReturned.class, "volume-returned", 1),
+              entry(VolumeEvent.VolumeVacated.class, "volume-vacated", 1),
+              entry(VolumeEvent.VolumeUnmounted.class, "volume-unmounted", 1),
+              entry(VolumeEvent.VolumeReleased.class, "volume-released", 1),
+              entry(VolumeEvent.VolumeDetached.class, "volume-detached", 1),
+              entry(VolumeEvent.VolumeNodeGone.class, "volume-node-gone", 1),
+              entry(VolumeEvent.VolumeFailed.class, "volume-failed", 1),
+              entry(VolumeEvent.VolumeSuspended.class, "volume-suspended", 1),
+              entry(VolumeEvent.VolumeDeleting.class, "volume-deleting", 1),
+              entry(VolumeEvent.VolumeForgotten.class, "volume-forgotten", 1),
+              entry(VolumeEvent.VolumeRemoved.class, "volume-removed", 1));
       case DEPLOYMENT ->
           Stream.of(
               entry(DeploymentEvent.DeploymentStarted.class, "deployment-started", 1),

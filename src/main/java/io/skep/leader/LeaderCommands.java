@@ -15,6 +15,7 @@ import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.task.TaskCommand;
+import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
@@ -24,6 +25,7 @@ import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -100,6 +102,11 @@ public final class LeaderCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> network(NetworkId id, NetworkCommand command, Meta meta) {
     return lead(commands -> commands.network(id, command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> volume(VolumeId id, VolumeCommand command, Meta meta) {
+    return lead(commands -> commands.volume(id, command, meta));
   }
 
   @Override

@@ -27,6 +27,8 @@ public enum EntityKind {
   CONFIG("config"),
   /** A network. */
   NETWORK("network"),
+  /** A cluster volume. */
+  VOLUME("volume"),
   /** A subscription to events. */
   SUBSCRIPTION("subscription"),
   /** One change of a whole stack. */

@@ -2,6 +2,8 @@ package io.skep.orchestrator;
 
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.entity.volume.Volume;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
@@ -43,7 +45,23 @@ final class DrainPace {
 
   /** A slot with data never runs twice, as clients would write to two copies of them. */
   boolean startsFirst(SlotTask task) {
-    return UpdateOrder.START_FIRST.is(config.order()) && !hasData(task);
+    return UpdateOrder.START_FIRST.is(config.order()) && !hasData(task) && !holdsAlone(task.task());
+  }
+
+  /** Whether it has a cluster volume that a task on another node could not use beside it. */
+  private boolean holdsAlone(Task task) {
+    return task.volumes().stream()
+        .anyMatch(
+            each ->
+                service
+                    .view()
+                    .shared()
+                    .volumes()
+                    .get(each.id())
+                    .map(Volume::mode)
+                    .filter(
+                        mode -> mode.onOneNode() || !mode.allows(task.writesTo(each.id()), true))
+                    .isPresent());
   }
 
   boolean hasData(SlotTask task) {

@@ -4,10 +4,12 @@ import io.skep.entity.cluster.ClusterCommand;
 import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.task.TaskCommand;
+import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 
 /** A command of a plan, with the event that caused it. */
 public sealed interface PlannedCommand {
@@ -45,6 +47,9 @@ public sealed interface PlannedCommand {
           : Cause.event(cause);
     }
   }
+
+  /** A command to a cluster volume. */
+  record ToVolume(VolumeId id, VolumeCommand command, long cause) implements PlannedCommand {}
 
   /** A command to the cluster object. */
   record ToCluster(ClusterCommand command, long cause) implements PlannedCommand {}

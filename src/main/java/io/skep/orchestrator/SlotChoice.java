@@ -5,7 +5,9 @@ import io.skep.model.NodeId;
 import io.skep.model.SlotData;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
+import io.skep.model.volume.ClusterMount;
 import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,24 +16,40 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Chooses the slots that a replicated service keeps or fills when it is scaled. Those with data in
- * local volumes come first, whether they run or not.
+ * local volumes, or with a cluster volume of a group, come first, whether they run or not.
  *
- * @param withData those slots by number; empty if the service may move freely
+ * @param withData for those slots by number, the event at which their data were last used
  */
-record SlotChoice(Map<Long, SlotData> withData, Service service) {
+record SlotChoice(Map<Long, Long> withData, Service service) {
+
   static SlotChoice of(SwarmView view, Service service) {
-    Map<Long, SlotData> slots = new HashMap<>(view.shared().homes().of(service.name()));
-    if (!slots.isEmpty()) {
+    Map<Long, Long> slots = new HashMap<>();
+    withMembers(view, service).forEach(slot -> slots.put(slot, 0L));
+    Map<Long, SlotData> homes = view.shared().homes().of(service.name());
+    if (!homes.isEmpty() && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely)) {
       List<String> sources = LocalVolumes.of(ServiceContext.template(service));
-      boolean free = DataPolicy.of(service.spec()) instanceof DataPolicy.Freely;
-      slots
-          .entrySet()
-          .removeIf(slot -> free || slot.getKey() == 0 || slot.getValue().of(sources).isEmpty());
+      homes.forEach(
+          (slot, data) -> {
+            if (slot > 0 && !data.of(sources).isEmpty()) {
+              slots.put(slot, data.used());
+            }
+          });
     }
     return new SlotChoice(slots, service);
+  }
+
+  private static Stream<Long> withMembers(SwarmView view, Service service) {
+    Volumes volumes = view.shared().volumes();
+    return ClusterMount.of(service.spec().taskTemplate()).stream()
+        .filter(mount -> mount.group().isPresent())
+        .flatMap(mount -> volumes.selectedBy(mount).stream())
+        .flatMap(id -> volumes.get(id).orElseThrow().keepers().stream())
+        .filter(keeper -> keeper.service().equals(service.name()))
+        .flatMap(keeper -> keeper.number().stream());
   }
 
   /**
@@ -79,7 +97,7 @@ record SlotChoice(Map<Long, SlotData> withData, Service service) {
     withData.entrySet().stream()
         .filter(slot -> !taken.contains(slot.getKey()))
         .sorted(
-            Comparator.comparingLong((Map.Entry<Long, SlotData> slot) -> -slot.getValue().used())
+            Comparator.comparingLong((Map.Entry<Long, Long> slot) -> -slot.getValue())
                 .thenComparing(Map.Entry::getKey))
         .limit(wanted - taken.size())
         .forEach(slot -> added.add(slot.getKey()));

@@ -60,7 +60,8 @@ public final class TrialSwarm {
   }
 
   /**
-   * Carries out a command of a plan; those to the cluster object and of deployments are ignored.
+   * Carries out a command of a plan; those to the cluster object, to volumes and of deployments are
+   * ignored.
    *
    * @param planner the name of the component that has planned it
    */
@@ -69,7 +70,9 @@ public final class TrialSwarm {
     switch (command) {
       case PlannedCommand.ToTask to -> tell(to.id(), to.command(), meta);
       case PlannedCommand.ToService to -> tell(to.id(), to.command(), meta);
-      case PlannedCommand.ToCluster _, PlannedCommand.OfDeployment _ -> {}
+      case PlannedCommand.ToCluster _,
+          PlannedCommand.ToVolume _,
+          PlannedCommand.OfDeployment _ -> {}
     }
   }
 

@@ -32,6 +32,7 @@ record Homing(
     SwarmView view,
     Map<NodeId, NodeInfo> nodes,
     Map<TaskId, Claim> claims,
+    VolumeUses volumes,
     Instant leadsSince,
     Instant now) {
   /** What becomes of a task. */
@@ -68,7 +69,7 @@ record Homing(
     if (node == null) {
       return ruledOut(policy, home, "removed from the swarm");
     }
-    Pipeline pipeline = Pipeline.of(TaskGroup.of(task));
+    Pipeline pipeline = Pipeline.of(TaskGroup.of(task)).and(VolumeFilter.of(volumes, task));
     Optional<String> exclusion =
         node.node().isDrained() ? Optional.of("drained") : pipeline.exclusion(node);
     if (exclusion.isPresent()) {

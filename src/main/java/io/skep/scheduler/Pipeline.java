@@ -32,6 +32,13 @@ final class Pipeline {
             .toList());
   }
 
+  /** Returns the same pipeline with one more filter at its end. */
+  Pipeline and(Filter last) {
+    return last.applies()
+        ? new Pipeline(Stream.concat(filters.stream(), Stream.of(last)).toList())
+        : this;
+  }
+
   boolean fits(NodeInfo node) {
     for (Filter filter : filters) {
       if (!filter.check(node)) {

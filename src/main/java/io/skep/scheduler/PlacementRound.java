@@ -4,16 +4,22 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Placement;
+import io.skep.model.spec.RebalanceLabel;
+import io.skep.model.spec.TaskStatus;
+import io.skep.model.volume.TaskVolume;
 import io.skep.scheduler.Placements.Placed;
 import io.skep.scheduler.Placements.Waiting;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /** One call of {@link Scheduler#place}. Tasks that return to their data have the first choice. */
 final class PlacementRound {
@@ -41,7 +47,10 @@ final class PlacementRound {
 
   void sort(TaskId id) {
     Task task = pending.task(id);
-    if (task.nodeId() != null) {
+    if (needsRoom(task)) {
+      pending.hold(id);
+      wait(id, TaskStatus.NEEDS_ROOM);
+    } else if (task.nodeId() != null) {
       preassigned.add(id);
     } else if (turnover.isEarly(pending.entry(id))) {
       pending.hold(id);
@@ -57,6 +66,35 @@ final class PlacementRound {
         }
       }
     }
+  }
+
+  /** Whether a task that should start first can get its cluster volumes only from the old one. */
+  private boolean needsRoom(Task task) {
+    if (!task.isMadeByUpdate()) {
+      return false;
+    }
+    VolumeFilter volumes = volumes(task);
+    if (!volumes.applies()
+        || homing
+            .view()
+            .service(task.serviceId())
+            .filter(it -> it.value().startsFirst())
+            .isEmpty()) {
+      return false;
+    }
+    Pipeline pipeline = Pipeline.of(TaskGroup.of(task));
+    List<NodeInfo> allowed =
+        nodes.values().stream()
+            .filter(node -> task.nodeId() == null || node.id().equals(task.nodeId()))
+            .filter(node -> node.node().isReady() && node.node().isActive())
+            .filter(node -> pipeline.exclusion(node).isEmpty())
+            .toList();
+    return allowed.stream().noneMatch(pipeline.and(volumes)::fits)
+        && allowed.stream().anyMatch(node -> !volumes.check(node) && volumes.alone().check(node));
+  }
+
+  private VolumeFilter volumes(Task task) {
+    return VolumeFilter.of(homing.volumes(), task);
   }
 
   Placements finish() {
@@ -93,18 +131,28 @@ final class PlacementRound {
   private void confirm(TaskId id, Map<TaskGroup.Key, Pipeline> pipelines) {
     Task task = pending.task(id);
     TaskGroup group = TaskGroup.of(task);
-    Pipeline pipeline = pipelines.computeIfAbsent(group.key(), key -> Pipeline.of(group));
+    Pipeline others = pipelines.computeIfAbsent(group.key(), key -> Pipeline.of(group));
+    Pipeline pipeline = others.and(volumes(task));
     NodeInfo node = task.nodeId() == null ? null : nodes.get(task.nodeId());
     if (node == null) {
       pending.tried(id);
     } else if (pipeline.fits(node)) {
       reserve(id, ResourceDemand.of(group), node);
     } else {
-      wait(id, pipeline.explain(List.of(node)));
+      wait(
+          id,
+          pipeline.explain(List.of(node))
+              + volumes(task).reasons(Stream.of(node).filter(others::fits)));
     }
   }
 
   private void placeGroup(List<TaskId> ids) {
+    if (volumes(pending.task(ids.getFirst())).applies()) {
+      ids.stream()
+          .sorted(Comparator.comparingLong(id -> pending.task(id).slot()))
+          .forEach(this::placeWithVolumes);
+      return;
+    }
     Instant now = homing.now();
     TaskGroup group = TaskGroup.of(pending.task(ids.getFirst()));
     ResourceDemand resourceDemand = ResourceDemand.of(group);
@@ -134,11 +182,46 @@ final class PlacementRound {
     }
   }
 
+  /** Each slot has volumes of its own, so such tasks are placed one by one. */
+  private void placeWithVolumes(TaskId id) {
+    Task task = pending.task(id);
+    TaskGroup group = TaskGroup.of(task);
+    VolumeFilter volumes = volumes(task);
+    Pipeline others = Pipeline.of(group);
+    Pipeline pipeline = others.and(volumes);
+    ToIntFunction<NodeInfo> penalty =
+        node -> failures.penalty(node.id(), group.key(), homing.now());
+    boolean rebalanced =
+        homing
+            .view()
+            .service(task.serviceId())
+            .filter(
+                it -> RebalanceLabel.revision(it.value().spec(), task.slot()) == task.revision())
+            .isPresent();
+    Optional<NodeInfo> best =
+        nodes.values().stream()
+            .filter(node -> !(rebalanced && task.isMadeByUpdate()) && penalty.applyAsInt(node) == 0)
+            .filter(node -> pipeline.fits(node) && volumes.savesAMove(node))
+            .findFirst()
+            .or(() -> SpreadTree.of(nodes.values(), group, pipeline, penalty).take());
+    if (best.isPresent()) {
+      reserve(id, ResourceDemand.of(group), best.get());
+    } else {
+      String why = pipeline.explain(nodes.values());
+      wait(
+          id,
+          (why.isEmpty() ? "no suitable node" : "no suitable node (" + why + ")")
+              + volumes.reasons(nodes.values().stream().filter(others::fits)));
+    }
+  }
+
   private void reserve(TaskId id, ResourceDemand resourceDemand, NodeInfo node) {
     Task task = pending.task(id);
     String why = leaving.getOrDefault(id, "its other volumes are elsewhere");
     Claim claim =
         resourceDemand.on(node.id(), node.generic().choose(resourceDemand.reservation().generic()));
+    List<TaskVolume> volumes = volumes(task).choose(node).volumes();
+    homing.volumes().add(id, task, node.id(), volumes);
     homing.claims().put(id, claim);
     node.add(claim);
     pending.remove(id);
@@ -149,7 +232,8 @@ final class PlacementRound {
             node.id(),
             claim.generic(),
             task.nodeId() != null,
-            homing.leftBehind(task, node, why)));
+            homing.leftBehind(task, node, why),
+            volumes));
   }
 
   private void wait(TaskId id, String error) {

@@ -7,6 +7,7 @@ import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.GenericResource;
+import io.skep.model.volume.TaskVolume;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +25,18 @@ public record Placements(List<Placed> placed, List<Waiting> waiting) {
    * @param resources the generic resources that it gets, null for none
    * @param preassigned whether the node was given, as for global services
    * @param leftBehind the volumes of its slot that are on other nodes
+   * @param volumes its cluster volumes
    */
   public record Placed(
       TaskId task,
       NodeId node,
       @Nullable List<GenericResource> resources,
       boolean preassigned,
-      List<LeftData> leftBehind) {
+      List<LeftData> leftBehind,
+      List<TaskVolume> volumes) {
     /** Returns the command that stores this. */
     public TaskCommand command(TaskStatus status, @Nullable SchedulingRound round) {
-      return new TaskCommand.AssignTask(node, status, resources, round, null, leftBehind);
+      return new TaskCommand.AssignTask(node, status, resources, round, null, leftBehind, volumes);
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +88,11 @@ public final class Scheduler {
         case SERVICE -> {
           pending.changed(new ServiceId(event.id()));
           slots.forget(new ServiceId(event.id()));
+          if (!view.shared().volumes().all().isEmpty()) {
+            pending.roomMayHaveCome(); // Its slots may have given up their volumes of a group.
+          }
         }
+        case VOLUME -> pending.roomMayHaveCome();
         default -> {}
       }
     }
@@ -193,9 +198,7 @@ public final class Scheduler {
    * again.
    */
   public Placements place(Instant now) {
-    PlacementRound round =
-        new PlacementRound(
-            pending, failures, slots, new Homing(seen, nodes, claims, leadsSince, now));
+    PlacementRound round = new PlacementRound(pending, failures, slots, homing(now));
     pending.takeDue().forEach(round::sort);
     return round.finish();
   }
@@ -218,13 +221,35 @@ public final class Scheduler {
 
   /** Returns the verdicts for one task, with a check for its data if they bind it to a node. */
   public List<Verdict> explain(Task task, Instant now) {
-    List<Verdict> verdicts = explain(TaskGroup.of(task), now);
-    return switch (new Homing(seen, nodes, claims, leadsSince, now).choose(task).orElse(null)) {
+    Homing homing = homing(now);
+    List<Verdict> verdicts =
+        withVolumes(explain(TaskGroup.of(task), now), VolumeFilter.of(homing.volumes(), task));
+    return switch (homing.choose(task).orElse(null)) {
       case Homing.Return home -> Verdicts.boundTo(home.node().id(), verdicts);
       case Homing.Wait wait -> Verdicts.boundTo(wait.node(), verdicts);
       case Homing.Leave leave -> verdicts;
       case null -> verdicts;
     };
+  }
+
+  private List<Verdict> withVolumes(List<Verdict> verdicts, VolumeFilter filter) {
+    if (!filter.applies()) {
+      return verdicts;
+    }
+    Function<Verdict, NodeInfo> node = each -> Objects.requireNonNull(nodes.get(each.node()));
+    return verdicts.stream()
+        .map(
+            each ->
+                each.and(
+                    new Verdict.Check(filter.name(), filter.choose(node.apply(each)).refusal())))
+        .sorted(
+            Comparator.comparing((Verdict each) -> !each.fits())
+                .thenComparing(each -> !filter.savesAMove(node.apply(each))))
+        .toList();
+  }
+
+  private Homing homing(Instant now) {
+    return new Homing(seen, nodes, claims, new VolumeUses(seen), leadsSince, now);
   }
 
   /** Assigns a pending task to this node, as if {@link #place} had decided so. */

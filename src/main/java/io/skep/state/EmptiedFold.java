@@ -7,6 +7,7 @@ import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.EmptiedEvent;
@@ -15,6 +16,7 @@ import io.skep.model.NetworkId;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import java.util.List;
 import org.pcollections.PMap;
 
@@ -56,6 +58,9 @@ final class EmptiedFold {
       case NetworkEvent event ->
           !(event instanceof NetworkEvent.NetworkCreated)
               && !shared.networks().containsKey(new NetworkId(id));
+      case VolumeEvent event ->
+          !(event instanceof VolumeEvent.VolumeCreated)
+              && shared.volumes().get(new VolumeId(id)).isEmpty();
       case DeploymentEvent event ->
           !(event instanceof DeploymentEvent.DeploymentStarted)
               && shared.deployments().get(new DeploymentId(id)).isEmpty();
@@ -83,6 +88,7 @@ final class EmptiedFold {
               logged.index(),
               shared.withNetworks(
                   shared.networks().minus(new NetworkId(id)), names(shared, logged)));
+      case VOLUME -> shared.volumes().without(new VolumeId(id)).in(before, logged);
       case DEPLOYMENT ->
           shared.deployments().without(List.of(new DeploymentId(id))).in(before, logged);
       case SWARM, NODE, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->

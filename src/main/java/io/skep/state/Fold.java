@@ -20,6 +20,7 @@ import io.skep.entity.subscription.SubscriptionEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskDecider;
 import io.skep.entity.task.TaskEvent;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
@@ -50,6 +51,7 @@ final class Fold {
         logged.recorded().event() instanceof EmptiedEvent || EmptiedFold.isLeftOver(view, logged)
             ? EmptiedFold.apply(view, logged)
             : DataHomes.follow(view, changed(view, logged), logged);
+    next = Volumes.follow(view, next, logged);
     return logged.derived() == null ? next : DerivedStates.in(next, logged.derived());
   }
 
@@ -67,6 +69,7 @@ final class Fold {
       case CONFIG -> SharedFold.config(view, logged, (ConfigEvent) event, meta);
       case NETWORK -> SharedFold.network(view, logged, (NetworkEvent) event, meta);
       case SUBSCRIPTION -> SharedFold.subscription(view, logged, (SubscriptionEvent) event, meta);
+      case VOLUME -> Volumes.apply(view, logged, (VolumeEvent) event);
       case DEPLOYMENT ->
           view.shared().deployments().with(logged, (DeploymentEvent) event).in(view, logged);
       case HISTORY -> horizon(view, logged, (HistoryRemoved) event);

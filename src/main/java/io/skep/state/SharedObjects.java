@@ -3,12 +3,14 @@ package io.skep.state;
 import io.skep.entity.network.Network;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.subscription.Subscription;
+import io.skep.entity.volume.Volume;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.SecretId;
 import io.skep.model.SubscriptionId;
+import io.skep.model.VolumeId;
 import java.util.Optional;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -29,7 +31,8 @@ public record SharedObjects(
     NodeNumbers nodeNumbers,
     PMap<SubscriptionId, Versioned<Subscription>> subscriptions,
     DataHomes homes,
-    Deployments deployments) {
+    Deployments deployments,
+    Volumes volumes) {
   /** No objects. */
   static final SharedObjects NONE =
       new SharedObjects(
@@ -41,7 +44,8 @@ public record SharedObjects(
           NodeNumbers.NONE,
           HashTreePMap.empty(),
           DataHomes.NONE,
-          Deployments.NONE);
+          Deployments.NONE,
+          Volumes.NONE);
 
   /**
    * Returns the id of the object with this kind (secret, config, network, subscription) and exact
@@ -63,6 +67,7 @@ public record SharedObjects(
       case SUBSCRIPTION ->
           Optional.ofNullable(subscriptions.get(new SubscriptionId(id)))
               .map(each -> each.value().name());
+      case VOLUME -> volumes.get(new VolumeId(id)).map(Volume::name);
       case DEPLOYMENT -> deployments.get(new DeploymentId(id)).map(each -> each.spec().stack());
       case SWARM, NODE, SERVICE, TASK, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
@@ -88,7 +93,8 @@ public record SharedObjects(
         nodeNumbers,
         subscriptions,
         homes,
-        deployments);
+        deployments,
+        volumes);
   }
 
   SharedObjects withConfigs(
@@ -102,7 +108,8 @@ public record SharedObjects(
         nodeNumbers,
         subscriptions,
         homes,
-        deployments);
+        deployments,
+        volumes);
   }
 
   SharedObjects withNetworks(
@@ -116,23 +123,51 @@ public record SharedObjects(
         nodeNumbers,
         subscriptions,
         homes,
-        deployments);
+        deployments,
+        volumes);
   }
 
   SharedObjects withAddresses(AddressAllocations next) {
     return new SharedObjects(
-        secrets, configs, networks, names, next, nodeNumbers, subscriptions, homes, deployments);
+        secrets,
+        configs,
+        networks,
+        names,
+        next,
+        nodeNumbers,
+        subscriptions,
+        homes,
+        deployments,
+        volumes);
   }
 
   SharedObjects withNodeNumbers(NodeNumbers next) {
     return new SharedObjects(
-        secrets, configs, networks, names, addresses, next, subscriptions, homes, deployments);
+        secrets,
+        configs,
+        networks,
+        names,
+        addresses,
+        next,
+        subscriptions,
+        homes,
+        deployments,
+        volumes);
   }
 
   SharedObjects withSubscriptions(
       PMap<SubscriptionId, Versioned<Subscription>> next, PMap<ObjectName, String> nextNames) {
     return new SharedObjects(
-        secrets, configs, networks, nextNames, addresses, nodeNumbers, next, homes, deployments);
+        secrets,
+        configs,
+        networks,
+        nextNames,
+        addresses,
+        nodeNumbers,
+        next,
+        homes,
+        deployments,
+        volumes);
   }
 
   SharedObjects withHomes(DataHomes next) {
@@ -145,11 +180,35 @@ public record SharedObjects(
         nodeNumbers,
         subscriptions,
         next,
-        deployments);
+        deployments,
+        volumes);
   }
 
   SharedObjects withDeployments(Deployments next) {
     return new SharedObjects(
-        secrets, configs, networks, names, addresses, nodeNumbers, subscriptions, homes, next);
+        secrets,
+        configs,
+        networks,
+        names,
+        addresses,
+        nodeNumbers,
+        subscriptions,
+        homes,
+        next,
+        volumes);
+  }
+
+  SharedObjects withVolumes(Volumes next) {
+    return new SharedObjects(
+        secrets,
+        configs,
+        networks,
+        names,
+        addresses,
+        nodeNumbers,
+        subscriptions,
+        homes,
+        deployments,
+        next);
   }
 }

@@ -14,6 +14,7 @@ import io.skep.model.Release;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -145,6 +146,7 @@ public record SwarmView(
       case SECRET -> !shared.secrets().containsKey(new SecretId(id));
       case CONFIG -> !shared.configs().containsKey(new ConfigId(id));
       case NETWORK -> !shared.networks().containsKey(new NetworkId(id));
+      case VOLUME -> !shared.volumes().all().containsKey(new VolumeId(id));
       case DEPLOYMENT -> !shared.deployments().underWay().containsKey(new DeploymentId(id));
       case REQUEST -> true;
       case SWARM, NODE, SUBSCRIPTION, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;

@@ -130,13 +130,14 @@ public record Changes(
       String hostname, NewNodes kind, @Nullable NodeDescription like) {
     EngineDescription engine = like == null ? null : like.engine();
     return new NodeDescription(
-        hostname,
-        like == null ? null : like.platform(),
-        new Resources(kind.nanoCpus(), kind.memoryBytes(), null),
-        engine == null
-            ? null
-            : new EngineDescription(engine.engineVersion(), Map.of(), engine.plugins()),
-        null);
+            hostname,
+            like == null ? null : like.platform(),
+            new Resources(kind.nanoCpus(), kind.memoryBytes(), null),
+            engine == null
+                ? null
+                : new EngineDescription(engine.engineVersion(), Map.of(), engine.plugins()),
+            null)
+        .withDrivers(like == null ? List.of() : like.csiInfo());
   }
 
   /** Returns what a recorded event becomes; null if it does not happen. */

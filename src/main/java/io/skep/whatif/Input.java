@@ -4,6 +4,7 @@ import io.skep.entity.deployment.DeploymentCause;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.RebalanceLabel;
@@ -35,6 +36,14 @@ record Input(LoggedEvent event, Automatic.@Nullable Kind automation) {
     boolean outside =
         switch (event.kind()) {
           case SWARM, NODE, SECRET, CONFIG, NETWORK -> true;
+          // The replay has tasks of its own, so where a volume was attached does not matter.
+          case VOLUME ->
+              event.recorded().event() instanceof VolumeEvent.VolumeCreated
+                  || event.recorded().event() instanceof VolumeEvent.VolumeProvisioned
+                  || event.recorded().event() instanceof VolumeEvent.VolumeUpdated
+                  || event.recorded().event() instanceof VolumeEvent.VolumeDeleting
+                  || event.recorded().event() instanceof VolumeEvent.VolumeForgotten
+                  || event.recorded().event() instanceof VolumeEvent.VolumeRemoved;
           case SERVICE ->
               !(event.recorded().event() instanceof ServiceEvent.UpdateStatusChanged)
                   && (!event.recorded().meta().principal().kind().equals("system")

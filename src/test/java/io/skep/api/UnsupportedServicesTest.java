@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.RawClient;
-import io.skep.api.json.DockerMapper;
-import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.validation.Unsupported;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,19 +36,11 @@ final class UnsupportedServicesTest extends ApiBench {
   }
 
   @Test
-  void aClusterVolumeIsRefused() throws IOException {
-    RawClient.Answer refused = submit("/services/create", service(CLUSTER));
-    assertThat(refused.status()).isEqualTo(501);
-    assertThat(refused.body()).contains("mount /v: type cluster");
-    assertThat(submit("/services/create", service("'User':'a'")).body()).doesNotContain("Warnings");
-    assertThat(change(CLUSTER).status()).isEqualTo(501);
-  }
-
-  @Test
-  void aServiceThatHasOneAlreadyIsOnlyWarned() {
-    ServiceSpec stored = DockerMapper.read(LocalDaemon.json(service(CLUSTER)), ServiceSpec.class);
-    assertThat(Unsupported.refusal(stored, stored)).isEmpty();
-    assertThat(Unsupported.warnings(stored)).singleElement().asString().contains("type cluster");
+  void aClusterVolumeThatDoesNotExistGetsAWarning() throws IOException {
+    RawClient.Answer created = submit("/services/create", service(CLUSTER));
+    assertThat(created.status()).isEqualTo(201);
+    assertThat(created.body()).contains("mount /v: there is no cluster volume v");
+    assertThat(change("'User':'a'").body()).doesNotContain("mount");
   }
 
   @ParameterizedTest

@@ -148,7 +148,13 @@ final class FedSwarm {
         Endpoints.taskNetworks(task, spec, view.shared()).stream().map(this::free).toList();
     TaskCommand assign =
         new TaskCommand.AssignTask(
-            new NodeId(node), status(TaskState.ASSIGNED), null, null, addresses, List.of());
+            new NodeId(node),
+            status(TaskState.ASSIGNED),
+            null,
+            null,
+            addresses,
+            List.of(),
+            List.of());
     in(world -> world.task(id, new TaskCommand.CreateTask(created)).task(id, assign));
   }
 

@@ -81,7 +81,8 @@ final class NetworkNewsTest {
                 null)));
     world.task(
         id,
-        new AssignTask(node, status(TaskState.ASSIGNED), null, null, List.of(address), List.of()));
+        new AssignTask(
+            node, status(TaskState.ASSIGNED), null, null, List.of(address), List.of(), List.of()));
     world.task(id, new ReportTaskStatus(node, status(state)));
   }
 

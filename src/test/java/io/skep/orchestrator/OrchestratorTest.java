@@ -356,7 +356,7 @@ final class OrchestratorTest {
     commands.task(
         id,
         new TaskCommand.AssignTask(
-            node, assigned, null, new SchedulingRound(1, 0), null, List.of()),
+            node, assigned, null, new SchedulingRound(1, 0), null, List.of(), List.of()),
         user());
 
     await().until(() -> task(id).desired() == TaskState.SHUTDOWN);

@@ -9,6 +9,7 @@ import io.skep.command.admission.PayloadUseRules;
 import io.skep.command.admission.Quorum;
 import io.skep.command.admission.ServiceRules;
 import io.skep.command.admission.SubscriptionRules;
+import io.skep.command.admission.VolumeRules;
 import io.skep.entity.CommandResult;
 import io.skep.entity.Decider;
 import io.skep.entity.SingleEventDecider;
@@ -41,6 +42,8 @@ import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.subscription.SubscriptionDecider;
 import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskDecider;
+import io.skep.entity.volume.VolumeCommand;
+import io.skep.entity.volume.VolumeDecider;
 import io.skep.model.ConfigId;
 import io.skep.model.Decision;
 import io.skep.model.DeploymentId;
@@ -52,6 +55,7 @@ import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -138,6 +142,13 @@ public class InMemoryCommands implements Commands {
     return judged(
         NetworkRules.of(view.current(), id, command),
         () -> decide("network|" + id, new NetworkDecider(id.value()), command, meta));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> volume(VolumeId id, VolumeCommand command, Meta meta) {
+    return judged(
+        VolumeRules.of(id, command),
+        () -> decide("volume|" + id, new VolumeDecider(id.value()), command, meta));
   }
 
   @Override

@@ -43,6 +43,7 @@ public final class HistoryRoutes {
           EntityKind.NETWORK,
           EntityKind.SECRET,
           EntityKind.CONFIG,
+          EntityKind.VOLUME,
           EntityKind.SUBSCRIPTION,
           EntityKind.DEPLOYMENT,
           EntityKind.SWARM);

@@ -68,7 +68,17 @@ final class EventDerivation {
         view = view.apply(logged);
         yield action((NetworkEvent) event).map(action -> shared(before, logged, action));
       }
-      case SWARM, TASK, SUBSCRIPTION, DEPLOYMENT, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+      case SWARM,
+          TASK,
+          VOLUME,
+          SUBSCRIPTION,
+          DEPLOYMENT,
+          REQUEST,
+          REFUSAL,
+          ACCESS,
+          EXEC,
+          HISTORY,
+          TERM ->
           Optional.empty();
     };
   }

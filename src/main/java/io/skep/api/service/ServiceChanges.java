@@ -35,7 +35,6 @@ import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.validation.ServiceSpecs;
-import io.skep.model.spec.validation.Unsupported;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Set;
@@ -242,8 +241,6 @@ public final class ServiceChanges {
     ErrorResponses.require(
         ServiceSpecs.invalid(before == null ? null : before.value().spec(), spec));
     ErrorResponses.require(TemplateChecks.fault(spec));
-    ErrorResponses.require(
-        Unsupported.refusal(before == null ? null : before.value().spec(), spec));
     SocketLabels socket = SocketLabels.of(spec);
     if (before == null || !socket.equals(SocketLabels.of(before.value().spec()))) {
       ErrorResponses.require(socket.checkRole(view.policy().roleNames()));

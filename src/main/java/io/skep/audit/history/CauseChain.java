@@ -40,6 +40,9 @@ public final class CauseChain {
   /** Real chains are much shorter; a longer one means that the log is broken. */
   private static final int LONGEST = 1000;
 
+  /** Enough for a move between two nodes, with its errors. */
+  private static final int VOLUME_STEPS = 20;
+
   private final EventHistory eventHistory;
 
   /** Creates it for this history. */
@@ -85,6 +88,9 @@ public final class CauseChain {
       Node known = view.node(node).orElseThrow().value();
       return merged(causes.ofNode(node, known).stream().map(event -> back(causes, event)));
     }
+    if (object.kind() == EntityKind.VOLUME) {
+      return ofVolume(causes, object);
+    }
     boolean isService = object.kind() == EntityKind.SERVICE;
     Optional<LoggedEvent> missing =
         isService ? missing(view, new ServiceId(object.id())) : Optional.empty();
@@ -92,6 +98,20 @@ public final class CauseChain {
         .or(() -> eventHistory.get(object.lastIndex()))
         .map(event -> withOrigin(causes, from(view, event, isService)))
         .orElse(List.of());
+  }
+
+  /** Returns the last steps of a volume, with the causes of the newest and of the oldest. */
+  private List<LoggedEvent> ofVolume(CauseOfEvent causes, NamedObject volume) {
+    EntityEvents events = eventHistory.eventsOf(volume.persistenceId());
+    List<LoggedEvent> steps =
+        events
+            .backFrom(events.last(), 1, event -> Optional.of(LoggedEvents.of(event)))
+            .filter(event -> event.index() <= volume.lastIndex())
+            .limit(VOLUME_STEPS)
+            .toList();
+    return steps.isEmpty()
+        ? steps
+        : merged(Stream.of(steps, back(causes, steps.getFirst()), back(causes, steps.getLast())));
   }
 
   /**

@@ -23,6 +23,7 @@ import io.skep.entity.subscription.SubscriptionEvent;
 import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.journal.TermOpened;
 import io.skep.model.ConfigId;
 import io.skep.model.EmptiedEvent;
@@ -34,6 +35,7 @@ import io.skep.model.OneOff;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import io.skep.model.display.Masking;
 import io.skep.model.display.PlainText;
 import io.skep.model.spec.PayloadSpec;
@@ -133,6 +135,9 @@ public record EventSummary(
         yield new EventSummary(by, "swarm", "", leader + " leads (term " + event.term() + ")");
       }
       case DeploymentEvent event -> DeploymentSummary.of(by, after, logged.id(), event);
+      case VolumeEvent event ->
+          VolumeSummary.of(
+              by, shared(before, after, logged), before, new VolumeId(logged.id()), event);
       case ClusterEvent event -> SwarmSummary.of(by, before, logged, event, specs);
       case SecretEvent.SecretUpdated it -> {
         var old = before.shared().secrets().get(new SecretId(logged.id()));

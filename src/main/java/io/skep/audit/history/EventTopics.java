@@ -71,7 +71,7 @@ final class EventTopics {
       case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
       case TERM -> Topic.of(Kind.NODE, null);
       case DEPLOYMENT -> ofDeployment(event);
-      case SUBSCRIPTION -> Topic.ANYTHING;
+      case VOLUME, SUBSCRIPTION -> Topic.ANYTHING;
     };
   }
 
@@ -104,7 +104,8 @@ final class EventTopics {
       case NETWORK -> Kind.NETWORK;
       case SECRET -> Kind.SECRET;
       case CONFIG -> Kind.CONFIG;
-      case SWARM, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> Kind.HISTORY;
+      case SWARM, VOLUME, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
+          Kind.HISTORY;
     };
   }
 

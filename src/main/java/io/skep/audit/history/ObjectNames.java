@@ -33,6 +33,7 @@ public final class ObjectNames {
           EntityKind.NETWORK,
           EntityKind.SECRET,
           EntityKind.CONFIG,
+          EntityKind.VOLUME,
           EntityKind.SUBSCRIPTION,
           EntityKind.DEPLOYMENT);
 

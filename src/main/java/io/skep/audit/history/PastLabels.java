@@ -5,6 +5,7 @@ import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.journal.StoredEvent;
 import io.skep.model.Immutable;
 import java.time.Instant;
@@ -50,6 +51,7 @@ final class PastLabels {
       case ConfigEvent.ConfigCreated it -> some(it.spec().labels());
       case ConfigEvent.ConfigUpdated it -> some(it.spec().labels());
       case NetworkEvent.NetworkCreated it -> some(it.spec().labels());
+      case VolumeEvent.VolumeCreated it -> some(it.spec().labels());
       default -> Optional.empty();
     };
   }

@@ -11,6 +11,7 @@ import io.skep.entity.subscription.SubscriptionEvent.SubscriptionCreated;
 import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskStatusChanged;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.journal.StoredEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
@@ -173,6 +174,7 @@ final class PastObjects {
           case NodeJoined node -> hostname(node.description());
           case NodeDescribed node -> hostname(node.description());
           case NetworkCreated network -> network.spec().name();
+          case VolumeEvent.VolumeCreated volume -> volume.spec().name();
           case SecretCreated secret -> secret.spec().name();
           case ConfigCreated config -> config.spec().name();
           case DeploymentStarted deployment -> deployment.spec().stack();

@@ -26,8 +26,9 @@ record PresentObjects(SwarmView view) {
 
   /** Returns those with a name; only nodes can be several. Of a slot, the newest task counts. */
   List<NamedObject> named(EntityKind kind, String asked) {
-    if (kind == EntityKind.DEPLOYMENT) {
-      return select(kind, (id, stack) -> stack.equals(asked))
+    // A volume that was removed by force may still be leaving its nodes.
+    if (kind == EntityKind.DEPLOYMENT || kind == EntityKind.VOLUME) {
+      return select(kind, (id, name) -> name.equals(asked))
           .max(Comparator.comparingLong(NamedObject::createdIndex))
           .stream()
           .toList();
@@ -89,6 +90,7 @@ record PresentObjects(SwarmView view) {
           case SECRET -> all(kind, view.shared().secrets(), secret -> secret.name());
           case CONFIG -> all(kind, view.shared().configs(), config -> config.name());
           case NETWORK -> all(kind, view.shared().networks(), network -> network.name());
+          case VOLUME -> all(kind, view.shared().volumes().all(), volume -> volume.name());
           case SUBSCRIPTION -> all(kind, view.shared().subscriptions(), each -> each.name());
           case DEPLOYMENT ->
               all(kind, view.shared().deployments().all(), each -> each.spec().stack());

@@ -110,6 +110,7 @@ public final class ServiceStatistics {
           SECRET,
           CONFIG,
           NETWORK,
+          VOLUME,
           SUBSCRIPTION,
           DEPLOYMENT,
           REQUEST,

@@ -10,6 +10,9 @@ import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.subscription.SubscriptionSpec;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeCommand;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
@@ -17,6 +20,7 @@ import io.skep.model.NodeId;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
+import io.skep.model.VolumeId;
 import io.skep.model.limit.Demand;
 import io.skep.model.limit.Exceeded;
 import io.skep.model.limit.Limit;
@@ -67,6 +71,7 @@ public final class LimitRules {
           case PayloadCommand.UpdatePayload update ->
               object(limits, before, update.spec(), data(view, kind, id));
           case NetworkCommand.CreateNetwork create -> object(limits, before, create.spec(), 0);
+          case VolumeCommand.CreateVolume create -> object(limits, before, create.spec(), 0);
           case NodeCommand.UpdateNode update -> object(limits, before, update.spec(), 0);
           case SubscriptionCommand.CreateSubscription create ->
               new Claim(
@@ -77,6 +82,11 @@ public final class LimitRules {
           case ContainerEntered entered -> sized(limits, before, entered);
           case PayloadCommand.RemovePayload remove -> Claim.NOTHING;
           case NetworkCommand.RemoveNetwork remove -> Claim.NOTHING;
+          case VolumeCommand.RemoveVolume remove -> Claim.NOTHING;
+          case VolumeCommand.RecordStep step
+              when step.outcome() instanceof VolumeEvent.VolumeRemoved
+                  || step.outcome() instanceof VolumeEvent.VolumeDetached ->
+              Claim.NOTHING;
           case NodeCommand.RemoveNode remove -> Claim.NOTHING;
           case SubscriptionCommand.RemoveSubscription remove -> Claim.NOTHING;
           default -> null;
@@ -171,6 +181,7 @@ public final class LimitRules {
       case NETWORK ->
           Optional.ofNullable(shared.networks().get(new NetworkId(id)))
               .map(entry -> entry.value().spec());
+      case VOLUME -> shared.volumes().get(new VolumeId(id)).map(Volume::spec);
       case SUBSCRIPTION ->
           Optional.ofNullable(shared.subscriptions().get(new SubscriptionId(id)))
               .map(entry -> entry.value().spec());

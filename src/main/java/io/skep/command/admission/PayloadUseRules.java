@@ -69,7 +69,9 @@ public final class PayloadUseRules {
       case RemovePayload remove ->
           new AdmissionRule(
               Map.of(LockNames.object(kind, id), LockNames.REMOVED),
-              view -> inUse(view, kind, finder.in(view), isUsedBy));
+              view ->
+                  inUse(view, kind, finder.in(view), isUsedBy)
+                      .or(() -> VolumeRules.needs(view, id)));
       case UpdatePayload update -> AdmissionRule.NONE;
     };
   }

@@ -29,6 +29,7 @@ public final class Usage {
     shared.secrets().keySet().forEach(id -> measure(view, EntityKind.SECRET, id.value()));
     shared.configs().keySet().forEach(id -> measure(view, EntityKind.CONFIG, id.value()));
     shared.networks().keySet().forEach(id -> measure(view, EntityKind.NETWORK, id.value()));
+    shared.volumes().all().keySet().forEach(id -> measure(view, EntityKind.VOLUME, id.value()));
     shared
         .subscriptions()
         .keySet()

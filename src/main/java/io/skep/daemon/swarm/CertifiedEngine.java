@@ -79,7 +79,8 @@ final class CertifiedEngine implements Engine {
         dataPath,
         networks.tunnelKey().orElse(null),
         Release.CURRENT,
-        said.routes());
+        said.routes(),
+        said.csiInfo());
   }
 
   /** Tells users and the other nodes why this node is not connected to them. */

@@ -3,8 +3,10 @@ package io.skep.entity.node;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.volume.CsiInfo;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,11 @@ public record Node(
   /** Whether the node is drained: its tasks must be moved to others. */
   public boolean isDrained() {
     return Availability.DRAIN.is(spec.availability());
+  }
+
+  /** Returns what this driver of cluster volumes says of the node; empty if the node lacks it. */
+  public Optional<CsiInfo> driver(String name) {
+    return Optional.ofNullable(description).flatMap(said -> said.driver(name));
   }
 
   Node describedAs(NodeDescription now, Instant time) {

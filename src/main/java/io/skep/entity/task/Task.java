@@ -3,21 +3,26 @@ package io.skep.entity.task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import io.skep.model.address.AllocatedAddress;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.GenericResource;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.TaskVolume;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a task; see {@link TaskEvent.TaskCreated} for most fields.
  *
  * @param addresses its addresses in overlay networks; null if it is in none
+ * @param volumes the cluster volumes that it was assigned with
  * @param runningAt when the managers first learned that it runs, null if never
  * @param endedAt when the managers first learned that it has ended, null if it has not
  */
@@ -36,6 +41,7 @@ public record Task(
     TaskStatus status,
     @Nullable List<GenericResource> resources,
     @Nullable List<AllocatedAddress> addresses,
+    List<TaskVolume> volumes,
     Instant createdAt,
     Instant updatedAt,
     @Nullable Instant runningAt,
@@ -72,8 +78,16 @@ public record Task(
     return addresses == null || removed || state().isTerminal() ? List.of() : addresses;
   }
 
+  /** Whether it has a writable mount of this cluster volume. */
+  public boolean writesTo(VolumeId volume) {
+    return ClusterMount.of(spec).stream()
+        .filter(ClusterMount::writes)
+        .anyMatch(
+            mount -> volumes.contains(new TaskVolume(volume, mount.source(), mount.target())));
+  }
+
   Task with(TaskStatus newStatus, Instant now) {
-    return copy(nodeId, desired, newStatus, resources, addresses, now, removed);
+    return copy(nodeId, desired, newStatus, resources, addresses, volumes, now, removed);
   }
 
   Task assigned(TaskEvent.TaskAssigned event, Instant now) {
@@ -83,16 +97,17 @@ public record Task(
         event.status(),
         event.resources(),
         event.addresses(),
+        Objects.requireNonNullElse(event.volumes(), List.of()),
         now,
         removed);
   }
 
   Task desiring(TaskState newDesired, Instant now) {
-    return copy(nodeId, newDesired, status, resources, addresses, now, removed);
+    return copy(nodeId, newDesired, status, resources, addresses, volumes, now, removed);
   }
 
   Task gone(Instant now) {
-    return copy(nodeId, desired, status, resources, addresses, now, true);
+    return copy(nodeId, desired, status, resources, addresses, volumes, now, true);
   }
 
   private Task copy(
@@ -101,6 +116,7 @@ public record Task(
       TaskStatus newStatus,
       @Nullable List<GenericResource> newResources,
       @Nullable List<AllocatedAddress> newAddresses,
+      List<TaskVolume> newVolumes,
       Instant now,
       boolean isRemoved) {
     return new Task(
@@ -118,6 +134,7 @@ public record Task(
         newStatus,
         newResources,
         newAddresses,
+        newVolumes,
         createdAt,
         now,
         runningAt == null && stateOf(newStatus) == TaskState.RUNNING ? now : runningAt,
@@ -128,6 +145,11 @@ public record Task(
   private static TaskState stateOf(TaskStatus status) {
     TaskState state = status.state();
     return state == null ? TaskState.NEW : state;
+  }
+
+  /** The name of its slot, such as {@code db.1}; that of the service if it has no number. */
+  public String slotName() {
+    return slot > 0 ? serviceName + "." + slot : serviceName;
   }
 
   /** The task's name: {@code service.slot.id}, with the node's id as the slot of a global task. */

@@ -6,6 +6,7 @@ import io.skep.model.address.AllocatedAddress;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.GenericResource;
+import io.skep.model.volume.TaskVolume;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ public sealed interface TaskCommand {
    * @param round null if no scheduling round is known
    * @param addresses its addresses in overlay networks; null if it is in none
    * @param leftBehind the volumes of its slot that are on other nodes
+   * @param volumes its cluster volumes
    */
   record AssignTask(
       NodeId nodeId,
@@ -28,16 +30,17 @@ public sealed interface TaskCommand {
       @Nullable List<GenericResource> resources,
       @Nullable SchedulingRound round,
       @Nullable List<AllocatedAddress> addresses,
-      List<LeftData> leftBehind)
+      List<LeftData> leftBehind,
+      List<TaskVolume> volumes)
       implements TaskCommand {
     /** An assignment outside of a scheduling round. */
     public AssignTask(NodeId nodeId, TaskStatus status, @Nullable List<GenericResource> resources) {
-      this(nodeId, status, resources, null, null, List.of());
+      this(nodeId, status, resources, null, null, List.of(), List.of());
     }
 
     /** Returns the same assignment with these addresses. */
     public AssignTask with(List<AllocatedAddress> given) {
-      return new AssignTask(nodeId, status, resources, round, given, leftBehind);
+      return new AssignTask(nodeId, status, resources, round, given, leftBehind, volumes);
     }
   }
 

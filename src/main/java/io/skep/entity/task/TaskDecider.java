@@ -78,7 +78,8 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
             command.resources(),
             command.round(),
             command.addresses(),
-            command.leftBehind().isEmpty() ? null : command.leftBehind()));
+            command.leftBehind().isEmpty() ? null : command.leftBehind(),
+            command.volumes().isEmpty() ? null : command.volumes()));
   }
 
   private Decision<TaskEvent> report(Task state, NodeId from, List<TaskStatus> statuses) {
@@ -146,6 +147,7 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
         pending,
         null,
         null,
+        List.of(),
         meta.time(),
         meta.time(),
         null,

@@ -12,6 +12,7 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.GenericResource;
+import io.skep.model.volume.TaskVolume;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,7 @@ public sealed interface TaskEvent {
    * @param round the scheduling round; null in events of early versions
    * @param addresses its addresses in overlay networks; null if it is in none
    * @param leftBehind the volumes of its slot that are on other nodes; null if there are none
+   * @param volumes its cluster volumes; null if it mounts none
    */
   record TaskAssigned(
       NodeId nodeId,
@@ -62,12 +64,13 @@ public sealed interface TaskEvent {
       @Nullable List<GenericResource> resources,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SchedulingRound round,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<AllocatedAddress> addresses,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<LeftData> leftBehind)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<LeftData> leftBehind,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<TaskVolume> volumes)
       implements TaskEvent {
     /** An assignment without a known scheduling round. */
     public TaskAssigned(
         NodeId nodeId, TaskStatus status, @Nullable List<GenericResource> resources) {
-      this(nodeId, status, resources, null, null, null);
+      this(nodeId, status, resources, null, null, null, null);
     }
 
     /** Copies the lists. */
@@ -75,6 +78,7 @@ public sealed interface TaskEvent {
       resources = Immutable.list(resources);
       addresses = Immutable.list(addresses);
       leftBehind = Immutable.list(leftBehind);
+      volumes = Immutable.list(volumes);
     }
   }
 

@@ -61,6 +61,12 @@ public record TaskStatus(
     return state == TaskState.RUNNING && !UNHEALTHY.equals(err);
   }
 
+  /** Whether it names a container. */
+  public boolean namesContainer() {
+    String id = containerStatus == null ? null : containerStatus.containerId();
+    return id != null && !id.isEmpty();
+  }
+
   /** Returns this status with what has ended the container. */
   public TaskStatus endedBy(@Nullable Ending what) {
     return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus, what);

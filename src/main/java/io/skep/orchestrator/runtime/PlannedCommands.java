@@ -28,6 +28,7 @@ public final class PlannedCommands {
     return switch (planned) {
       case PlannedCommand.ToTask to -> commands.task(to.id(), to.command(), meta);
       case PlannedCommand.ToService to -> commands.service(to.id(), to.command(), meta);
+      case PlannedCommand.ToVolume to -> commands.volume(to.id(), to.command(), meta);
       case PlannedCommand.ToCluster to -> commands.cluster(to.command(), meta);
       case PlannedCommand.OfDeployment of ->
           order(commands, of, of.meta(meta))

@@ -37,6 +37,7 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
     parts.put("secrets", entries(view.shared().secrets()));
     parts.put("configs", entries(view.shared().configs()));
     parts.put("networks", entries(view.shared().networks()));
+    parts.put("cluster volumes", entries(view.shared().volumes().all()));
     parts.put("addresses", single(view.shared().addresses()));
     parts.put("homes of volumes", entries(view.shared().homes().services()));
     parts.put("node numbers", single(view.shared().nodeNumbers()));

@@ -55,6 +55,7 @@ final class ContainerEndTest {
             status,
             null,
             null,
+            List.of(),
             END,
             END,
             null,

@@ -42,7 +42,9 @@ final class TaskFaultsTest {
                 null,
                 null)));
     world.task(
-        id, new AssignTask(NODE, status(TaskState.ASSIGNED, null), null, null, null, List.of()));
+        id,
+        new AssignTask(
+            NODE, status(TaskState.ASSIGNED, null), null, null, null, List.of(), List.of()));
     world.task(id, new ReportTaskStatus(NODE, status(state, error)));
   }
 

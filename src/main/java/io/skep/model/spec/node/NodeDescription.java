@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Release;
 import io.skep.model.json.DockerJson;
+import io.skep.model.volume.CsiInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     encrypted networks
  * @param release that of the node's daemon; null if it does not tell
  * @param routes the subnets that its host and its engine use; none if it does not tell
+ * @param csiInfo its drivers of cluster volumes
  */
 @DockerJson
 public record NodeDescription(
@@ -29,16 +31,23 @@ public record NodeDescription(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String dataPathAddress,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tunnelKey,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Release release,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HostRoute> routes) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HostRoute> routes,
+    @JsonProperty("CSIInfo") List<CsiInfo> csiInfo) {
   /**
    * A label of the engine on nodes that are not connected to the others: the reason. Their tasks
    * get no connections from other nodes.
    */
   public static final String APART = "io.skep.networks-missing";
 
-  /** Copies the list, and takes an absent one as empty. */
+  /** Copies the lists, and takes absent ones as empty. */
   public NodeDescription {
     routes = routes == null ? List.of() : List.copyOf(routes);
+    csiInfo = csiInfo == null ? List.of() : List.copyOf(csiInfo);
+  }
+
+  /** Returns what this driver of cluster volumes says of the node; empty if the node lacks it. */
+  public Optional<CsiInfo> driver(String name) {
+    return csiInfo.stream().filter(each -> CsiInfo.sameDriver(each.pluginName(), name)).findFirst();
   }
 
   /** What the node lacks to be connected to the others; empty if it lacks nothing. */
@@ -66,6 +75,7 @@ public record NodeDescription(
         dataPathAddress,
         tunnelKey,
         release,
+        List.of(),
         List.of());
   }
 
@@ -76,13 +86,22 @@ public record NodeDescription(
       @Nullable Resources resources,
       @Nullable EngineDescription engine,
       @Nullable TlsInfo tlsInfo) {
-    this(hostname, platform, resources, engine, tlsInfo, null, null, null, List.of());
+    this(hostname, platform, resources, engine, tlsInfo, null, null, null, List.of(), List.of());
   }
 
   /** The same description with another release. */
   public NodeDescription withRelease(@Nullable Release other) {
     return new NodeDescription(
-        hostname, platform, resources, engine, tlsInfo, dataPathAddress, tunnelKey, other, routes);
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        dataPathAddress,
+        tunnelKey,
+        other,
+        routes,
+        csiInfo);
   }
 
   /** The same description with other routes. */
@@ -96,6 +115,22 @@ public record NodeDescription(
         dataPathAddress,
         tunnelKey,
         release,
+        others,
+        csiInfo);
+  }
+
+  /** The same description with other drivers of cluster volumes. */
+  public NodeDescription withDrivers(List<CsiInfo> others) {
+    return new NodeDescription(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        dataPathAddress,
+        tunnelKey,
+        release,
+        routes,
         others);
   }
 

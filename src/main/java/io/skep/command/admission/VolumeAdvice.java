@@ -1,0 +1,73 @@
+package io.skep.command.admission;
+
+import io.skep.entity.volume.Volume;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.fault.SpecFaults;
+import io.skep.model.volume.ClusterMount;
+import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Warns of mounts for which the tasks of a service would wait. They are accepted, as the volumes
+ * may be created afterwards.
+ */
+public final class VolumeAdvice {
+  private VolumeAdvice() {}
+
+  /** Returns the warnings for a spec. */
+  public static List<String> of(SwarmView view, ServiceSpec spec) {
+    Volumes volumes = view.shared().volumes();
+    List<String> warnings = new ArrayList<>();
+    for (ClusterMount mount : ClusterMount.of(spec.taskTemplate())) {
+      against(volumes, mount, spec.replicas().orElse(1L))
+          .ifPresent(why -> warnings.add("mount " + mount.target() + ": " + why));
+    }
+    Optional.ofNullable(spec.taskTemplate())
+        .map(TaskSpec::containerSpec)
+        .map(ContainerSpec::mounts)
+        .stream()
+        .flatMap(List::stream)
+        .filter(mount -> "volume".equalsIgnoreCase(mount.type()))
+        .filter(mount -> volumes.named(SpecFaults.orEmpty(mount.source())).isPresent())
+        .forEach(
+            mount ->
+                warnings.add(
+                    ("mount %s: type volume gets a local volume %s, not the cluster volume of that"
+                            + " name (for that, use type cluster)")
+                        .formatted(mount.target(), mount.source())));
+    return warnings;
+  }
+
+  private static Optional<String> against(Volumes volumes, ClusterMount mount, long replicas) {
+    List<Volume> offered =
+        volumes.selectedBy(mount).stream().map(id -> volumes.get(id).orElseThrow()).toList();
+    if (offered.isEmpty()) {
+      return Optional.of(volumes.missing(mount) + "; the tasks wait until there is one");
+    }
+    List<Volume> fitting =
+        offered.stream().filter(volume -> !(mount.writes() && volume.mode().onlyReads())).toList();
+    if (fitting.isEmpty()) {
+      return Optional.of(
+          "volume "
+              + offered.getFirst().name()
+              + " has sharing readonly, so the mount must be too");
+    }
+    if (fitting.size() < replicas
+        && fitting.stream().noneMatch(it -> it.mode().allows(mount.writes(), mount.writes()))) {
+      return Optional.of(
+          "only %d of %d replicas can run, as %s cannot be shared so (sharing %s)"
+              .formatted(
+                  fitting.size(), replicas, mount.source(), fitting.getFirst().mode().sharing()));
+    }
+    return fitting.stream()
+        .filter(volume -> volume.info() == null && volume.faultOn(null).isPresent())
+        .findFirst()
+        .flatMap(
+            volume -> volume.whyUnavailable().map(why -> "volume " + volume.name() + " " + why));
+  }
+}

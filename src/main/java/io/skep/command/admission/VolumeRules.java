@@ -1,0 +1,148 @@
+package io.skep.command.admission;
+
+import io.skep.entity.cluster.ClusterRejection;
+import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeCommand;
+import io.skep.entity.volume.VolumeEvent;
+import io.skep.entity.volume.VolumeRejection;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.ObjectRejection;
+import io.skep.model.Rejection;
+import io.skep.model.SecretId;
+import io.skep.model.VolumeId;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.volume.ClusterVolumeSpec;
+import io.skep.model.volume.VolumeSpec;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks the names and secrets of cluster volumes, and that a release cuts off no known task. */
+public final class VolumeRules {
+  private VolumeRules() {}
+
+  /** Returns the rule for a command to a volume. */
+  public static AdmissionRule of(VolumeId id, VolumeCommand command) {
+    Map<String, String> self = Map.of(LockNames.object(EntityKind.VOLUME, id.value()), id.value());
+    return switch (command) {
+      case VolumeCommand.CreateVolume(VolumeSpec spec) ->
+          new AdmissionRule(locks(id, spec), view -> againstCreation(view, id, spec));
+      case VolumeCommand.UpdateVolume update ->
+          new AdmissionRule(self, view -> outdated(view, id, update.version()));
+      case VolumeCommand.ReleaseVolume release ->
+          new AdmissionRule(self, view -> againstRelease(view, id, release.released().node()));
+      default -> AdmissionRule.NONE;
+    };
+  }
+
+  private static Map<String, String> locks(VolumeId id, VolumeSpec spec) {
+    String name = spec.name().toLowerCase(Locale.ROOT);
+    LockSet locks = new LockSet(id.value()).alone(LockNames.name(EntityKind.VOLUME, name));
+    for (ClusterVolumeSpec.Credential each : spec.clusterVolumeSpec().secrets()) {
+      locks.together(LockNames.object(EntityKind.SECRET, each.secret()), LockNames.USED);
+    }
+    return locks.all();
+  }
+
+  /** Returns the spec with the ids of the secrets that it names. Swarm takes only ids. */
+  public static VolumeSpec resolved(SwarmView view, VolumeSpec spec) {
+    ClusterVolumeSpec cluster = spec.clusterVolumeSpec();
+    return spec.with(
+        cluster.withSecrets(
+            cluster.secrets().stream()
+                .map(
+                    each ->
+                        secret(view, each.secret()).isPresent()
+                            ? each
+                            : new ClusterVolumeSpec.Credential(
+                                each.key(),
+                                view.shared()
+                                    .named(EntityKind.SECRET, each.secret())
+                                    .orElse(each.secret())))
+                .toList()));
+  }
+
+  private static Optional<SealedPayload> secret(SwarmView view, String id) {
+    return id.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(view.shared().secrets().get(new SecretId(id))).map(Versioned::value);
+  }
+
+  private static Optional<Rejection> againstCreation(SwarmView view, VolumeId id, VolumeSpec spec) {
+    if (view.cluster() != null && view.format() < VolumeEvent.FORMAT) {
+      return Optional.of(new ClusterRejection.UpgradeUnfinished());
+    }
+    if (view.shared().volumes().names().entrySet().stream()
+        .anyMatch(it -> it.getKey().equalsIgnoreCase(spec.name()) && !it.getValue().equals(id))) {
+      return Optional.of(SpecFault.unknown("name conflicts with an existing object"));
+    }
+    for (ClusterVolumeSpec.Credential each : spec.clusterVolumeSpec().secrets()) {
+      SealedPayload secret = secret(view, each.secret()).orElse(null);
+      if (secret == null) {
+        return Optional.of(SpecFault.invalid("secret not found: " + each.secret()));
+      }
+      if (secret.spec().driver() != null) {
+        return Optional.of(
+            SpecFault.invalid(
+                "secret "
+                    + secret.name()
+                    + " has a driver (expected: a secret with its own data)"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The steps of the driver change the version too, and must not make an update fail. */
+  private static Optional<Rejection> outdated(SwarmView view, VolumeId id, long version) {
+    Versioned<Volume> entry = view.shared().volumes().all().get(id);
+    return entry != null && (version < entry.desiredIndex() || version > entry.index())
+        ? Optional.of(new ObjectRejection.OutOfSequence())
+        : Optional.empty();
+  }
+
+  private static Optional<Rejection> againstRelease(SwarmView view, VolumeId id, NodeId node) {
+    Volume volume = view.shared().volumes().get(id).orElse(null);
+    Attachment attachment = volume == null ? null : volume.on(node).orElse(null);
+    if (volume == null
+        || attachment == null
+        || view.node(node).filter(each -> !each.value().isDown()).isEmpty()) {
+      return Optional.empty();
+    }
+    return attachment.grants().stream()
+        .filter(grant -> view.shared().volumes().usersOf(id).contains(grant.task()))
+        .findFirst()
+        .map(
+            grant ->
+                new VolumeRejection.NodeUsesIt(
+                    volume.name(), attachment.host().hostname(), grant.name()));
+  }
+
+  /** Refuses the removal of a secret that the driver of a volume gets. */
+  static Optional<Rejection> needs(SwarmView view, String secret) {
+    List<String> volumes =
+        view.shared().volumes().all().values().stream()
+            .map(each -> each.value().spec())
+            .filter(
+                spec ->
+                    spec.clusterVolumeSpec().secrets().stream()
+                        .anyMatch(each -> each.secret().equals(secret)))
+            .map(VolumeSpec::name)
+            .sorted()
+            .toList();
+    return volumes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            SpecFault.invalid(
+                "secret '%s' is in use by the following %s: %s"
+                    .formatted(
+                        view.shared().nameOf(EntityKind.SECRET, secret).orElse(secret),
+                        volumes.size() == 1 ? "volume" : "volumes",
+                        String.join(", ", volumes))));
+  }
+}

@@ -1,0 +1,116 @@
+package io.skep.entity.volume;
+
+import io.skep.model.NodeId;
+import io.skep.model.volume.AccessMode;
+import io.skep.model.volume.VolumeInfo;
+import io.skep.model.volume.VolumeSpec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a cluster volume.
+ *
+ * @param info null until the driver has created it
+ * @param detaches whether its driver can cut a node off from it
+ * @param suspended whether no driver may be called for it, since the swarm was restored
+ * @param epochs how many attachments it has had
+ */
+public record Volume(
+    VolumeSpec spec,
+    @Nullable VolumeInfo info,
+    boolean detaches,
+    Stage stage,
+    boolean suspended,
+    List<Attachment> attachments,
+    long epochs,
+    List<Keeper> keepers,
+    List<VolumeFault> faults,
+    Instant createdAt,
+    Instant updatedAt) {
+
+  /** How near it is to its end. */
+  public enum Stage {
+    PRESENT,
+    /** The driver is asked to destroy its data. */
+    DELETING,
+    /** It was removed by force, and only waits to leave its nodes. Its data stays. */
+    FORGOTTEN,
+    REMOVED
+  }
+
+  /** Copies the lists. */
+  public Volume {
+    attachments = List.copyOf(attachments);
+    keepers = List.copyOf(keepers);
+    faults = List.copyOf(faults);
+  }
+
+  public String name() {
+    return spec.name();
+  }
+
+  public AccessMode mode() {
+    return spec.mode();
+  }
+
+  public String availability() {
+    return spec.clusterVolumeSpec().availability();
+  }
+
+  /** Whether it has its name, and is shown by Docker's API. */
+  public boolean listed() {
+    return stage == Stage.PRESENT || stage == Stage.DELETING;
+  }
+
+  public Optional<Attachment> on(NodeId node) {
+    return attachments.stream().filter(each -> each.node().equals(node)).findFirst();
+  }
+
+  /** Returns the attachments through which nodes may have access to the data. */
+  public List<Attachment> attached() {
+    return attachments.stream().filter(Attachment::counts).toList();
+  }
+
+  /** Returns the step that fails on a node, or for null that of the volume itself. */
+  public Optional<VolumeFault> faultOn(@Nullable NodeId node) {
+    return faults.stream().filter(each -> Objects.equals(each.node(), node)).findFirst();
+  }
+
+  /** Whether the driver has created it, and may be asked to attach it. */
+  public boolean usable() {
+    return info != null && stage == Stage.PRESENT && !suspended && !availability().equals("drain");
+  }
+
+  /** Returns why no new task may be assigned with it, to follow its name in a sentence. */
+  public Optional<String> whyUnavailable() {
+    if (stage != Stage.PRESENT) {
+      return Optional.of("is being removed");
+    }
+    if (suspended) {
+      return Optional.of(VolumeRejection.Suspended.words(name()));
+    }
+    if (info == null) {
+      return Optional.of(
+          faultOn(null).map(it -> "cannot be created: " + it.error()).orElse("is being created"));
+    }
+    return availability().equals("active")
+        ? Optional.empty()
+        : Optional.of("has availability " + availability());
+  }
+
+  /** Returns the attachment that keeps one more task on this node from using the volume. */
+  public Optional<Attachment> inTheWay(NodeId node, boolean writes) {
+    return attachments.stream()
+        .filter(
+            each ->
+                (each.node().equals(node)
+                        ? !each.takesTasks()
+                        : each.counts() && mode().onOneNode())
+                    || each.grants().stream()
+                        .anyMatch(grant -> !mode().allows(writes, grant.writes())))
+        .findFirst();
+  }
+}

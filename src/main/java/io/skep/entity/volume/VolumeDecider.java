@@ -1,0 +1,183 @@
+package io.skep.entity.volume;
+
+import io.skep.entity.Decider;
+import io.skep.entity.volume.Attachment.Phase;
+import io.skep.entity.volume.Volume.Stage;
+import io.skep.model.Decision;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.model.ObjectRejection.NameTaken;
+import io.skep.model.ObjectRejection.NotFound;
+import io.skep.model.volume.VolumeSpec;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The decider of a cluster volume. It alone keeps the access mode: no node is told to attach or
+ * mount the volume without a grant, and a grant ends only when its task cannot write any more.
+ */
+public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeEvent, Volume> {
+
+  @Override
+  public Decision<VolumeEvent> decide(@Nullable Volume state, VolumeCommand command) {
+    if (state == null || state.stage() == Stage.REMOVED) {
+      return state == null && command instanceof VolumeCommand.CreateVolume(VolumeSpec spec)
+          ? Decision.accept(new VolumeEvent.VolumeCreated(spec))
+          : Decision.refuse(new NotFound(EntityKind.VOLUME, id));
+    }
+    Decision<VolumeEvent> decision =
+        switch (command) {
+          case VolumeCommand.CreateVolume create ->
+              create.spec().equals(state.spec())
+                  ? Decision.nothing()
+                  : Decision.refuse(new NameTaken(EntityKind.VOLUME, state.name()));
+          case VolumeCommand.UpdateVolume update ->
+              when(
+                  state.suspended() || !update.availability().equals(state.availability()),
+                  new VolumeEvent.VolumeUpdated(update.availability()));
+          case VolumeCommand.RemoveVolume remove -> remove(state, remove.force());
+          case VolumeCommand.GrantVolume grant -> grant(state, grant.granted());
+          case VolumeCommand.VacateVolume(NodeId node, long epoch) ->
+              when(
+                  current(state, node, epoch).filter(Attachment::takesTasks).isPresent(),
+                  new VolumeEvent.VolumeVacated(node));
+          case VolumeCommand.ReleaseVolume release -> release(state, release);
+          case VolumeCommand.ForgetNode(NodeId node) ->
+              when(
+                  state.on(node).filter(each -> !each.counts()).isPresent(),
+                  new VolumeEvent.VolumeNodeGone(node));
+          case VolumeCommand.SuspendVolume suspend ->
+              Decision.accept(new VolumeEvent.VolumeSuspended(suspend.suspects()));
+          case VolumeCommand.RecordStep(long epoch, VolumeEvent outcome) ->
+              when(isNews(state, epoch, outcome), outcome);
+        };
+    return state.stage() == Stage.FORGOTTEN ? withEnd(state, decision) : decision;
+  }
+
+  private static Decision<VolumeEvent> when(boolean changes, VolumeEvent event) {
+    return changes ? Decision.accept(event) : Decision.nothing();
+  }
+
+  private static Optional<Attachment> current(Volume state, NodeId node, long epoch) {
+    return state.on(node).filter(each -> each.epoch() == epoch);
+  }
+
+  private static Decision<VolumeEvent> remove(Volume state, boolean force) {
+    boolean attached = !state.attached().isEmpty();
+    if (force && attached) {
+      return when(state.stage() != Stage.FORGOTTEN, new VolumeEvent.VolumeForgotten());
+    }
+    if (force || state.info() == null) {
+      return Decision.accept(new VolumeEvent.VolumeRemoved(false));
+    }
+    if (state.suspended()) {
+      return Decision.refuse(new VolumeRejection.Suspended(state.name()));
+    }
+    return attached
+        ? Decision.refuse(new VolumeRejection.StillInUse())
+        : when(state.stage() == Stage.PRESENT, new VolumeEvent.VolumeDeleting());
+  }
+
+  private static Decision<VolumeEvent> grant(Volume state, VolumeEvent.VolumeGranted granted) {
+    NodeId node = granted.host().node();
+    Grant grant = granted.grant();
+    if (state.on(node).filter(each -> each.serves(grant.task())).isPresent()) {
+      return Decision.nothing();
+    }
+    return !state.usable()
+            || (grant.writes() && state.mode().onlyReads())
+            || state.inTheWay(node, grant.writes()).isPresent()
+        ? Decision.refuse(new VolumeRejection.NotFree(state.name(), grant.name()))
+        : Decision.accept(granted);
+  }
+
+  private static Decision<VolumeEvent> release(Volume state, VolumeCommand.ReleaseVolume release) {
+    VolumeEvent.VolumeReleased released = release.released();
+    Phase last = released.withoutDriver() ? Phase.FENCING : Phase.UNMOUNTING;
+    return when(
+        current(state, released.node(), release.epoch())
+            .filter(each -> each.phase().compareTo(last) <= 0)
+            .isPresent(),
+        released);
+  }
+
+  /** Whether the outcome is that of a step which is still due, and tells something new. */
+  private static boolean isNews(Volume state, long epoch, VolumeEvent outcome) {
+    return switch (outcome) {
+      case VolumeEvent.VolumeProvisioned _ -> isDue(state, VolumeStep.CREATE, null, epoch);
+      case VolumeEvent.VolumeAttached it -> isDue(state, VolumeStep.ATTACH, it.node(), epoch);
+      case VolumeEvent.VolumeMounted(NodeId node) ->
+          isDue(state, VolumeStep.MOUNT, node, epoch)
+              && (state.on(node).orElseThrow().phase() == Phase.ATTACHED
+                  || state.faultOn(node).filter(it -> it.step() == VolumeStep.MOUNT).isPresent());
+      case VolumeEvent.VolumeReturned it ->
+          current(state, it.node(), epoch)
+              .filter(each -> it.tasks().stream().anyMatch(each::serves))
+              .isPresent();
+      case VolumeEvent.VolumeUnmounted(NodeId node) ->
+          current(state, node, epoch)
+              .filter(each -> each.phase() == Phase.UNMOUNTING || !each.counts())
+              .isPresent();
+      case VolumeEvent.VolumeDetached it -> isDue(state, VolumeStep.DETACH, it.node(), epoch);
+      case VolumeEvent.VolumeRemoved _ -> isDue(state, VolumeStep.DELETE, null, epoch);
+      case VolumeEvent.VolumeFailed it ->
+          isDue(state, it.step(), it.node(), epoch)
+              && state
+                  .faultOn(it.node())
+                  .filter(known -> known.step() == it.step() && known.knows(it.error()))
+                  .isEmpty();
+      default -> false;
+    };
+  }
+
+  private static boolean isDue(Volume state, VolumeStep step, @Nullable NodeId node, long epoch) {
+    Phase phase =
+        node == null ? null : current(state, node, epoch).map(Attachment::phase).orElse(null);
+    boolean detaching = phase == Phase.DETACHING || phase == Phase.FENCING;
+    return switch (step) {
+      case CREATE -> state.info() == null;
+      case ATTACH -> phase == Phase.ATTACHING;
+      case MOUNT -> phase == Phase.ATTACHED || phase == Phase.MOUNTED;
+      case UNMOUNT -> phase != null && !detaching;
+      case DETACH -> detaching;
+      case DELETE -> state.stage() == Stage.DELETING;
+    };
+  }
+
+  /** A volume that was removed by force is gone once it has left its last node. */
+  private static Decision<VolumeEvent> withEnd(Volume state, Decision<VolumeEvent> decision) {
+    if (decision instanceof Decision.Accepted<VolumeEvent>(List<VolumeEvent> events)
+        && events.size() == 1) {
+      Volume after = VolumeFold.apply(state, events.getFirst(), state.updatedAt());
+      if (after.attached().isEmpty()) {
+        return new Decision.Accepted<>(
+            List.of(events.getFirst(), new VolumeEvent.VolumeRemoved(false)));
+      }
+    }
+    return decision;
+  }
+
+  @Override
+  public Volume apply(@Nullable Volume state, VolumeEvent event, Meta meta) {
+    if (state != null) {
+      return VolumeFold.apply(state, event, meta.time());
+    }
+    if (!(event instanceof VolumeEvent.VolumeCreated(VolumeSpec spec))) {
+      throw new IllegalStateException("volume " + id + ": starts with " + event);
+    }
+    return new Volume(
+        spec,
+        null,
+        false,
+        Stage.PRESENT,
+        false,
+        List.of(),
+        0,
+        List.of(),
+        List.of(),
+        meta.time(),
+        meta.time());
+  }
+}

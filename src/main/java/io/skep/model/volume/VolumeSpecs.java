@@ -1,0 +1,100 @@
+package io.skep.model.volume;
+
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Finds faults in the specs of cluster volumes, with Swarm's messages where it has some. */
+public final class VolumeSpecs {
+  private static final List<String> AVAILABILITIES = List.of("active", "pause", "drain");
+
+  /** The engine's rule for local volumes, within the length that CSI allows. */
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,127}");
+
+  private VolumeSpecs() {}
+
+  /** Returns the first fault of a new volume. */
+  public static Optional<SpecFault> check(VolumeSpec spec) {
+    ClusterVolumeSpec cluster = spec.clusterVolumeSpec();
+    AccessMode mode = cluster.accessMode();
+    if (spec.name().isEmpty()) {
+      return fault("meta: name must be provided");
+    }
+    if (mode == null) {
+      return fault("AccessMode must not be nil");
+    }
+    if (mode.mountVolume() == null && mode.blockVolume() == null) {
+      return fault("Volume AccessMode must specify either Mount or Block access type");
+    }
+    return name(spec.name())
+        .or(() -> driver(spec.driver()))
+        .or(() -> oneOf("scope", mode.scope(), AccessMode.SCOPES))
+        .or(() -> oneOf("sharing", mode.sharing(), AccessMode.SHARINGS))
+        .or(() -> availability(cluster.availability()))
+        .or(() -> capacity(cluster.capacityRange()))
+        .or(() -> secrets(cluster.secrets()))
+        .or(() -> DetachPolicy.check(spec.labels()));
+  }
+
+  /** Returns what is wrong with an availability. */
+  public static Optional<SpecFault> availability(String word) {
+    return oneOf("availability", word, AVAILABILITIES);
+  }
+
+  private static Optional<SpecFault> name(String name) {
+    return NAME.matcher(name).matches()
+        ? Optional.empty()
+        : expected("volume name", name, "up to 128 of [a-zA-Z0-9_.-], a letter or digit first");
+  }
+
+  private static Optional<SpecFault> driver(String driver) {
+    if (driver.isEmpty() || driver.equals("local")) {
+      return expected("driver", driver, "the name of a CSI driver, as in --driver NAME");
+    }
+    if (driver.startsWith("/") || driver.startsWith("unix:")) {
+      return expected(
+          "driver", driver, "a name, which the setting skep.volumes.drivers can give to a socket");
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<SpecFault> capacity(ClusterVolumeSpec.@Nullable CapacityRange range) {
+    if (range == null) {
+      return Optional.empty();
+    }
+    long least = range.requiredBytes();
+    long most = range.limitBytes();
+    return least < 0 || most < 0 || (most > 0 && least > most)
+        ? fault(
+            "capacity: %d to %d bytes (expected: 0 <= required <= limit, or a limit of 0)"
+                .formatted(least, most))
+        : Optional.empty();
+  }
+
+  private static Optional<SpecFault> secrets(List<ClusterVolumeSpec.Credential> secrets) {
+    Set<String> keys = new HashSet<>();
+    for (ClusterVolumeSpec.Credential each : secrets) {
+      if (each.key().isEmpty() || !keys.add(each.key())) {
+        return expected("key of a secret", each.key(), "a name that no other secret has");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<SpecFault> oneOf(String what, String word, List<String> known) {
+    return known.contains(word) ? Optional.empty() : expected(what, word, String.join(", ", known));
+  }
+
+  static Optional<SpecFault> expected(String what, String value, String expected) {
+    return fault(what + ": " + SpecFaults.quoted(value) + " (expected: " + expected + ")");
+  }
+
+  private static Optional<SpecFault> fault(String message) {
+    return Optional.of(SpecFault.invalid(message));
+  }
+}

@@ -1,0 +1,85 @@
+package io.skep.orchestrator.volume;
+
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Attachment.Phase;
+import io.skep.entity.volume.Grant;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeStep;
+import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
+import io.skep.orchestrator.volume.VolumeScene.User;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Optional;
+
+/** The calls of drivers that the state of a volume asks for. */
+public final class VolumeCalls {
+  private VolumeCalls() {}
+
+  /** Returns them: at most one for each node, and one for the volume itself. */
+  public static List<VolumeCall> due(SwarmView view, VolumeId id) {
+    VolumeScene scene = VolumeScene.of(view, id).orElse(null);
+    if (scene == null || scene.volume().suspended()) {
+      return List.of();
+    }
+    Volume volume = scene.volume();
+    if (volume.info() == null) {
+      return List.of(new VolumeCall(id, VolumeStep.CREATE, null, 0, List.of()));
+    }
+    if (volume.stage() == Volume.Stage.DELETING && scene.twin().isEmpty()) {
+      return List.of(new VolumeCall(id, VolumeStep.DELETE, null, 0, List.of()));
+    }
+    return volume.attachments().stream().flatMap(each -> due(scene, each).stream()).toList();
+  }
+
+  private static Optional<VolumeCall> due(VolumeScene scene, Attachment attachment) {
+    return switch (attachment.phase()) {
+      case ATTACHING -> call(scene, attachment, VolumeStep.ATTACH, List.of());
+      case ATTACHED, MOUNTED -> inUse(scene, attachment);
+      case UNMOUNTING, LEFT_OVER ->
+          attachment.grants().stream().allMatch(scene::hasEnded)
+              ? call(scene, attachment, VolumeStep.UNMOUNT, List.of())
+              : Optional.empty();
+      case DETACHING, FENCING -> call(scene, attachment, VolumeStep.DETACH, List.of());
+    };
+  }
+
+  /**
+   * A node mounts again for each task that is about to start, as it may have lost the mount, and
+   * its permission to start lasts only seconds.
+   */
+  private static Optional<VolumeCall> inUse(VolumeScene scene, Attachment attachment) {
+    List<User> unstarted =
+        scene.users().stream()
+            .filter(user -> attachment.serves(user.id()) && !user.hasContainer())
+            .toList();
+    boolean first = attachment.phase() == Phase.ATTACHED && !unstarted.isEmpty();
+    if (first || unstarted.stream().anyMatch(user -> user.waits() && hasAll(scene, user))) {
+      return call(scene, attachment, VolumeStep.MOUNT, unstarted.stream().map(User::id).toList());
+    }
+    List<TaskId> ended =
+        attachment.grants().stream().filter(scene::hasEnded).map(Grant::task).toList();
+    return ended.isEmpty() ? Optional.empty() : call(scene, attachment, VolumeStep.UNMOUNT, ended);
+  }
+
+  private static boolean hasAll(VolumeScene scene, User user) {
+    return user.task().volumes().stream()
+        .allMatch(
+            each ->
+                scene
+                    .view()
+                    .shared()
+                    .volumes()
+                    .get(each.id())
+                    .flatMap(volume -> volume.on(user.node()))
+                    .filter(it -> it.phase() == Phase.MOUNTED && it.serves(user.id()))
+                    .isPresent());
+  }
+
+  private static Optional<VolumeCall> call(
+      VolumeScene scene, Attachment attachment, VolumeStep step, List<TaskId> tasks) {
+    return Optional.of(
+            new VolumeCall(scene.id(), step, attachment.node(), attachment.epoch(), tasks))
+        .filter(call -> !call.isOnNode() || !scene.isLost(attachment.node()));
+  }
+}

@@ -1,0 +1,119 @@
+package io.skep.orchestrator.volume;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Grant;
+import io.skep.entity.volume.Volume;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
+import io.skep.model.spec.TaskState;
+import io.skep.model.volume.CsiInfo;
+import io.skep.model.volume.DetachPolicy;
+import io.skep.model.volume.VolumeInfo;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A volume with its tasks and nodes, as a view has them.
+ *
+ * @param users the tasks that were assigned with it and should run, the oldest first
+ */
+record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<User> users) {
+
+  /** A task that was assigned with a volume. */
+  record User(TaskId id, Versioned<Task> entry) {
+    Task task() {
+      return entry.value();
+    }
+
+    NodeId node() {
+      return Objects.requireNonNull(task().nodeId(), "it was assigned");
+    }
+
+    /** Whether it may start. Until then it leaves the volume to the task before it. */
+    boolean isDue() {
+      return task().desired().isAfter(TaskState.READY);
+    }
+
+    boolean hasContainer() {
+      return task().state() == TaskState.RUNNING || task().status().namesContainer();
+    }
+
+    /** Whether its node has done all else, and waits for its volumes. */
+    boolean waits() {
+      return task().state() == TaskState.STARTING && !hasContainer();
+    }
+  }
+
+  static Optional<VolumeScene> of(SwarmView view, VolumeId id) {
+    return Optional.ofNullable(view.shared().volumes().all().get(id))
+        .map(entry -> new VolumeScene(view, id, entry, users(view, id)));
+  }
+
+  static List<User> users(SwarmView view, VolumeId id) {
+    return view.shared().volumes().usersOf(id).stream()
+        .map(task -> new User(task, view.task(task).orElseThrow()))
+        .filter(user -> user.task().isRunnable())
+        .sorted(Comparator.comparingLong(user -> user.entry().createdIndex()))
+        .toList();
+  }
+
+  Volume volume() {
+    return entry.value();
+  }
+
+  Optional<Node> node(NodeId node) {
+    return view.node(node).map(Versioned::value);
+  }
+
+  /** Whether the node is down or removed. */
+  boolean isLost(NodeId node) {
+    return node(node).map(Node::isDown).orElse(true);
+  }
+
+  boolean hasGrant(User user) {
+    return volume()
+        .on(user.node())
+        .filter(it -> it.takesTasks() && it.serves(user.id()))
+        .isPresent();
+  }
+
+  /** Whether the managers take the task for ended. Its container may still run. */
+  boolean hasEnded(Grant grant) {
+    return !view.shared().volumes().usersOf(id).contains(grant.task());
+  }
+
+  /** Returns when an attachment is taken from its lost node; empty if that needs a command. */
+  Optional<Instant> releaseAt(Attachment attachment) {
+    Instant since =
+        node(attachment.node())
+            .map(Node::updatedAt)
+            .filter(attachment.since()::isBefore)
+            .orElse(attachment.since());
+    return DetachPolicy.of(volume().spec())
+        .filter(_ -> volume().detaches() || !volume().mode().needsFencing())
+        .map(since::plus);
+  }
+
+  /** Returns a volume that was removed by force, has the same data and is still attached. */
+  Optional<Volume> twin() {
+    VolumeInfo info = volume().info();
+    return view.shared().volumes().all().values().stream()
+        .filter(other -> other.createdIndex() < entry.createdIndex())
+        .map(Versioned::value)
+        .filter(other -> other.stage() == Volume.Stage.FORGOTTEN)
+        .filter(other -> CsiInfo.sameDriver(other.spec().driver(), volume().spec().driver()))
+        .filter(
+            other ->
+                info != null
+                    && info.volumeId().equals(Objects.requireNonNull(other.info()).volumeId()))
+        .findFirst();
+  }
+}

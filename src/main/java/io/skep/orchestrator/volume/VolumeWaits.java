@@ -1,0 +1,139 @@
+package io.skep.orchestrator.volume;
+
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Attachment.Phase;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeFault;
+import io.skep.entity.volume.VolumeRejection;
+import io.skep.model.VolumeId;
+import io.skep.model.volume.DetachPolicy;
+import io.skep.model.volume.TaskVolume;
+import io.skep.orchestrator.volume.VolumeScene.User;
+import io.skep.state.SwarmView;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Says in words what a volume, or a task that needs it, is waiting for. */
+public final class VolumeWaits {
+  private VolumeWaits() {}
+
+  /** Returns all that keeps a volume from the state in which it should be; empty if it is well. */
+  public static List<String> problems(SwarmView view, VolumeId id) {
+    VolumeScene scene = VolumeScene.of(view, id).orElse(null);
+    if (scene == null) {
+      return List.of();
+    }
+    Volume volume = scene.volume();
+    if (volume.suspended()) {
+      return List.of(new VolumeRejection.Suspended(volume.name()).message());
+    }
+    List<String> all = new ArrayList<>();
+    volume.faultOn(null).ifPresent(fault -> all.add(failure(fault, "")));
+    scene.twin().ifPresent(twin -> all.add(twin(twin)));
+    volume.attachments().forEach(each -> trouble(scene, each).ifPresent(all::add));
+    return all;
+  }
+
+  /** Returns why a task cannot start, if this is the first of its volumes that it waits for. */
+  static Optional<String> of(VolumeScene scene, User user) {
+    for (TaskVolume each : user.task().volumes()) {
+      if (each.id().equals(scene.id())) {
+        return reason(scene, user)
+            .map(why -> "waiting for volume " + scene.volume().name() + ": " + why);
+      }
+      if (VolumeScene.of(scene.view(), each.id()).flatMap(it -> reason(it, user)).isPresent()) {
+        break;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> reason(VolumeScene scene, User user) {
+    Volume volume = scene.volume();
+    if (volume.suspended()) {
+      return volume.whyUnavailable().map(why -> "it " + why);
+    }
+    if (scene.hasGrant(user)) {
+      Attachment own = volume.on(user.node()).orElseThrow();
+      return trouble(scene, own).or(() -> step(own));
+    }
+    return scene
+        .twin()
+        .map(VolumeWaits::twin)
+        .or(
+            () ->
+                volume
+                    .inTheWay(user.node(), user.task().writesTo(scene.id()))
+                    .map(
+                        held ->
+                            trouble(scene, held).or(() -> step(held)).orElseGet(() -> used(held))))
+        .or(
+            () ->
+                scene
+                    .node(user.node())
+                    .filter(node -> node.driver(volume.spec().driver()).isEmpty())
+                    .map(_ -> "its node has lost driver " + volume.spec().driver()));
+  }
+
+  private static String twin(Volume twin) {
+    return "the volume of this name that was removed by force is still attached to "
+        + twin.attached().stream()
+            .map(each -> each.host().hostname())
+            .collect(Collectors.joining(", "));
+  }
+
+  private static Optional<String> trouble(VolumeScene scene, Attachment attachment) {
+    String host = attachment.host().hostname();
+    if (attachment.phase() == Phase.UNMOUNTING && scene.isLost(attachment.node())) {
+      return Optional.of(lost(scene, attachment));
+    }
+    return scene.volume().faultOn(attachment.node()).map(fault -> failure(fault, host));
+  }
+
+  private static String failure(VolumeFault fault, String host) {
+    return "cannot " + fault.step().words(host) + ": " + fault.error();
+  }
+
+  private static String lost(VolumeScene scene, Attachment attachment) {
+    Volume volume = scene.volume();
+    String host = attachment.host().hostname();
+    String state = scene.node(attachment.node()).isPresent() ? "down" : "removed";
+    String manual =
+        "%s; if %s is off, run: skep volume release %s %s"
+            .formatted(
+                DetachPolicy.of(volume.spec()).isEmpty()
+                    ? "has " + DetachPolicy.LABEL + "=never"
+                    : "its driver cannot detach it",
+                host,
+                volume.listed() ? volume.name() : scene.id(),
+                host);
+    return "it is attached to %s (%s), and %s"
+        .formatted(
+            host,
+            state,
+            scene
+                .releaseAt(attachment)
+                .map(at -> "will be detached at " + at.truncatedTo(ChronoUnit.SECONDS))
+                .orElse(manual));
+  }
+
+  private static Optional<String> step(Attachment attachment) {
+    String host = attachment.host().hostname();
+    return Optional.ofNullable(
+        switch (attachment.phase()) {
+          case ATTACHING -> "it is being attached to " + host;
+          case ATTACHED -> "it is being mounted on " + host;
+          case MOUNTED -> null;
+          case UNMOUNTING -> "it is still in use on " + host;
+          case DETACHING, FENCING -> "it is being detached from " + host;
+          case LEFT_OVER -> "its old mount is being removed on " + host;
+        });
+  }
+
+  private static String used(Attachment attachment) {
+    return "it is still in use on " + attachment.host().hostname();
+  }
+}

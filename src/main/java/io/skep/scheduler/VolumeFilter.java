@@ -1,0 +1,218 @@
+package io.skep.scheduler;
+
+import io.skep.entity.task.Task;
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Volume;
+import io.skep.model.NodeId;
+import io.skep.model.VolumeId;
+import io.skep.model.volume.AccessMode;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.CsiInfo;
+import io.skep.model.volume.TaskVolume;
+import io.skep.model.volume.Topology;
+import io.skep.model.volume.VolumeInfo;
+import io.skep.state.Volumes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts the nodes on which one task can get a cluster volume for each of its mounts.
+ *
+ * @param ignored the tasks that will have stopped before this one starts
+ */
+record VolumeFilter(
+    VolumeUses uses, Task task, List<ClusterMount> mounts, Predicate<VolumeUses.Use> ignored)
+    implements Filter {
+  private static final int MOST_REASONS = 2;
+
+  /**
+   * The volumes for a task on a node.
+   *
+   * @param refusal why there are none; null if there are
+   */
+  record Choice(List<TaskVolume> volumes, @Nullable String refusal) {}
+
+  /** Returns the filter of a task. It never runs beside the one that it replaces. */
+  static VolumeFilter of(VolumeUses uses, Task task) {
+    return new VolumeFilter(
+        uses, task, ClusterMount.of(task.spec()), use -> use.id().equals(task.replaces()));
+  }
+
+  /** Returns the filter as it would be if the other tasks of the slot had stopped. */
+  VolumeFilter alone() {
+    return new VolumeFilter(uses, task, mounts, use -> use.precedes(task));
+  }
+
+  @Override
+  public String name() {
+    return "cluster volumes";
+  }
+
+  @Override
+  public boolean applies() {
+    return !mounts.isEmpty();
+  }
+
+  @Override
+  public boolean check(NodeInfo node) {
+    return choose(node).refusal() == null;
+  }
+
+  @Override
+  public String explain(int nodes) {
+    return Filter.on("cannot fulfill requested CSI volume mounts", nodes);
+  }
+
+  @Override
+  public String explain(NodeInfo node) {
+    return Objects.requireNonNullElse(choose(node).refusal(), "");
+  }
+
+  /** Returns what Swarm's message leaves out, to be appended to it. */
+  String reasons(Stream<NodeInfo> nodes) {
+    String all =
+        nodes
+            .flatMap(node -> Stream.ofNullable(choose(node).refusal()))
+            .distinct()
+            .limit(MOST_REASONS)
+            .collect(Collectors.joining("; "));
+    return all.isEmpty() ? "" : ": " + all;
+  }
+
+  Choice choose(NodeInfo node) {
+    List<TaskVolume> chosen = new ArrayList<>();
+    Set<VolumeId> taken = new HashSet<>();
+    for (ClusterMount mount : mounts) {
+      List<VolumeId> offered = GroupMembers.of(uses, task, mount, taken);
+      Optional<VolumeId> fit =
+          offered.stream().filter(id -> refusal(id, mount, node, taken).isEmpty()).findFirst();
+      if (fit.isEmpty()) {
+        return new Choice(
+            List.of(),
+            offered.isEmpty()
+                ? nothingFor(mount)
+                : mount.group().filter(_ -> offered.size() > 1).map(this::full).orElse("")
+                    + refusal(offered.getFirst(), mount, node, taken).orElseThrow());
+      }
+      chosen.add(new TaskVolume(fit.get(), mount.source(), mount.target()));
+      taken.add(fit.get());
+    }
+    return new Choice(chosen, null);
+  }
+
+  private String full(String group) {
+    return "no volume of group " + group + " is free; for example, ";
+  }
+
+  /** Whether the task would find a volume on the node that cannot be on two at a time. */
+  boolean savesAMove(NodeInfo node) {
+    return choose(node).volumes().stream()
+        .map(each -> volume(each.id()))
+        .anyMatch(
+            volume ->
+                volume.mode().onOneNode()
+                    && volume.on(node.id()).filter(Attachment::takesTasks).isPresent());
+  }
+
+  private Volume volume(VolumeId id) {
+    return uses.view().shared().volumes().get(id).orElseThrow();
+  }
+
+  private String nothingFor(ClusterMount mount) {
+    Volumes volumes = uses.view().shared().volumes();
+    return volumes.selectedBy(mount).isEmpty()
+        ? volumes.missing(mount)
+        : "all volumes of group " + mount.group().orElse("") + " belong to other slots";
+  }
+
+  private Optional<String> refusal(
+      VolumeId id, ClusterMount mount, NodeInfo node, Set<VolumeId> taken) {
+    Volume volume = volume(id);
+    return volume
+        .whyUnavailable()
+        .or(() -> wrongWay(volume, mount))
+        .or(() -> wrongNode(id, volume, node, taken))
+        .or(() -> inUse(id, volume, mount, node.id()))
+        .map(why -> "volume " + volume.name() + " " + why);
+  }
+
+  private static Optional<String> wrongWay(Volume volume, ClusterMount mount) {
+    return mount.writes() && volume.mode().onlyReads()
+        ? Optional.of("has sharing readonly, and the mount " + mount.target() + " is not read-only")
+        : Optional.empty();
+  }
+
+  private Optional<String> wrongNode(
+      VolumeId id, Volume volume, NodeInfo node, Set<VolumeId> taken) {
+    String name = volume.spec().driver();
+    CsiInfo driver = node.node().driver(name).orElse(null);
+    VolumeInfo info = Objects.requireNonNull(volume.info(), "it is available");
+    if (driver == null) {
+      return Optional.of("needs driver %s, which %s lacks".formatted(name, hostname(node.id())));
+    }
+    if (!info.reaches(driver.accessibleTopology())) {
+      return Optional.of(
+          "is accessible only from "
+              + info.accessibleTopology().stream()
+                  .map(Topology::words)
+                  .collect(Collectors.joining(" or ")));
+    }
+    long most = driver.maxVolumesPerNode();
+    return most > 0 && count(name, id, node.id(), taken) > most
+        ? Optional.of(
+            "would exceed the %d that its driver allows on %s".formatted(most, hostname(node.id())))
+        : Optional.empty();
+  }
+
+  private long count(String driver, VolumeId id, NodeId node, Set<VolumeId> taken) {
+    return Stream.of(uses.on(node), taken, Set.of(id))
+        .flatMap(Set::stream)
+        .distinct()
+        .flatMap(each -> uses.view().shared().volumes().get(each).stream())
+        .filter(each -> CsiInfo.sameDriver(each.spec().driver(), driver))
+        .count();
+  }
+
+  private Optional<String> inUse(VolumeId id, Volume volume, ClusterMount mount, NodeId node) {
+    AccessMode mode = volume.mode();
+    if (!mode.onOneNode() && mode.allows(mount.writes(), true)) {
+      return Optional.empty();
+    }
+    for (VolumeUses.Use use : uses.of(id)) {
+      boolean clashes = !mode.allows(mount.writes(), use.writes());
+      boolean elsewhere = mode.onOneNode() && !use.node().equals(node) && !isLeaving(use.node());
+      if ((clashes || elsewhere) && !ignored.test(use)) {
+        return Optional.of(
+            "is in use by %s on %s (%s)"
+                .formatted(
+                    use.task().slotName(),
+                    hostname(use.node()),
+                    clashes ? "sharing " + mode.sharing() : "scope single"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The tasks of such a node follow the first that is placed elsewhere. */
+  private boolean isLeaving(NodeId node) {
+    return uses.view()
+        .node(node)
+        .map(each -> each.value().isDown() || each.value().isDrained())
+        .orElse(true);
+  }
+
+  private String hostname(NodeId node) {
+    return uses.view()
+        .node(node)
+        .map(each -> NodeFacts.of(node, each.value()).hostname())
+        .orElse(node.value());
+  }
+}

@@ -1,0 +1,88 @@
+package io.skep.scheduler;
+
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.TaskVolume;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Which tasks need which cluster volume on which node, during one round. Tasks that were told to
+ * stop do not count: a task that takes their place waits on its node until the volume is free.
+ */
+final class VolumeUses {
+  private final SwarmView view;
+  private final Map<VolumeId, List<Use>> byVolume = new HashMap<>();
+  private final Map<NodeId, Set<VolumeId>> byNode = new HashMap<>();
+
+  /** A task that needs a volume. */
+  record Use(TaskId id, Task task, NodeId node, boolean writes) {
+    /** Whether it is of the same slot as a task that has no node yet. */
+    boolean precedes(Task other) {
+      return task.serviceId().equals(other.serviceId())
+          && task.slot() == other.slot()
+          && (other.nodeId() == null || node.equals(other.nodeId()));
+    }
+  }
+
+  VolumeUses(SwarmView view) {
+    this.view = view;
+  }
+
+  SwarmView view() {
+    return view;
+  }
+
+  /** Returns the uses of a volume, in an order that is the same on all managers. */
+  List<Use> of(VolumeId volume) {
+    return byVolume.computeIfAbsent(
+        volume,
+        _ ->
+            view.shared().volumes().usersOf(volume).stream()
+                .sorted()
+                .flatMap(id -> use(id, volume).stream())
+                .collect(Collectors.toCollection(ArrayList::new)));
+  }
+
+  private Optional<Use> use(TaskId id, VolumeId volume) {
+    return view.task(id)
+        .map(Versioned::value)
+        .filter(Task::isRunnable)
+        .map(
+            task ->
+                new Use(id, task, Objects.requireNonNull(task.nodeId()), task.writesTo(volume)));
+  }
+
+  /** Returns the volumes that are needed on a node. */
+  Set<VolumeId> on(NodeId node) {
+    return byNode.computeIfAbsent(
+        node,
+        _ ->
+            view.tasksOn(node).stream()
+                .map(id -> view.task(id).orElseThrow().value())
+                .filter(Task::isRunnable)
+                .flatMap(task -> task.volumes().stream().map(TaskVolume::id))
+                .collect(Collectors.toCollection(HashSet::new)));
+  }
+
+  /** Notes a task that this round has placed. */
+  void add(TaskId id, Task task, NodeId node, List<TaskVolume> volumes) {
+    List<ClusterMount> mounts = volumes.isEmpty() ? List.of() : ClusterMount.of(task.spec());
+    for (int i = 0; i < volumes.size(); i++) {
+      of(volumes.get(i).id()).add(new Use(id, task, node, mounts.get(i).writes()));
+      on(node).add(volumes.get(i).id());
+    }
+  }
+}
