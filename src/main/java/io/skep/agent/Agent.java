@@ -6,6 +6,8 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
+import io.skep.agent.volume.NodeVolumes;
+import io.skep.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AgentAnswer;
@@ -84,6 +86,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final AssignmentFence fence;
   private final ContainerNetworks networks;
   private final UsageSampler usage;
+  private final NodeVolumes volumes;
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
   private @Nullable Instant engineLost;
 
@@ -97,8 +100,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       TaskStore store,
       ContainerNetworks networks,
       UsageSampler usage,
+      NodeVolumes volumes,
       ActorRef<EngineMonitor.Command> monitor) {
     super(context);
+    this.volumes = volumes;
     this.usage = usage;
     this.networks = networks;
     networks.listen(state -> context.getSelf().tell(new AgentEvent.NetworksInLine(state)));
@@ -113,7 +118,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.managers = new DispatcherSession(node, context.getSelf(), settings.batch(), anywhere);
   }
 
-  /** Creates an agent whose tasks get no sockets of the API, and are not measured. */
+  /**
+   * Creates an agent whose tasks get no sockets of the API or cluster volumes, and are not
+   * measured.
+   */
   public static Behavior<AgentMessage> create(
       NodeId node,
       AgentSettings settings,
@@ -128,6 +136,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         networks,
         null,
         new UsageSampler(UsageSettings.OFF, engine::usage, clock),
+        new NodeVolumes(VolumeDrivers.NONE, engine, clock),
         folder,
         clock);
   }
@@ -146,6 +155,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       ContainerNetworks networks,
       @Nullable ApiSockets api,
       UsageSampler usage,
+      NodeVolumes volumes,
       Path folder,
       InstantSource clock) {
     TaskStore store = new TaskStore(folder);
@@ -155,17 +165,20 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           MemoryFolder memory = MemoryFolder.find(node.value());
           TaskSockets sockets = new TaskSockets(MemoryFolder.find(node.value() + ".sockets"), api);
           TaskSteps steps =
-              new TaskSteps(engine, networks, clock, calls, store, memory, sockets, settings);
+              new TaskSteps(
+                  engine, networks, clock, calls, store, memory, sockets, volumes, settings);
           context.pipeToSelf(
               steps.load(),
               (read, why) ->
                   why == null ? new AgentEvent.Loaded(read) : new AgentEvent.Unloadable(why));
           ActorRef<EngineMonitor.Command> monitor =
               context.spawn(
-                  EngineMonitor.create(node, engine, calls, settings, context.getSelf()), "engine");
+                  EngineMonitor.create(node, engine, volumes, calls, settings, context.getSelf()),
+                  "engine");
           Agent agent =
               new Agent(
-                  context, node, settings, calls, clock, steps, store, networks, usage, monitor);
+                  context, node, settings, calls, clock, steps, store, networks, usage, volumes,
+                  monitor);
           return Behaviors.withStash(
               STASH, stash -> Behaviors.withTimers(timers -> agent.loading(stash, timers)));
         });
@@ -341,7 +354,16 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     if (leaving.isEmpty() || !tasks.isEmpty()) {
       return this;
     }
-    getContext().pipeToSelf(tasks.leaveNetworks(), (gone, why) -> AgentEvent.Alone.ALONE);
+    CompletableFuture<Done> unmounted =
+        calls.free(
+            () -> {
+              volumes.leave();
+              return Done.getInstance();
+            });
+    getContext()
+        .pipeToSelf(
+            CompletableFuture.allOf(tasks.leaveNetworks(), unmounted),
+            (gone, why) -> AgentEvent.Alone.ALONE);
     return this;
   }
 
@@ -383,6 +405,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         switch (ask.question()) {
           case AgentQuestion.ReadOutput wanted -> tasks.output(wanted);
           case AgentQuestion.PullImage wanted -> tasks.pullAhead(wanted);
+          case AgentQuestion.MountVolume asked -> mount(asked);
+          case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked));
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
           case null, default -> calls.free(() -> networks.answer(ask.question()));
         };
@@ -391,6 +415,16 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
             .exceptionally(failure -> new AgentAnswer.Unable(String.valueOf(failure)))
             .thenAccept(
                 answer -> ask.replyTo().tell(new DispatcherMessage.Answer(ask.id(), answer)));
+  }
+
+  private CompletableFuture<AgentAnswer> mount(AgentQuestion.MountVolume asked) {
+    ActorRef<AgentMessage> self = getContext().getSelf();
+    return calls.free(
+        () -> {
+          AgentAnswer answer = volumes.mount(asked);
+          asked.tasks().forEach(task -> self.tell(new AgentEvent.Happened(task, Word.LOOK)));
+          return answer;
+        });
   }
 
   private Behavior<AgentMessage> onStored(ReportsStored message) {

@@ -8,10 +8,12 @@ import io.skep.agent.engine.EngineEvent;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineWatcher;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(EngineMonitor.class);
+
+  /** How soon a driver of volumes that has not answered yet is asked again. */
+  private static final Duration DRIVER_START = Duration.ofSeconds(2);
 
   /** Messages to the monitor. */
   sealed interface Command {}
@@ -72,6 +77,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
 
   private final NodeId node;
   private final Engine engine;
+  private final NodeVolumes volumes;
   private final EngineCalls calls;
   private final AgentSettings settings;
   private final ActorRef<AgentMessage> agent;
@@ -87,10 +93,12 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
       TimerScheduler<Command> timers,
       NodeId node,
       Engine engine,
+      NodeVolumes volumes,
       EngineCalls calls,
       AgentSettings settings,
       ActorRef<AgentMessage> agent) {
     super(context);
+    this.volumes = volumes;
     this.timers = timers;
     this.node = node;
     this.engine = engine;
@@ -102,6 +110,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   static Behavior<Command> create(
       NodeId node,
       Engine engine,
+      NodeVolumes volumes,
       EngineCalls calls,
       AgentSettings settings,
       ActorRef<AgentMessage> agent) {
@@ -110,7 +119,8 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
             Behaviors.withTimers(
                 timers -> {
                   EngineMonitor monitor =
-                      new EngineMonitor(context, timers, node, engine, calls, settings, agent);
+                      new EngineMonitor(
+                          context, timers, node, engine, volumes, calls, settings, agent);
                   timers.startTimerWithFixedDelay(Tick.DESCRIBE, settings.describe());
                   timers.startTimerWithFixedDelay(Tick.SWEEP, settings.sweep());
                   monitor.watch();
@@ -203,13 +213,16 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private Behavior<Command> describe() {
     getContext()
         .pipeToSelf(
-            calls.run(settings.call(), engine::describe),
+            calls.run(settings.call(), volumes::describe),
             (seen, why) ->
                 why == null ? new Described(seen) : new Failed("cannot read its description", why));
     return this;
   }
 
   private Behavior<Command> onDescribed(Described message) {
+    if (volumes.awaitsDriver()) {
+      timers.startSingleTimer(new Changed(), DRIVER_START);
+    }
     if (!message.description().equals(description)) {
       description = message.description();
       agent.tell(new AgentEvent.Described(message.description()));

@@ -185,7 +185,8 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         case TaskPlan.Enter enter -> enter(enter);
         case TaskPlan.Prepare prepare when !record.awaitsAuth() -> prepare(task);
         case TaskPlan.Prepare prepare -> {}
-        case TaskPlan.Start start when due -> step(steps.start(task, dismissed::get));
+        case TaskPlan.Start start when due && !record.awaitsPayloads() ->
+            step(steps.start(task, record.hasContainer(), dismissed::get));
         case TaskPlan.Look look when TaskStatus.UNHEALTHY.equals(record.status().err()) ->
             step(steps.stopUnhealthy(task, record.status()));
         case TaskPlan.Look look when due -> step(steps.look(task));

@@ -75,7 +75,8 @@ final class TaskControllers {
     TaskState state = task.status().state();
     return !task.met().payloads().isEmpty()
         && state != null
-        && state.compareTo(TaskState.READY) >= 0;
+        && state.compareTo(TaskState.READY) >= 0
+        && (task.met().volumes().isEmpty() || task.status().namesContainer());
   }
 
   /** Removes all networks that were created for tasks; completes after one attempt. */

@@ -1,6 +1,5 @@
 package io.skep.agent;
 
-import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AssignedTask;
@@ -37,9 +36,12 @@ record TaskRecord(
 
   /** Whether a container is known to have been created for the task. */
   boolean hasContainer() {
-    ContainerStatus container = status.containerStatus();
-    String id = container == null ? null : container.containerId();
-    return id != null && !id.isEmpty();
+    return status.namesContainer();
+  }
+
+  /** Whether its container is still to be created with secrets or configs that were lost. */
+  boolean awaitsPayloads() {
+    return awaitsAuth && !task.met().volumes().isEmpty() && !hasContainer();
   }
 
   /** Applies a new assignment. The desired state only moves forward, too. */

@@ -8,6 +8,7 @@ import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.session.Backoff;
+import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -56,12 +57,13 @@ final class TaskSteps {
       TaskStore store,
       MemoryFolder memory,
       TaskSockets sockets,
+      NodeVolumes volumes,
       AgentSettings settings) {
     this.engine = engine;
     this.networks = networks;
     this.memory = memory;
     this.sockets = sockets;
-    this.work = new TaskWork(engine, networks, clock, new PayloadFiles(memory), sockets);
+    this.work = new TaskWork(engine, networks, clock, new PayloadFiles(memory), sockets, volumes);
     this.images = new ImagePuller(engine, calls, settings);
     this.outputs = new FailedOutputs(engine, calls);
     this.calls = calls;
@@ -184,9 +186,10 @@ final class TaskSteps {
   /**
    * Starts the container, unless {@code dismissed} is true by the time the call reaches the engine.
    */
-  CompletableFuture<TaskMessage> start(AssignedTask task, BooleanSupplier dismissed) {
+  CompletableFuture<TaskMessage> start(
+      AssignedTask task, boolean created, BooleanSupplier dismissed) {
     Callable<StepResult> step =
-        () -> dismissed.getAsBoolean() ? StepResult.NOTHING : work.start(task);
+        () -> dismissed.getAsBoolean() ? StepResult.NOTHING : work.start(task, created);
     return ContainerRequest.ingressPorts(task).isEmpty()
         ? quick(step)
         : calls.runLong(settings.call(), () -> new Done(step.call())); // It may wait for its ports.

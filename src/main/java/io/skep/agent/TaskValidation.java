@@ -3,6 +3,7 @@ package io.skep.agent;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.template.TemplateException;
+import io.skep.model.volume.ClusterMount;
 import io.skep.protocol.AssignedTask;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,10 @@ final class TaskValidation {
       expanded = TaskTemplates.spec(task, spec);
     } catch (TemplateException e) {
       return Optional.of(e.words());
+    }
+    if (ClusterMount.of(task.spec()).size() != task.met().volumes().size()) {
+      // The leader that has assigned it is of a release without cluster volumes.
+      return Optional.of("invalid mount type: cluster");
     }
     return mounts(expanded).stream().map(TaskValidation::of).flatMap(Optional::stream).findFirst();
   }
@@ -51,7 +56,7 @@ final class TaskValidation {
                   ? "invalid volume mount source, must not be an absolute path: " + source
                   : null;
           case "tmpfs" -> source.isEmpty() ? null : "invalid tmpfs source, source must be empty";
-          case "npipe", "image" -> null;
+          case "npipe", "image", ClusterMount.TYPE -> null;
           default -> "invalid mount type: " + type;
         });
   }

@@ -8,9 +8,12 @@ import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.agent.volume.NodeVolumes;
+import io.skep.agent.volume.VolumeMounts;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
@@ -25,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +48,7 @@ final class TaskWork {
   private final TaskStatuses taskStatuses;
   private final PayloadFiles files;
   private final TaskSockets sockets;
+  private final NodeVolumes volumes;
   private final Set<TaskId> withoutRegistry = ConcurrentHashMap.newKeySet();
 
   TaskWork(
@@ -51,7 +56,9 @@ final class TaskWork {
       ContainerNetworks networks,
       InstantSource clock,
       PayloadFiles files,
-      TaskSockets sockets) {
+      TaskSockets sockets,
+      NodeVolumes volumes) {
+    this.volumes = volumes;
     this.engine = engine;
     this.networks = networks;
     this.files = files;
@@ -85,15 +92,28 @@ final class TaskWork {
             : "");
   }
 
-  /** Creates the container. */
+  /**
+   * Creates the container. With cluster volumes that is left to {@link #start}, as the task before
+   * this one may still have them.
+   */
   StepResult create(AssignedTask task) {
+    if (task.met().volumes().isEmpty()) {
+      return create(task, UnaryOperator.identity());
+    }
+    return StepResult.of(
+        engine.hasImage(image(task))
+            ? taskStatuses.prepared("", remarks(task))
+            : taskStatuses.rejected("preparing", "No such image: " + image(task)));
+  }
+
+  private StepResult create(AssignedTask task, UnaryOperator<ContainerRequest> completion) {
     Optional<String> obstacle = obstacle(task);
     if (obstacle.isPresent()) {
       return StepResult.of(taskStatuses.rejected("preparing", obstacle.get()));
     }
     String made;
     try {
-      ContainerRequest request = request(task);
+      ContainerRequest request = completion.apply(request(task));
       made = engine.create(networks.trouble().isPresent() ? request.alone() : request);
     } catch (TemplateException e) {
       files.delete(task);
@@ -140,9 +160,41 @@ final class TaskWork {
     return files.write(task, TaskTemplates.spec(task, spec(task)), engine::confinement);
   }
 
-  /** Starts the container unless it was started before, and returns its state. */
-  StepResult start(AssignedTask task) {
+  /**
+   * Starts the container unless it was started before, and returns its state.
+   *
+   * @param created whether the task is known to have had a container
+   */
+  StepResult start(AssignedTask task, boolean created) {
     Optional<ContainerView> found = engine.inspect(task.name());
+    return task.met().volumes().isEmpty()
+            || created
+            || found.filter(ContainerView::started).isPresent()
+        ? start(task, found)
+        : startWithVolumes(task, found);
+  }
+
+  /** Does nothing until the leader has had the volumes mounted for this task. */
+  private StepResult startWithVolumes(AssignedTask task, Optional<ContainerView> unstarted) {
+    VolumeMounts mounts =
+        volumes.starting(task).map(all -> new VolumeMounts(task.met().volumes(), all)).orElse(null);
+    if (mounts == null) {
+      return StepResult.NOTHING;
+    }
+    try {
+      unstarted.ifPresent(old -> engine.remove(old.id())); // Its paths may be outdated.
+      StepResult created = create(task, mounts::addTo);
+      if (created.statuses().getLast().state() != TaskState.READY) {
+        return created;
+      }
+      return mounts.areIntact() ? start(task, engine.inspect(task.name())) : StepResult.NOTHING;
+    } finally {
+      volumes.started(task.id());
+    }
+  }
+
+  private StepResult start(AssignedTask task, Optional<ContainerView> inspected) {
+    Optional<ContainerView> found = inspected;
     if (found.isPresent() && !found.get().started()) {
       boolean connected = isConnected(task);
       if (connected) {

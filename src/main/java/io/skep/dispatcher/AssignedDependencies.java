@@ -50,7 +50,8 @@ final class AssignedDependencies {
         networks.notCarried(),
         networks.made(),
         networks.overlays(),
-        view.format() >= DeviceLabel.FORMAT && DeviceLabel.isAsked(task.spec()));
+        view.format() >= DeviceLabel.FORMAT && DeviceLabel.isAsked(task.spec()),
+        task.volumes());
   }
 
   private static String text(@Nullable String given) {
@@ -59,10 +60,14 @@ final class AssignedDependencies {
 
   /**
    * Whether the node still needs the payloads. A container gets its files when it is created, and a
-   * task that should stop needs none.
+   * task that should stop needs none. With cluster volumes, it is created only when it starts.
    */
   private static boolean needsPayloads(Task task) {
-    return task.state().compareTo(TaskState.READY) < 0
+    boolean createdLate =
+        !task.volumes().isEmpty()
+            && task.state().compareTo(TaskState.RUNNING) < 0
+            && !task.status().namesContainer();
+    return (task.state().compareTo(TaskState.READY) < 0 || createdLate)
         && !task.desired().isAfter(TaskState.COMPLETE);
   }
 

@@ -15,6 +15,7 @@ import io.skep.automation.runtime.DigestSource;
 import io.skep.automation.runtime.ImageTrackerActor;
 import io.skep.automation.runtime.LoadSource;
 import io.skep.command.RefusalLimit;
+import io.skep.csi.VolumeDrivers;
 import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
@@ -30,6 +31,7 @@ import io.skep.orchestrator.deploy.DeploymentPlanner;
 import io.skep.orchestrator.oneoff.Leases;
 import io.skep.orchestrator.runtime.PlanExecutor;
 import io.skep.orchestrator.runtime.SchedulerActor;
+import io.skep.orchestrator.volume.VolumePlanner;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.state.LiveView;
@@ -79,16 +81,22 @@ public final class Duties {
    * @param metrics counts each event, on the one manager that has written it
    * @param traces empty if no traces are sent
    * @param leases those of one-off tasks, which the API renews
+   * @param drivers those of cluster volumes on this host
    */
   public record Outside(
       ViewListener metrics,
       Optional<ViewListener> traces,
       Optional<Sources> automation,
-      Leases leases) {
+      Leases leases,
+      VolumeDrivers drivers) {
     /** For a manager without a daemon around it. */
     public static final Outside NOTHING =
         new Outside(
-            (view, events) -> {}, Optional.empty(), Optional.empty(), new Leases(System::nanoTime));
+            (view, events) -> {},
+            Optional.empty(),
+            Optional.empty(),
+            new Leases(System::nanoTime),
+            VolumeDrivers.NONE);
   }
 
   /**
@@ -110,6 +118,8 @@ public final class Duties {
     outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
     outside.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));
     all.add(plans("one-offs", term, outside.leases().lead()));
+    all.add(plans("volumes", term, new VolumePlanner()));
+    all.add(volumeDrivers(term, manager, outside));
     all.add(managers(term, manager));
     all.add(clocks(term, manager));
     all.add(refusals(term, manager));
@@ -192,6 +202,14 @@ public final class Duties {
                 term.decrypter(),
                 sources.digests(),
                 all -> report.waits(Trouble.summary(all))));
+  }
+
+  private static Duty<?> volumeDrivers(Term term, Manager manager, Outside outside) {
+    return Duty.of(
+        "volume-drivers",
+        _ ->
+            VolumeCaller.create(
+                term, outside.drivers(), manager.questions(), manager.journal()::lengthIfLeading));
   }
 
   private static Duty<?> managers(Term term, Manager manager) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentAnswer.Unable.class, name = "unable"),
   @JsonSubTypes.Type(value = AgentAnswer.Output.class, name = "output"),
   @JsonSubTypes.Type(value = AgentAnswer.Pulled.class, name = "pulled"),
+  @JsonSubTypes.Type(value = AgentAnswer.VolumeWork.class, name = "volume"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsOpen.class, name = "paths-open"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsTried.class, name = "paths-tried"),
   @JsonSubTypes.Type(value = AgentAnswer.PathsClosed.class, name = "paths-closed"),
@@ -26,6 +27,7 @@ public sealed interface AgentAnswer
     permits AgentAnswer.Unable,
         AgentAnswer.Output,
         AgentAnswer.Pulled,
+        AgentAnswer.VolumeWork,
         AgentAnswer.PathsOpen,
         AgentAnswer.PathsTried,
         AgentAnswer.PathsClosed,
@@ -41,6 +43,13 @@ public sealed interface AgentAnswer
 
   /** Whether the pull of an image has succeeded, or was not needed. */
   record Pulled(boolean there) implements AgentAnswer {}
+
+  /**
+   * What has come of a mount or an unmount.
+   *
+   * @param error empty if it has succeeded
+   */
+  record VolumeWork(String error) implements AgentAnswer {}
 
   /**
    * The node is ready for probes.

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = AgentQuestion.ReadUsage.class, name = "read-usage"),
   @JsonSubTypes.Type(value = AgentQuestion.ReadOutput.class, name = "read-output"),
   @JsonSubTypes.Type(value = AgentQuestion.PullImage.class, name = "pull-image"),
+  @JsonSubTypes.Type(value = AgentQuestion.MountVolume.class, name = "mount-volume"),
+  @JsonSubTypes.Type(value = AgentQuestion.UnmountVolume.class, name = "unmount-volume"),
 })
 public sealed interface AgentQuestion {
   /**
@@ -38,6 +40,34 @@ public sealed interface AgentQuestion {
    * @param auth null if the registry needs no credentials; the agent never stores them
    */
   record PullImage(String image, @Nullable RegistryAuth auth) implements AgentQuestion {}
+
+  /**
+   * Mount an attached volume, and let these tasks start with it. Only nodes with its driver are
+   * asked.
+   *
+   * @param version the volume's last event; a node refuses a question that is older than another
+   */
+  record MountVolume(VolumeHandle volume, long version, List<TaskId> tasks)
+      implements AgentQuestion {
+    /** Copies the list. */
+    public MountVolume {
+      tasks = List.copyOf(tasks);
+    }
+  }
+
+  /**
+   * Confirm that tasks do not use a volume, and never will.
+   *
+   * @param version as in {@link MountVolume}
+   * @param tasks empty for all; then the volume is unmounted too
+   */
+  record UnmountVolume(VolumeHandle volume, long version, List<TaskId> tasks)
+      implements AgentQuestion {
+    /** Copies the list. */
+    public UnmountVolume {
+      tasks = List.copyOf(tasks);
+    }
+  }
 
   /**
    * Get ready to receive probes from these nodes, over the way that containers' packets take.

@@ -2,6 +2,7 @@ package io.skep.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.spec.NodeNetwork;
+import io.skep.model.volume.TaskVolume;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     them
  * @param devices whether the leader vouches for the devices in the task's labels; older ones have
  *     not checked who set them
+ * @param volumes the cluster volumes that the scheduler has chosen for its mounts
  */
 public record TaskDependencies(
     String hostname,
@@ -28,7 +30,8 @@ public record TaskDependencies(
     List<String> networksNotCarried,
     List<NodeNetwork> networks,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverlayAttachment> overlays,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean devices) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean devices,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskVolume> volumes) {
   /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
@@ -39,9 +42,10 @@ public record TaskDependencies(
     networksNotCarried = orEmpty(networksNotCarried);
     networks = orEmpty(networks);
     overlays = orEmpty(overlays);
+    volumes = orEmpty(volumes);
   }
 
-  /** Those of a task without devices. */
+  /** Those of a task without devices and cluster volumes. */
   public TaskDependencies(
       String hostname,
       String os,
@@ -50,7 +54,16 @@ public record TaskDependencies(
       List<String> networksNotCarried,
       List<NodeNetwork> networks,
       List<OverlayAttachment> overlays) {
-    this(hostname, os, architecture, payloads, networksNotCarried, networks, overlays, false);
+    this(
+        hostname,
+        os,
+        architecture,
+        payloads,
+        networksNotCarried,
+        networks,
+        overlays,
+        false,
+        List.of());
   }
 
   /** Replaces a list that older managers do not send. */
@@ -61,6 +74,14 @@ public record TaskDependencies(
   /** Returns the same dependencies without the payloads, which must not be written to disk. */
   public TaskDependencies bare() {
     return new TaskDependencies(
-        hostname, os, architecture, List.of(), networksNotCarried, networks, overlays, devices);
+        hostname,
+        os,
+        architecture,
+        List.of(),
+        networksNotCarried,
+        networks,
+        overlays,
+        devices,
+        volumes);
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
+import io.skep.agent.volume.NodeVolumes;
+import io.skep.csi.VolumeDrivers;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.template.TemplateException;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -145,7 +148,12 @@ final class PayloadFilesTest {
     InMemoryEngine engine = new InMemoryEngine(clock).withImage("app", Program.forever());
     TaskWork work =
         new TaskWork(
-            engine, ContainerNetworks.none(""), clock, files, new TaskSockets(memory, null));
+            engine,
+            ContainerNetworks.none(""),
+            clock,
+            files,
+            new TaskSockets(memory, null),
+            new NodeVolumes(VolumeDrivers.NONE, engine, InstantSource.system()));
     AssignedTask task =
         task(
             "{\"Image\":\"app\",\"Secrets\":[{\"File\":"
@@ -155,7 +163,7 @@ final class PayloadFilesTest {
     Path secret = folder.resolve("memory").resolve("t1").resolve("0");
 
     work.create(task);
-    work.start(task);
+    work.start(task, true);
     engine.crash(task.name(), 1);
     work.look(task);
     work.shutDown(task);

@@ -4,6 +4,8 @@ import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.agent.volume.NodeVolumes;
+import io.skep.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -69,7 +71,8 @@ public final class SteppedAgent {
             ContainerNetworks.none(""),
             clock,
             new PayloadFiles(MemoryFolder.at(NOWHERE)),
-            new TaskSockets(MemoryFolder.at(NOWHERE), null));
+            new TaskSockets(MemoryFolder.at(NOWHERE), null),
+            new NodeVolumes(VolumeDrivers.NONE, engine, clock));
     this.self = self;
     this.link = freshLink();
     link.describe(description);
@@ -247,7 +250,7 @@ public final class SteppedAgent {
       case TaskPlan.Rest rest -> List.of();
       case TaskPlan.Enter enter -> enter(record, enter);
       case TaskPlan.Prepare prepare -> result(record, work.create(task));
-      case TaskPlan.Start start -> result(record, work.start(task));
+      case TaskPlan.Start start -> result(record, work.start(task, record.hasContainer()));
       case TaskPlan.Look look -> result(record, work.look(task));
       case TaskPlan.ShutDown shutDown -> result(record, work.shutDown(task));
     };

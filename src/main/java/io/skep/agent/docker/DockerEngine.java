@@ -103,6 +103,11 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     return PluginReader.read(api.get("/plugins", QueryString.NONE));
   }
 
+  @Override
+  public String dataRoot() {
+    return api.get("/info", QueryString.NONE).path("DockerRootDir").asText();
+  }
+
   private JsonNode listed(String path) {
     try {
       return api.get(path, QueryString.NONE);

@@ -82,6 +82,25 @@ public record ContainerRequest(
         task.met().devices() ? DeviceLabel.parse(DeviceLabel.text(task.spec())) : DeviceLabel.NONE);
   }
 
+  /** The same container with other mounts and devices. */
+  public ContainerRequest with(ContainerSpec other, DeviceLabel others) {
+    return new ContainerRequest(
+        name,
+        labels,
+        other,
+        resources,
+        generic,
+        logDriver,
+        hostPorts,
+        networks,
+        made,
+        overlays,
+        mesh,
+        files,
+        publishing,
+        others);
+  }
+
   /** The same container outside of networks that span the swarm. */
   public ContainerRequest alone() {
     return new ContainerRequest(

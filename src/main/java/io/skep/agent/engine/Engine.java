@@ -23,6 +23,11 @@ public interface Engine {
   /** The managed plugins that are installed, enabled or not. */
   List<EnginePlugin> plugins();
 
+  /** Returns the folder in which the engine keeps its data. */
+  default String dataRoot() {
+    return "/var/lib/docker";
+  }
+
   /** What files need so that containers can read them. */
   Confinement confinement();
 

@@ -64,6 +64,9 @@ public final class TaskLabels {
   /** On a container in overlay networks: the name servers that its user asked for. */
   public static final String NAME_SERVERS = "io.skep.dns";
 
+  /** With the id of a cluster volume after it: the container mounts that. The value is empty. */
+  public static final String VOLUME = "io.skep.cluster-volume.";
+
   private TaskLabels() {}
 
   /** The labels of a task's container: those of the spec, overridden by Swarm's. */
@@ -73,6 +76,8 @@ public final class TaskLabels {
     if (own != null) {
       labels.putAll(own);
     }
+    labels.keySet().removeIf(key -> key.startsWith(VOLUME));
+    task.met().volumes().forEach(volume -> labels.put(VOLUME + volume.id(), ""));
     labels.put(NODE_ID, task.nodeId().value());
     labels.put(SERVICE_ID, task.serviceId().value());
     labels.put(SERVICE_NAME, task.serviceName());

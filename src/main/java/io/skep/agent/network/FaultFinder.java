@@ -64,6 +64,8 @@ final class FaultFinder implements AutoCloseable {
         case AgentQuestion.ReadHost wanted -> host.report(wanted);
         case AgentQuestion.ReadUsage _ -> new AgentAnswer.Unable("networks keep no usage");
         case AgentQuestion.ReadOutput _ -> new AgentAnswer.Unable("networks keep no output");
+        case AgentQuestion.MountVolume _, AgentQuestion.UnmountVolume _ ->
+            new AgentAnswer.Unable("networks have no volumes");
         case AgentQuestion.PullImage _ -> new AgentAnswer.Unable("networks pull no images");
       };
     } catch (IOException | RuntimeException e) {

@@ -1,7 +1,10 @@
 package io.skep.daemon.settings;
 
 import io.skep.agent.engine.Engine;
+import io.skep.agent.volume.HostDrivers;
+import io.skep.agent.volume.VolumeSettings;
 import io.skep.api.http.ListenAddress;
+import io.skep.csi.VolumeDrivers;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.model.spec.node.GenericResources;
 import io.skep.node.StartupException;
@@ -39,6 +42,11 @@ public record DaemonOptions(
                 + " skep.tls.listen)");
       }
     }
+  }
+
+  /** Returns the drivers of cluster volumes on this host. */
+  public VolumeDrivers drivers() {
+    return new HostDrivers(containers, VolumeSettings.of(settings.all()));
   }
 
   /** Whether the engine runs on this host, so that it can mount this host's files. */

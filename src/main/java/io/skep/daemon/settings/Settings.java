@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValue;
 import io.skep.agent.AgentSettings;
 import io.skep.agent.image.CleanupSettings;
 import io.skep.agent.usage.UsageSettings;
+import io.skep.agent.volume.VolumeSettings;
 import io.skep.api.http.ListenAddress;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.tracing.Tracing;
@@ -118,6 +119,7 @@ public record Settings(
       var _ = Limits.of(all);
       var _ = UsageSettings.of(all);
       var _ = CleanupSettings.of(all);
+      var _ = VolumeSettings.of(all);
       var _ = discovery();
       var _ = tlsAddress();
       String traces = all.getString("skep.traces.endpoint");

@@ -5,7 +5,9 @@ import io.skep.agent.ContainerNetworks;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
+import io.skep.agent.volume.NodeVolumes;
 import io.skep.api.http.ApiException;
+import io.skep.csi.VolumeDrivers;
 import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.Settings;
 import io.skep.model.spec.node.NodeRole;
@@ -117,6 +119,8 @@ final class SwarmLeave {
                   around.sockets(),
                   new UsageSampler(
                       UsageSettings.OFF, around.options().containers()::usage, around.clock()),
+                  new NodeVolumes(
+                      VolumeDrivers.NONE, around.options().containers(), around.clock()),
                   around.folder().resolve("agent"),
                   around.clock()));
       removeContainers(agent, node.actors());

@@ -10,6 +10,7 @@ import io.skep.agent.image.NodeImages;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
+import io.skep.agent.volume.NodeVolumes;
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.SwarmJoinService;
 import io.skep.api.gate.ActiveSwarm;
@@ -75,6 +76,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
   private final NodeSystem node;
   private final EngineCalls calls;
   private final ContainerNetworks networks;
+  private final NodeVolumes volumes;
   private final NodeContext context;
   private final CompletableFuture<Void> founded;
   private final Surroundings surroundings;
@@ -129,16 +131,20 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     this.networks = NodeNetworks.start(state.nodeId(), engine);
     try {
       Credentials credentials = nodeKeys.credentials();
+      Engine certified =
+          new CertifiedEngine(
+              engine, credentials, state.dataPathAddress(), networks, around.images());
+      this.volumes = new NodeVolumes(around.options().drivers(), certified, around.clock());
       ActorRef<AgentMessage> agent =
           node.agent(
               Agent.create(
                   state.nodeId(),
                   settings.agent(),
-                  new CertifiedEngine(
-                      engine, credentials, state.dataPathAddress(), networks, around.images()),
+                  certified,
                   networks,
                   around.sockets(),
                   new UsageSampler(UsageSettings.of(settings.all()), engine::usage, around.clock()),
+                  volumes,
                   around.folder().resolve("agent"),
                   around.clock()));
       this.context =

@@ -1,0 +1,94 @@
+package io.skep.agent.volume;
+
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.EnginePlugin;
+import io.skep.csi.DriverException;
+import io.skep.csi.DriverPlace;
+import io.skep.csi.VolumeDriver;
+import io.skep.csi.VolumeDrivers;
+import io.skep.csi.grpc.GrpcDriver;
+import io.skep.model.volume.CsiInfo;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The drivers on this host: those of the settings, and the plugins of its engine. */
+public record HostDrivers(Engine engine, VolumeSettings settings) implements VolumeDrivers {
+  private static final String NODE = "docker.csinode/1.0";
+  private static final String CONTROLLER = "docker.csicontroller/1.0";
+
+  @Override
+  public List<String> names() {
+    return Stream.concat(
+            settings.drivers().keySet().stream(),
+            plugins().stream()
+                .filter(plugin -> plugin.enabled() && plugin.types().contains(NODE))
+                .map(EnginePlugin::name))
+        .toList();
+  }
+
+  private List<EnginePlugin> plugins() {
+    try {
+      return engine.plugins();
+    } catch (EngineException e) {
+      if (e.isTemporary()) {
+        throw new DriverException("the engine does not list its plugins: " + e.words());
+      }
+      return List.of();
+    }
+  }
+
+  @Override
+  public VolumeDriver open(String name, long deadline) {
+    return GrpcDriver.at(
+        settings.drivers().entrySet().stream()
+            .filter(each -> CsiInfo.sameDriver(each.getKey(), name))
+            .findFirst()
+            .map(each -> DriverPlace.ofSocket(each.getKey(), each.getValue(), settings.folder()))
+            .orElseGet(() -> ofPlugin(name)),
+        deadline);
+  }
+
+  private DriverPlace ofPlugin(String name) {
+    EnginePlugin plugin =
+        plugins().stream()
+            .filter(each -> each.isNamed(name))
+            .findFirst()
+            .orElseThrow(() -> missing(name, "is not installed"));
+    if (!plugin.types().contains(NODE) && !plugin.types().contains(CONTROLLER)) {
+      throw missing(name, "is no CSI plugin");
+    }
+    if (!plugin.enabled()) {
+      throw missing(name, "is disabled");
+    }
+    try {
+      String propagated = plugin.propagatedMount();
+      return DriverPlace.ofPlugin(
+          plugin.name(),
+          plugin.socket(),
+          Path.of(
+              propagated == null || !propagated.startsWith("/") ? "/data/published" : propagated),
+          Path.of(engine.dataRoot(), "plugins", plugin.id()));
+    } catch (EngineException e) {
+      throw new DriverException("the engine does not tell its data root: " + e.words());
+    }
+  }
+
+  private DriverException missing(String name, String why) {
+    String host;
+    try {
+      host = String.valueOf(engine.describe().hostname());
+    } catch (EngineException e) {
+      host = "this host";
+    }
+    List<String> known = names();
+    return new DriverException(
+        "driver %s %s on %s (%s; every manager needs it, and each node that mounts the volume)"
+            .formatted(
+                name,
+                why,
+                host,
+                known.isEmpty() ? "it has no CSI driver" : "it has " + String.join(", ", known)));
+  }
+}

@@ -1,0 +1,250 @@
+package io.skep.agent.volume;
+
+import io.skep.agent.engine.ContainerSummary;
+import io.skep.agent.engine.ContainerView;
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.csi.DriverException;
+import io.skep.csi.VolumeDriver;
+import io.skep.csi.VolumeDrivers;
+import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.volume.TaskVolume;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.AssignedTask;
+import io.skep.protocol.VolumeHandle;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Mounts and unmounts cluster volumes when the leader asks, and lets tasks start with them. It
+ * stores nothing: after a restart, no task starts until the leader has asked again. Thread-safe;
+ * the answers block.
+ */
+public final class NodeVolumes {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
+
+  /** A first mount may have to make or check a file system. */
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /** A node that was frozen must not start a task whose volume has moved meanwhile. */
+  private static final Duration PERMIT = Duration.ofSeconds(10);
+
+  private static final int REMEMBERED = 10_000;
+  private static final AgentAnswer DONE = new AgentAnswer.VolumeWork("");
+  private static final AgentAnswer OUTDATED = new AgentAnswer.Unable("the question is outdated");
+
+  private final VolumeDrivers drivers;
+  private final Engine engine;
+  private final InstantSource clock;
+  private final DriverDescriptions descriptions;
+  private final Map<VolumeId, Local> volumes = new LinkedHashMap<>();
+
+  /** The tasks whose containers are being created or started right now. */
+  private final Map<TaskId, Set<VolumeId>> starting = new HashMap<>();
+
+  private static final class Local {
+    long version;
+    boolean busy;
+    @Nullable VolumeHandle handle;
+    @Nullable Permit permit;
+  }
+
+  private record Permit(List<TaskId> tasks, VolumeDriver.Mounted mounted, Instant until) {}
+
+  public NodeVolumes(VolumeDrivers drivers, Engine engine, InstantSource clock) {
+    this.drivers = drivers;
+    this.engine = engine;
+    this.clock = clock;
+    this.descriptions = new DriverDescriptions(drivers);
+  }
+
+  /** Returns the node's description with what its drivers say. */
+  public NodeDescription describe() {
+    return engine.describe().withDrivers(descriptions.read());
+  }
+
+  /** Whether the next description may have a driver more. */
+  public boolean awaitsDriver() {
+    return descriptions.lacksOne();
+  }
+
+  /** Returns what is wrong with the drivers of this node; empty if all answer. */
+  public List<String> troubles() {
+    return descriptions.troubles();
+  }
+
+  /** Mounts a volume; then its tasks may start for a few seconds. */
+  public AgentAnswer mount(AgentQuestion.MountVolume asked) {
+    VolumeHandle handle = asked.volume();
+    return alone(
+        handle,
+        asked.version(),
+        _ -> {},
+        local -> {
+          VolumeDriver.Mounted mounted;
+          try (VolumeDriver driver = open(handle, LIMIT)) {
+            mounted = driver.mount(handle);
+          }
+          synchronized (this) {
+            local.handle = handle;
+            if (local.version > asked.version()) {
+              return OUTDATED;
+            }
+            local.permit = new Permit(asked.tasks(), mounted, clock.instant().plus(PERMIT));
+            return DONE;
+          }
+        });
+  }
+
+  /** Confirms that tasks cannot use a volume any more, and unmounts it after the last. */
+  public AgentAnswer unmount(AgentQuestion.UnmountVolume asked) {
+    VolumeHandle handle = asked.volume();
+    Predicate<TaskId> concerned = task -> asked.tasks().isEmpty() || asked.tasks().contains(task);
+    return alone(
+        handle,
+        asked.version(),
+        local -> local.permit = without(local.permit, concerned),
+        local -> {
+          if (isStarting(handle.id(), concerned) || runs(handle.id(), concerned)) {
+            return new AgentAnswer.Unable("a container still uses the volume");
+          }
+          if (asked.tasks().isEmpty()) {
+            try (VolumeDriver driver = open(handle, LIMIT)) {
+              driver.unmount(handle);
+            }
+            synchronized (this) {
+              local.handle = null;
+            }
+          }
+          return DONE;
+        });
+  }
+
+  private static @Nullable Permit without(@Nullable Permit permit, Predicate<TaskId> tasks) {
+    return permit == null
+        ? null
+        : new Permit(
+            permit.tasks().stream().filter(tasks.negate()).toList(),
+            permit.mounted(),
+            permit.until());
+  }
+
+  private VolumeDriver open(VolumeHandle handle, Duration limit) {
+    return drivers.open(handle.driver(), System.nanoTime() + limit.toNanos());
+  }
+
+  /** Does the work unless the question is outdated, or the last one is still being answered. */
+  private AgentAnswer alone(
+      VolumeHandle handle, long version, Consumer<Local> first, Function<Local, AgentAnswer> work) {
+    Local local;
+    synchronized (this) {
+      if (volumes.size() > REMEMBERED) {
+        volumes.values().removeIf(each -> each.handle == null && !each.busy);
+      }
+      local = volumes.computeIfAbsent(handle.id(), _ -> new Local());
+      if (version < local.version) {
+        return OUTDATED;
+      }
+      local.version = version;
+      first.accept(local);
+      if (local.busy) {
+        return new AgentAnswer.VolumeWork(
+            "driver " + handle.driver() + " has not finished the last call yet");
+      }
+      local.busy = true;
+    }
+    try {
+      return work.apply(local);
+    } catch (DriverException e) {
+      return new AgentAnswer.VolumeWork(e.words(handle.secrets().values()));
+    } catch (EngineException e) {
+      return new AgentAnswer.VolumeWork("the engine does not answer: " + e.words());
+    } finally {
+      synchronized (this) {
+        local.busy = false;
+      }
+    }
+  }
+
+  private synchronized boolean isStarting(VolumeId volume, Predicate<TaskId> concerned) {
+    return starting.entrySet().stream()
+        .anyMatch(each -> concerned.test(each.getKey()) && each.getValue().contains(volume));
+  }
+
+  /** Removes containers that were never started, as the engine may yet get to a lost request. */
+  private boolean runs(VolumeId volume, Predicate<TaskId> concerned) {
+    boolean runs = false;
+    for (ContainerSummary each : engine.list(Map.of(TaskLabels.VOLUME + volume, ""))) {
+      if (concerned.test(new TaskId(each.labels().getOrDefault(TaskLabels.TASK_ID, "none")))) {
+        Optional<ContainerView> container = engine.inspect(each.id());
+        if (container.filter(it -> !it.started()).isPresent()) {
+          engine.remove(each.id());
+        } else {
+          runs |= container.filter(it -> it.phase() == ContainerView.Phase.RUNNING).isPresent();
+        }
+      }
+    }
+    return runs;
+  }
+
+  /**
+   * Returns the mounts of a task that may start now, and keeps them until {@link #started}.
+   *
+   * @return empty if it has to wait for one of them
+   */
+  public synchronized Optional<Map<VolumeId, VolumeDriver.Mounted>> starting(AssignedTask task) {
+    Map<VolumeId, VolumeDriver.Mounted> mounts = new HashMap<>();
+    for (TaskVolume each : task.met().volumes()) {
+      Local local = volumes.get(each.id());
+      Permit permit = local == null ? null : local.permit;
+      if (permit == null
+          || !permit.tasks().contains(task.id())
+          || clock.instant().isAfter(permit.until())) {
+        return Optional.empty();
+      }
+      mounts.put(each.id(), permit.mounted());
+    }
+    starting.put(task.id(), mounts.keySet());
+    return Optional.of(mounts);
+  }
+
+  /** Ends the attempt to start a task, however it went. */
+  public synchronized void started(TaskId task) {
+    starting.remove(task);
+  }
+
+  /** Unmounts what it can, as the node has removed its tasks and leaves the swarm. */
+  public void leave() {
+    List<VolumeHandle> mounted;
+    synchronized (this) {
+      mounted = volumes.values().stream().flatMap(each -> Stream.ofNullable(each.handle)).toList();
+      volumes.clear();
+    }
+    long deadline = System.nanoTime() + PERMIT.toNanos();
+    for (VolumeHandle handle : mounted) {
+      try (VolumeDriver driver = drivers.open(handle.driver(), deadline)) {
+        driver.unmount(handle);
+      } catch (DriverException e) {
+        LOG.warn("{} stays mounted: {}", handle, e.words(handle.secrets().values()));
+      }
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.skep.agent.volume;
+
+import io.skep.agent.engine.ContainerRequest;
+import io.skep.csi.VolumeDriver;
+import io.skep.model.VolumeId;
+import io.skep.model.spec.DeviceLabel;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Mount;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.TaskVolume;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Puts the cluster volumes of a task into the request for its container. */
+public record VolumeMounts(List<TaskVolume> volumes, Map<VolumeId, VolumeDriver.Mounted> mounted) {
+
+  /**
+   * Returns the request with a bind mount or a device for each cluster mount. Read-only is the
+   * engine's to enforce, as a driver's own flag may not reach the container.
+   */
+  public ContainerRequest addTo(ContainerRequest request) {
+    ContainerSpec spec = request.spec();
+    List<Mount> mounts = new ArrayList<>();
+    List<DeviceLabel.Mapping> devices = new ArrayList<>(request.devices().mappings());
+    // Templates in a target are expanded by now, but the order is the same.
+    var next = volumes.iterator();
+    for (Mount mount : Objects.requireNonNullElse(spec.mounts(), List.<Mount>of())) {
+      if (!ClusterMount.TYPE.equals(mount.type())) {
+        mounts.add(mount);
+        continue;
+      }
+      VolumeDriver.Mounted source = Objects.requireNonNull(mounted.get(next.next().id()));
+      String target = String.valueOf(mount.target());
+      if (source.isDevice()) {
+        devices.add(new DeviceLabel.Mapping(source.path(), target, mount.readOnly() ? "r" : "rw"));
+      } else {
+        mounts.add(Mount.bind(source.path(), target, mount.readOnly()));
+      }
+    }
+    return request.with(
+        spec.expanded(spec.hostname(), spec.env(), mounts),
+        new DeviceLabel(devices, request.devices().cdiNames()));
+  }
+
+  /** Whether all are still mounted. */
+  public boolean areIntact() {
+    return mounted.values().stream().allMatch(VolumeDriver.Mounted::isIntact);
+  }
+}

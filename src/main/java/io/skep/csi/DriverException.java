@@ -1,0 +1,28 @@
+package io.skep.csi;
+
+import java.util.Collection;
+import java.util.Comparator;
+
+/** A driver is missing, does not answer, or has refused a call. The message is for users. */
+public final class DriverException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+  private static final int LONGEST = 1_000;
+
+  public DriverException(String message) {
+    super(message);
+  }
+
+  /** Returns the message as it may be stored: short, and without these secrets. */
+  public String words(Collection<String> secrets) {
+    String words = String.valueOf(getMessage());
+    for (String secret :
+        secrets.stream()
+            .map(String::strip)
+            .filter(each -> !each.isEmpty())
+            .sorted(Comparator.comparingInt(String::length).reversed())
+            .toList()) {
+      words = words.replace(secret, "***");
+    }
+    return words.length() <= LONGEST ? words : words.substring(0, LONGEST) + "...";
+  }
+}

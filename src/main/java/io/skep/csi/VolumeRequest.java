@@ -1,0 +1,136 @@
+package io.skep.csi;
+
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeEvent;
+import io.skep.entity.volume.VolumeStep;
+import io.skep.model.Decrypter;
+import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
+import io.skep.model.SecretId;
+import io.skep.model.volume.ClusterVolumeSpec;
+import io.skep.orchestrator.volume.VolumeCall;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.VolumeHandle;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A call of a driver with all that it needs, taken from one view.
+ *
+ * @param version the volume's last event in that view
+ */
+public record VolumeRequest(VolumeCall call, Volume volume, long version, Secrets secrets) {
+
+  /** The values of the volume's secrets, which must not be printed. */
+  public record Secrets(Map<String, String> values, List<String> lost) {
+    @Override
+    public String toString() {
+      return values.keySet().toString();
+    }
+  }
+
+  /** Prepares a call that is due in this view. */
+  public static VolumeRequest of(SwarmView view, VolumeCall call, Decrypter decrypter) {
+    Versioned<Volume> entry =
+        Objects.requireNonNull(view.shared().volumes().all().get(call.volume()));
+    Map<String, String> values = new TreeMap<>();
+    List<String> lost = new ArrayList<>();
+    for (ClusterVolumeSpec.Credential each : entry.value().spec().clusterVolumeSpec().secrets()) {
+      Optional.ofNullable(view.shared().secrets().get(new SecretId(each.secret())))
+          .flatMap(
+              secret ->
+                  decrypter.payload(
+                      EntityKind.SECRET.persistenceId(each.secret()), secret.value().sealed()))
+          .ifPresentOrElse(
+              bytes -> values.put(each.key(), new String(bytes, StandardCharsets.UTF_8)),
+              () -> lost.add(each.secret()));
+    }
+    return new VolumeRequest(call, entry.value(), entry.index(), new Secrets(values, lost));
+  }
+
+  private NodeId node() {
+    return Objects.requireNonNull(call.node(), "a step on a node");
+  }
+
+  private Attachment attachment() {
+    return volume.on(node()).orElseThrow();
+  }
+
+  private VolumeHandle handle(Map<String, String> given) {
+    return new VolumeHandle(
+        call.volume(),
+        volume.spec().driver(),
+        Objects.requireNonNull(volume.info(), "it was created"),
+        volume.mode(),
+        call.node() == null ? Map.of() : attachment().context(),
+        given);
+  }
+
+  /** Returns what to ask the node, for a mount or an unmount. The latter needs no secrets. */
+  public AgentQuestion question() {
+    return call.step() == VolumeStep.MOUNT
+        ? new AgentQuestion.MountVolume(handle(secrets.values()), version, call.tasks())
+        : new AgentQuestion.UnmountVolume(handle(Map.of()), version, call.tasks());
+  }
+
+  /** Returns what the node's answer means; empty if it has not tried. */
+  public Optional<VolumeEvent> outcome(AgentAnswer answer) {
+    if (!(answer instanceof AgentAnswer.VolumeWork(String error))) {
+      return Optional.empty();
+    }
+    if (!error.isEmpty()) {
+      return Optional.of(call.failed(error));
+    }
+    if (call.step() == VolumeStep.MOUNT) {
+      return Optional.of(new VolumeEvent.VolumeMounted(node()));
+    }
+    return Optional.of(
+        call.tasks().isEmpty()
+            ? new VolumeEvent.VolumeUnmounted(node())
+            : new VolumeEvent.VolumeReturned(node(), call.tasks()));
+  }
+
+  /** Makes a call on the leader, and returns what has come of it. Blocks until the deadline. */
+  public VolumeEvent control(VolumeDrivers drivers, long deadline) {
+    try (VolumeDriver driver = drivers.open(volume.spec().driver(), deadline)) {
+      if (!secrets.lost().isEmpty()) {
+        throw new DriverException("the data of secret " + secrets.lost().getFirst() + " are lost");
+      }
+      return control(driver);
+    } catch (DriverException e) {
+      return call.failed(e.words(secrets.values().values()));
+    }
+  }
+
+  private VolumeEvent control(VolumeDriver driver) {
+    return switch (call.step()) {
+      case CREATE -> {
+        VolumeDriver.Created created = driver.create(volume.spec(), secrets.values());
+        yield new VolumeEvent.VolumeProvisioned(created.info(), created.detaches());
+      }
+      case ATTACH ->
+          new VolumeEvent.VolumeAttached(
+              node(), driver.attach(handle(secrets.values()), attachment().host().driverId()));
+      case DETACH -> {
+        boolean cut = driver.detach(handle(secrets.values()), attachment().host().driverId());
+        yield !cut && volume.detaches() && attachment().phase() == Attachment.Phase.FENCING
+            ? call.failed("driver " + volume.spec().driver() + " can no longer detach volumes")
+            : new VolumeEvent.VolumeDetached(node());
+      }
+      case DELETE -> {
+        driver.delete(handle(secrets.values()));
+        yield new VolumeEvent.VolumeRemoved(true);
+      }
+      case MOUNT, UNMOUNT -> throw new IllegalStateException("not for the leader: " + call);
+    };
+  }
+}
