@@ -21,6 +21,7 @@ import io.skep.api.swarm.MembershipRoutes;
 import io.skep.api.swarm.SwarmRoutes;
 import io.skep.api.task.LogRoutes;
 import io.skep.api.task.TaskRoutes;
+import io.skep.api.volume.VolumeChanges;
 import java.time.Duration;
 
 /** Registers the routes for swarm objects. */
@@ -53,6 +54,7 @@ public final class SwarmApi {
       Duration keyMemory) {
     addObjects(routes, engineProxy, lifecycle, keyMemory);
     ForwardedNetworks.add(routes, engineProxy, lifecycle);
+    new VolumeChanges(new Gate(lifecycle)).addTo(routes);
   }
 
   /** A dry run stays on this manager, so that it takes no time from the leader. */

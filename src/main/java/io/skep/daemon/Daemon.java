@@ -29,6 +29,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.RegistryLookup;
 import io.skep.api.swarm.SwarmInfoSection;
 import io.skep.api.system.SystemRoutes;
+import io.skep.api.volume.VolumeRoutes;
 import io.skep.audit.tracing.Tracing;
 import io.skep.automation.load.LoadMeter;
 import io.skep.automation.registry.Registries;
@@ -244,7 +245,8 @@ public final class Daemon implements AutoCloseable {
         metrics::decided,
         tracing.map(ViewListener.class::cast),
         Optional.of(sources),
-        new Leases(System::nanoTime));
+        new Leases(System::nanoTime),
+        options.drivers());
   }
 
   /** The routes that this daemon answers for clients, each as {@code METHOD /path}. */
@@ -273,6 +275,7 @@ public final class Daemon implements AutoCloseable {
         Release.CURRENT.version(),
         Clock.systemUTC());
     NetworkRoutes.add(routes, engineProxy, host);
+    new VolumeRoutes(engineProxy, host).addTo(routes);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
     ids.addTo(routes);
     AttachableContainers attachable = new AttachableContainers(engineProxy, host);

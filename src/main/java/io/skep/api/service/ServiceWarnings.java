@@ -1,6 +1,7 @@
 package io.skep.api.service;
 
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.command.admission.VolumeAdvice;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.service.CanaryNotices;
 import io.skep.model.ConfigId;
@@ -46,6 +47,7 @@ public final class ServiceWarnings {
     List<String> warnings = new ArrayList<>(Unsupported.warnings(spec));
     warnings.addAll(SocketLabels.warnings(spec));
     warnings.addAll(OwnLabels.warnings(spec));
+    warnings.addAll(VolumeAdvice.of(view, spec));
     warnings.addAll(Schedule.warnings(spec));
 
     Optional<ContainerSpec> container =

@@ -65,6 +65,9 @@ final class TaskJson {
     if (job) {
       MetaJson.version(json, "JobIteration", task.revision() - 1);
     }
+    if (!task.volumes().isEmpty()) {
+      json.writeObjectField("Volumes", task.volumes());
+    }
     json.writeEndObject();
   }
 

@@ -1,0 +1,118 @@
+package io.skep.api.volume;
+
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Router;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
+import io.skep.api.resource.Versions;
+import io.skep.command.admission.VolumeRules;
+import io.skep.entity.volume.VolumeCommand;
+import io.skep.model.EntityKind;
+import io.skep.model.VolumeId;
+import io.skep.model.json.DockerJson;
+import io.skep.model.volume.VolumeSpec;
+import io.skep.model.volume.VolumeSpecs;
+import io.skep.state.SwarmView;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The changes of cluster volumes, which run on the leader. */
+public record VolumeChanges(Gate gate) {
+
+  /** The body of an update, of which only the availability counts. */
+  @DockerJson
+  record Update(@Nullable Spec spec) {
+    @DockerJson
+    record Spec(@Nullable String availability) {}
+  }
+
+  /** Adds them for requests that other managers forward. */
+  public void addTo(Router.Builder routes) {
+    routes
+        .post("/volumes/create", gate.leading(this::create))
+        .on("PUT", "/volumes/{name}", gate.leading(this::update))
+        .delete("/volumes/{name}", gate.leading(this::remove));
+  }
+
+  CompletionStage<ApiResponse> create(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    VolumeSpec sent = DockerMapper.read(request.json(), VolumeSpec.class);
+    return Mutations.run(
+        swarm,
+        request,
+        EntityKind.VOLUME,
+        sent.name(),
+        () -> {
+          ErrorResponses.require(VolumeSpecs.check(sent));
+          VolumeId id = new VolumeId(swarm.ids().next());
+          VolumeSpec spec = VolumeRules.resolved(swarm.view().current(), sent);
+          return send(swarm, request, id, new VolumeCommand.CreateVolume(spec))
+              .thenApply(
+                  _ -> {
+                    SwarmView view = swarm.view().current();
+                    return ApiResponse.json(
+                        201, VolumeJson.of(view, VolumeLookup.find(view, id.value())));
+                  });
+        });
+  }
+
+  CompletionStage<ApiResponse> update(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    String asked = request.variable("name");
+    return Mutations.run(
+        swarm,
+        request,
+        EntityKind.VOLUME,
+        asked,
+        () -> {
+          long version = Versions.parse(request, "swarm object");
+          VolumeId id = VolumeLookup.find(swarm.view().current(), asked);
+          Update.Spec spec =
+              request.body().isEmpty()
+                  ? null
+                  : DockerMapper.read(request.json(), Update.class).spec();
+          String availability = spec == null ? null : spec.availability();
+          if (availability == null || availability.isEmpty()) {
+            return CompletableFuture.completedFuture(ApiResponse.empty(200));
+          }
+          ErrorResponses.require(VolumeSpecs.availability(availability));
+          return send(swarm, request, id, new VolumeCommand.UpdateVolume(availability, version))
+              .thenApply(_ -> ApiResponse.empty(200));
+        });
+  }
+
+  CompletionStage<ApiResponse> remove(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    String asked = request.variable("name");
+    boolean force = request.query().flag("force");
+    return Mutations.run(
+        swarm,
+        request,
+        EntityKind.VOLUME,
+        asked,
+        () -> {
+          SwarmView view = swarm.view().current();
+          return force && !VolumeLookup.knows(view, asked)
+              ? CompletableFuture.completedFuture(ApiResponse.empty(204))
+              : send(
+                      swarm,
+                      request,
+                      VolumeLookup.find(view, asked),
+                      new VolumeCommand.RemoveVolume(force))
+                  .thenApply(_ -> ApiResponse.empty(204));
+        });
+  }
+
+  private static CompletionStage<Void> send(
+      ActiveSwarm swarm, ApiRequest request, VolumeId id, VolumeCommand command) {
+    return swarm
+        .commands()
+        .volume(id, command, ErrorResponses.meta(request))
+        .thenAccept(ErrorResponses::requireDone);
+  }
+}
