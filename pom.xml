@@ -856,6 +856,7 @@
                     <include>io/skep/e2e/OneNodeTest.java</include>
                     <include>io/skep/e2e/SecretsTest.java</include>
                     <include>io/skep/e2e/StackTest.java</include>
+                    <include>io/skep/testbed/csi/DriverUnderSwarmTest.java</include>
                   </includes>
                 </configuration>
               </execution>
