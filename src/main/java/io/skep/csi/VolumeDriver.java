@@ -44,8 +44,11 @@ public interface VolumeDriver extends AutoCloseable {
   /** Detaches it, and returns whether the driver does such things at all. */
   boolean detach(VolumeHandle volume, String node);
 
-  /** Stages and publishes it on this node. */
-  Mounted mount(VolumeHandle volume);
+  /** Stages it on this node, and publishes it for tasks that write, or for those that do not. */
+  Mounted mount(VolumeHandle volume, boolean writes);
+
+  /** Takes back what was published for a writer, if readers have a mount of their own. */
+  void unmountWriter(VolumeHandle volume);
 
   void unmount(VolumeHandle volume);
 

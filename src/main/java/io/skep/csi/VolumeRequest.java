@@ -1,6 +1,7 @@
 package io.skep.csi;
 
 import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Grant;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeEvent;
 import io.skep.entity.volume.VolumeStep;
@@ -8,6 +9,7 @@ import io.skep.model.Decrypter;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
+import io.skep.model.TaskId;
 import io.skep.model.volume.ClusterVolumeSpec;
 import io.skep.orchestrator.volume.VolumeCall;
 import io.skep.protocol.AgentAnswer;
@@ -77,9 +79,15 @@ public record VolumeRequest(VolumeCall call, Volume volume, long version, Secret
 
   /** Returns what to ask the node, for a mount or an unmount. The latter needs no secrets. */
   public AgentQuestion question() {
+    List<TaskId> writers =
+        attachment().grants().stream()
+            .filter(grant -> grant.writes() && call.tasks().contains(grant.task()))
+            .map(Grant::task)
+            .toList();
     return call.step() == VolumeStep.MOUNT
-        ? new AgentQuestion.MountVolume(handle(secrets.values()), version, call.tasks())
-        : new AgentQuestion.UnmountVolume(handle(Map.of()), version, call.tasks());
+        ? new AgentQuestion.MountVolume(handle(secrets.values()), version, call.tasks(), writers)
+        : new AgentQuestion.UnmountVolume(
+            handle(Map.of()), version, call.tasks(), !writers.isEmpty());
   }
 
   /** Returns what the node's answer means; empty if it has not tried. */

@@ -136,9 +136,9 @@ final class VolumeCaller {
 
   private VolumeLoop.Result make(SwarmView view, VolumeCall call, long deadline) {
     VolumeRequest request = VolumeRequest.of(view, call, term.decrypter());
-    NodeId node = call.node();
+    NodeId node = call.asked();
     Optional<VolumeEvent> outcome =
-        call.isOnNode() && node != null
+        node != null
             ? join(agents.ask(node, request.question(), ANSWER)).flatMap(request::outcome)
             : Optional.of(request)
                 .filter(_ -> isStillDue(call))

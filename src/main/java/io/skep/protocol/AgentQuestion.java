@@ -46,11 +46,13 @@ public sealed interface AgentQuestion {
    * asked.
    *
    * @param version the volume's last event; a node refuses a question that is older than another
+   * @param writers those of the tasks that write
    */
-  record MountVolume(VolumeHandle volume, long version, List<TaskId> tasks)
+  record MountVolume(VolumeHandle volume, long version, List<TaskId> tasks, List<TaskId> writers)
       implements AgentQuestion {
-    /** Copies the list. */
+    /** Copies the lists. */
     public MountVolume {
+      writers = List.copyOf(writers);
       tasks = List.copyOf(tasks);
     }
   }
@@ -60,8 +62,9 @@ public sealed interface AgentQuestion {
    *
    * @param version as in {@link MountVolume}
    * @param tasks empty for all; then the volume is unmounted too
+   * @param writer whether one of the tasks has written
    */
-  record UnmountVolume(VolumeHandle volume, long version, List<TaskId> tasks)
+  record UnmountVolume(VolumeHandle volume, long version, List<TaskId> tasks, boolean writer)
       implements AgentQuestion {
     /** Copies the list. */
     public UnmountVolume {

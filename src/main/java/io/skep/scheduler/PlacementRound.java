@@ -189,8 +189,16 @@ final class PlacementRound {
     VolumeFilter volumes = volumes(task);
     Pipeline others = Pipeline.of(group);
     Pipeline pipeline = others.and(volumes);
+    NodeId unable =
+        Optional.ofNullable(task.replaces())
+            .flatMap(homing.view()::task)
+            .filter(old -> TaskStatus.NO_VOLUME.equals(old.value().status().message()))
+            .map(old -> old.value().nodeId())
+            .orElse(null);
     ToIntFunction<NodeInfo> penalty =
-        node -> failures.penalty(node.id(), group.key(), homing.now());
+        node ->
+            failures.penalty(node.id(), group.key(), homing.now())
+                + (node.id().equals(unable) ? 1 : 0);
     boolean rebalanced =
         homing
             .view()

@@ -58,6 +58,13 @@ public record Volumes(
         .values().stream().filter(id -> mount.selects(get(id).orElseThrow().spec())).toList();
   }
 
+  /** Returns those that were removed by force and are still attached, in no order. */
+  public List<VolumeId> forgotten() {
+    return all.size() == names.size()
+        ? List.of()
+        : all.keySet().stream().filter(id -> !get(id).orElseThrow().listed()).toList();
+  }
+
   /** Returns the tasks that were assigned with a volume and have not ended, in no order. */
   public Set<TaskId> usersOf(VolumeId id) {
     return users.getOrDefault(id, HashTreePSet.empty());

@@ -67,7 +67,7 @@ public final class NodeVolumes {
     @Nullable Permit permit;
   }
 
-  private record Permit(List<TaskId> tasks, VolumeDriver.Mounted mounted, Instant until) {}
+  private record Permit(Map<TaskId, VolumeDriver.Mounted> mounts, Instant until) {}
 
   public NodeVolumes(VolumeDrivers drivers, Engine engine, InstantSource clock) {
     this.drivers = drivers;
@@ -99,19 +99,29 @@ public final class NodeVolumes {
         asked.version(),
         _ -> {},
         local -> {
-          VolumeDriver.Mounted mounted;
-          try (VolumeDriver driver = open(handle, LIMIT)) {
-            mounted = driver.mount(handle);
-          }
+          Map<TaskId, VolumeDriver.Mounted> mounts = mounts(asked);
           synchronized (this) {
             local.handle = handle;
             if (local.version > asked.version()) {
               return OUTDATED;
             }
-            local.permit = new Permit(asked.tasks(), mounted, clock.instant().plus(PERMIT));
+            local.permit = new Permit(mounts, clock.instant().plus(PERMIT));
             return DONE;
           }
         });
+  }
+
+  private Map<TaskId, VolumeDriver.Mounted> mounts(AgentQuestion.MountVolume asked) {
+    VolumeHandle handle = asked.volume();
+    Map<Boolean, VolumeDriver.Mounted> byWriting = new HashMap<>();
+    Map<TaskId, VolumeDriver.Mounted> mounts = new HashMap<>();
+    try (VolumeDriver driver = open(handle, LIMIT)) {
+      for (TaskId task : asked.tasks()) {
+        boolean writes = asked.writers().contains(task) || !handle.mode().mountsReadersApart();
+        mounts.put(task, byWriting.computeIfAbsent(writes, _ -> driver.mount(handle, writes)));
+      }
+    }
+    return mounts;
   }
 
   /** Confirms that tasks cannot use a volume any more, and unmounts it after the last. */
@@ -121,7 +131,9 @@ public final class NodeVolumes {
     return alone(
         handle,
         asked.version(),
-        local -> local.permit = without(local.permit, concerned),
+        local ->
+            Optional.ofNullable(local.permit)
+                .ifPresent(it -> it.mounts().keySet().removeIf(concerned)),
         local -> {
           if (isStarting(handle.id(), concerned) || runs(handle.id(), concerned)) {
             return new AgentAnswer.Unable("a container still uses the volume");
@@ -133,18 +145,13 @@ public final class NodeVolumes {
             synchronized (this) {
               local.handle = null;
             }
+          } else if (asked.writer() && handle.mode().mountsReadersApart()) {
+            try (VolumeDriver driver = open(handle, LIMIT)) {
+              driver.unmountWriter(handle);
+            }
           }
           return DONE;
         });
-  }
-
-  private static @Nullable Permit without(@Nullable Permit permit, Predicate<TaskId> tasks) {
-    return permit == null
-        ? null
-        : new Permit(
-            permit.tasks().stream().filter(tasks.negate()).toList(),
-            permit.mounted(),
-            permit.until());
   }
 
   private VolumeDriver open(VolumeHandle handle, Duration limit) {
@@ -216,11 +223,11 @@ public final class NodeVolumes {
       Local local = volumes.get(each.id());
       Permit permit = local == null ? null : local.permit;
       if (permit == null
-          || !permit.tasks().contains(task.id())
+          || !permit.mounts().containsKey(task.id())
           || clock.instant().isAfter(permit.until())) {
         return Optional.empty();
       }
-      mounts.put(each.id(), permit.mounted());
+      mounts.put(each.id(), permit.mounts().get(task.id()));
     }
     starting.put(task.id(), mounts.keySet());
     return Optional.of(mounts);

@@ -134,8 +134,9 @@ public final class GrpcDriver implements VolumeDriver {
   }
 
   @Override
-  public Mounted mount(VolumeHandle volume) {
-    MountFolders folders = new MountFolders(place, volume.id());
+  public Mounted mount(VolumeHandle volume, boolean writes) {
+    boolean apart = !writes && volume.mode().mountsReadersApart();
+    MountFolders folders = new MountFolders(place, volume.id(), apart);
     Message capability = CsiMessages.capability(volume.mode());
     boolean stages = stages();
     Mounted mounted = folders.prepare(stages);
@@ -151,18 +152,32 @@ public final class GrpcDriver implements VolumeDriver {
         common
             .and(4, folders.target())
             .and(5, capability)
-            .and(6, volume.mode().onlyReads() ? 1 : 0)
+            .and(6, apart || volume.mode().onlyReads() ? 1 : 0)
             .and(7, volume.secrets())
             .and(8, volume.info().volumeContext()));
     return mounted;
   }
 
   @Override
+  public void unmountWriter(VolumeHandle volume) {
+    if (volume.mode().mountsReadersApart()) {
+      unpublish(volume, false);
+    }
+  }
+
+  private void unpublish(VolumeHandle volume, boolean apart) {
+    String target = new MountFolders(place, volume.id(), apart).target();
+    channel.call("Node/NodeUnpublishVolume", of(volume).and(2, target), Status.Code.NOT_FOUND);
+  }
+
+  @Override
   public void unmount(VolumeHandle volume) {
-    MountFolders folders = new MountFolders(place, volume.id());
+    MountFolders folders = new MountFolders(place, volume.id(), false);
     boolean stages = stages();
-    channel.call(
-        "Node/NodeUnpublishVolume", of(volume).and(2, folders.target()), Status.Code.NOT_FOUND);
+    unpublish(volume, false);
+    if (volume.mode().mountsReadersApart()) {
+      unpublish(volume, true);
+    }
     if (stages) {
       channel.call(
           "Node/NodeUnstageVolume", of(volume).and(2, folders.staging()), Status.Code.NOT_FOUND);

@@ -12,8 +12,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The paths at which a driver mounts one volume. */
-record MountFolders(DriverPlace place, VolumeId volume) {
+/**
+ * The paths at which a driver mounts one volume.
+ *
+ * @param apart whether the target is the second one, for readers
+ */
+record MountFolders(DriverPlace place, VolumeId volume, boolean apart) {
   private static final Logger LOG = LoggerFactory.getLogger(MountFolders.class);
 
   String staging() {
@@ -21,7 +25,11 @@ record MountFolders(DriverPlace place, VolumeId volume) {
   }
 
   String target() {
-    return place.published().resolve(volume.value()).toString();
+    return place.published().resolve(name()).toString();
+  }
+
+  private String name() {
+    return volume.value() + (apart ? "-ro" : "");
   }
 
   /** Makes the folders that CSI expects of its caller, and returns where the volume will be. */
@@ -32,8 +40,7 @@ record MountFolders(DriverPlace place, VolumeId volume) {
         make(Path.of(staging()));
       }
     }
-    return new Published(
-        place.onHost().resolve(volume.value()), place.socket(), life(place.socket()));
+    return new Published(place.onHost().resolve(name()), place.socket(), life(place.socket()));
   }
 
   private static void make(Path folder) {

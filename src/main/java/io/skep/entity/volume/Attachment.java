@@ -27,7 +27,13 @@ public record Attachment(
    *
    * @param driverId the driver's name for it
    */
-  public record Host(NodeId node, String hostname, String driverId) {}
+  public record Host(NodeId node, String hostname, String driverId) {
+    /** Whether both are one machine, which gets another id each time that it joins a swarm. */
+    public boolean sameMachine(Host other) {
+      return node.equals(other.node)
+          || (hostname.equals(other.hostname) && driverId.equals(other.driverId));
+    }
+  }
 
   /** How far it has come. Phases only move forward. */
   public enum Phase {

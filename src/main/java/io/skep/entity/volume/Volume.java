@@ -102,12 +102,12 @@ public record Volume(
   }
 
   /** Returns the attachment that keeps one more task on this node from using the volume. */
-  public Optional<Attachment> inTheWay(NodeId node, boolean writes) {
+  public Optional<Attachment> inTheWay(Attachment.Host host, boolean writes) {
     return attachments.stream()
         .filter(
             each ->
-                (each.node().equals(node)
-                        ? !each.takesTasks()
+                (each.host().sameMachine(host)
+                        ? !each.takesTasks() || !each.node().equals(host.node())
                         : each.counts() && mode().onOneNode())
                     || each.grants().stream()
                         .anyMatch(grant -> !mode().allows(writes, grant.writes())))

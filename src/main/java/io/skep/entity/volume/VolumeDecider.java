@@ -88,7 +88,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
     }
     return !state.usable()
             || (grant.writes() && state.mode().onlyReads())
-            || state.inTheWay(node, grant.writes()).isPresent()
+            || state.inTheWay(granted.host(), grant.writes()).isPresent()
         ? Decision.refuse(new VolumeRejection.NotFree(state.name(), grant.name()))
         : Decision.accept(granted);
   }

@@ -32,6 +32,9 @@ public record TaskStatus(
   /** The message of a task that was rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";
 
+  /** The message of a task that was rejected because its node could not get a cluster volume. */
+  public static final String NO_VOLUME = "cluster volume not available on the node";
+
   /**
    * The error of a pending task that fits on the node with its data only without the running task
    * of its slot. That one then stops first, whatever the order of the update.

@@ -49,6 +49,11 @@ public record AccessMode(
     return sharing.equals("readonly");
   }
 
+  /** Whether readers get a read-only mount of their own, as only one node may have another. */
+  public boolean mountsReadersApart() {
+    return !onOneNode() && sharing.equals("onewriter");
+  }
+
   /** Whether a task that a dead node may still run would be in the way of one elsewhere. */
   public boolean needsFencing() {
     return onOneNode() || sharing.equals("onewriter");

@@ -13,21 +13,22 @@ import org.jspecify.annotations.Nullable;
  * One attempt at a step of a volume.
  *
  * @param node null for the creation and the deletion
+ * @param asked the node whose driver is called; null for that on the leader
  * @param epoch that of the attachment; 0 without a node
  * @param tasks for a mount, those that may start. For an unmount, those that return the volume
  *     while others on the node go on; empty if it leaves the node.
  */
 public record VolumeCall(
-    VolumeId volume, VolumeStep step, @Nullable NodeId node, long epoch, List<TaskId> tasks) {
+    VolumeId volume,
+    VolumeStep step,
+    @Nullable NodeId node,
+    @Nullable NodeId asked,
+    long epoch,
+    List<TaskId> tasks) {
 
   /** Copies the list. */
   public VolumeCall {
     tasks = List.copyOf(tasks);
-  }
-
-  /** Whether it goes to the driver on the node, and not to the one on the leader. */
-  public boolean isOnNode() {
-    return step == VolumeStep.MOUNT || step == VolumeStep.UNMOUNT;
   }
 
   /** Returns the command that records what has come of it. */

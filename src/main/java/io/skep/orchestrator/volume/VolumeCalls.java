@@ -5,6 +5,7 @@ import io.skep.entity.volume.Attachment.Phase;
 import io.skep.entity.volume.Grant;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeStep;
+import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.orchestrator.volume.VolumeScene.User;
@@ -24,10 +25,10 @@ public final class VolumeCalls {
     }
     Volume volume = scene.volume();
     if (volume.info() == null) {
-      return List.of(new VolumeCall(id, VolumeStep.CREATE, null, 0, List.of()));
+      return List.of(new VolumeCall(id, VolumeStep.CREATE, null, null, 0, List.of()));
     }
     if (volume.stage() == Volume.Stage.DELETING && scene.twin().isEmpty()) {
-      return List.of(new VolumeCall(id, VolumeStep.DELETE, null, 0, List.of()));
+      return List.of(new VolumeCall(id, VolumeStep.DELETE, null, null, 0, List.of()));
     }
     return volume.attachments().stream().flatMap(each -> due(scene, each).stream()).toList();
   }
@@ -35,9 +36,10 @@ public final class VolumeCalls {
   private static Optional<VolumeCall> due(VolumeScene scene, Attachment attachment) {
     return switch (attachment.phase()) {
       case ATTACHING -> call(scene, attachment, VolumeStep.ATTACH, List.of());
-      case ATTACHED, MOUNTED -> inUse(scene, attachment);
+      case ATTACHED, MOUNTED ->
+          scene.isLost(attachment.node()) ? Optional.empty() : inUse(scene, attachment);
       case UNMOUNTING, LEFT_OVER ->
-          attachment.grants().stream().allMatch(scene::hasEnded)
+          scene.isLost(attachment.node()) || attachment.grants().stream().allMatch(scene::hasEnded)
               ? call(scene, attachment, VolumeStep.UNMOUNT, List.of())
               : Optional.empty();
       case DETACHING, FENCING -> call(scene, attachment, VolumeStep.DETACH, List.of());
@@ -78,8 +80,11 @@ public final class VolumeCalls {
 
   private static Optional<VolumeCall> call(
       VolumeScene scene, Attachment attachment, VolumeStep step, List<TaskId> tasks) {
-    return Optional.of(
-            new VolumeCall(scene.id(), step, attachment.node(), attachment.epoch(), tasks))
-        .filter(call -> !call.isOnNode() || !scene.isLost(attachment.node()));
+    NodeId node = attachment.node();
+    return step == VolumeStep.MOUNT || step == VolumeStep.UNMOUNT
+        ? scene
+            .speaker(attachment)
+            .map(asked -> new VolumeCall(scene.id(), step, node, asked, attachment.epoch(), tasks))
+        : Optional.of(new VolumeCall(scene.id(), step, node, null, attachment.epoch(), tasks));
   }
 }

@@ -44,7 +44,7 @@ public final class VolumeLoop {
 
   private record Lane(VolumeId volume, @Nullable NodeId node) {
     static Lane of(VolumeCall call) {
-      return new Lane(call.volume(), call.isOnNode() ? call.node() : null);
+      return new Lane(call.volume(), call.asked());
     }
   }
 

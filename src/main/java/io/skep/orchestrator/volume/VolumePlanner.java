@@ -29,7 +29,6 @@ import io.skep.orchestrator.volume.VolumeScene.User;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import io.skep.state.Volumes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,6 +47,9 @@ public final class VolumePlanner implements Planner<VolumeId> {
 
   /** A move that goes well is over before a task says that it waits. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  /** As in Swarm. Then the task's restart policy decides, and another node comes first. */
+  private static final Duration GIVE_UP = Duration.ofMinutes(5);
 
   @Override
   public String name() {
@@ -114,13 +116,15 @@ public final class VolumePlanner implements Planner<VolumeId> {
                 .mapToLong(Versioned::index)
                 .reduce(cause, Math::max);
         order(scene, new VolumeCommand.VacateVolume(node, attachment.epoch()), last);
-      } else if (attachment.phase() == Phase.UNMOUNTING && scene.isLost(node)) {
+      } else if (attachment.phase() == Phase.UNMOUNTING && scene.speaker(attachment).isEmpty()) {
         if (scene.releaseAt(attachment).filter(this::hasCome).isPresent()) {
           String why = scene.node(node).isPresent() ? "the node is down" : "the node was removed";
           VolumeEvent.VolumeReleased released = new VolumeEvent.VolumeReleased(node, why, false);
           order(scene, new VolumeCommand.ReleaseVolume(attachment.epoch(), released), cause);
         }
-      } else if (!attachment.counts() && scene.node(node).isEmpty()) {
+      } else if (!attachment.counts()
+          && scene.node(node).isEmpty()
+          && scene.speaker(attachment).isEmpty()) {
         order(scene, new VolumeCommand.ForgetNode(node), cause);
       }
     }
@@ -139,23 +143,46 @@ public final class VolumePlanner implements Planner<VolumeId> {
               .filter(user -> user.isDue() && !scene.hasGrant(user) && !ended.contains(user.id()))
               .filter(user -> !scene.isLost(user.node()))
               .toList();
-      if (due.isEmpty() || !scene.volume().usable() || scene.twin().isPresent()) {
+      if (due.isEmpty() || !scene.volume().usable()) {
+        return;
+      }
+      VolumeScene twin = scene.twin().orElse(null);
+      if (twin != null) {
+        due.forEach(user -> makeWay(twin, user, user.task().writesTo(scene.id())));
         return;
       }
       VolumeDecider decider = new VolumeDecider(scene.id().value());
       Meta meta = new Meta(now, Principal.system("volumes"), Cause.event(scene.entry().index()));
       Volume volume = scene.volume();
       for (User user : due) {
-        Optional<Attachment> obstacle =
-            volume.inTheWay(user.node(), user.task().writesTo(scene.id()));
-        obstacle.ifPresent(held -> resolve(scene, user, held));
         VolumeEvent.VolumeGranted granted = granted(scene, user).orElse(null);
-        if (obstacle.isEmpty() && granted != null) {
+        if (granted == null) {
+          continue;
+        }
+        Optional<Attachment> obstacle = volume.inTheWay(granted.host(), granted.grant().writes());
+        obstacle.ifPresent(held -> resolve(scene, user, held));
+        if (obstacle.isEmpty()) {
           order(
               scene,
               new VolumeCommand.GrantVolume(granted),
               Math.max(user.entry().desiredIndex(), scene.entry().index()));
           volume = decider.apply(volume, granted, meta);
+        }
+      }
+    }
+
+    /**
+     * Restarts the tasks of a volume that was removed by force and created again, so that they get
+     * the new one. A task of another service that could not share it is left alone.
+     */
+    private void makeWay(VolumeScene twin, User user, boolean writes) {
+      for (User holder : twin.users()) {
+        if (holder.task().serviceId().equals(user.task().serviceId())
+            || twin.volume().mode().allows(writes, holder.task().writesTo(twin.id()))) {
+          interrupt(
+              holder,
+              "volume " + twin.volume().name() + " was created again",
+              user.entry().index());
         }
       }
     }
@@ -172,8 +199,7 @@ public final class VolumePlanner implements Planner<VolumeId> {
               .orElse(null);
       Grant grant = new Grant(user.id(), task.slotName(), task.writesTo(scene.id()));
       return scene
-          .node(user.node())
-          .flatMap(node -> Volumes.host(user.node(), node, scene.volume()))
+          .host(user.node())
           .map(host -> new VolumeEvent.VolumeGranted(host, grant, keeper));
     }
 
@@ -210,6 +236,15 @@ public final class VolumePlanner implements Planner<VolumeId> {
       TaskStatus status = user.task().status();
       String why = user.waits() ? VolumeWaits.of(scene, user).orElse(null) : null;
       if (why != null
+          && why.equals(status.err())
+          && VolumeWaits.failsOnItsNode(scene, user)
+          && hasCome(user.task().updatedAt().plus(GIVE_UP))) {
+        reject(
+            user,
+            TaskStatus.NO_VOLUME,
+            why.replaceFirst("^waiting for ", ""),
+            scene.entry().index());
+      } else if (why != null
           && !why.equals(status.err())
           && !ended.contains(user.id())
           && (status.err() != null || hasCome(user.task().updatedAt().plus(PATIENCE)))) {

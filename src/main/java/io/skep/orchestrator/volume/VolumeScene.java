@@ -14,6 +14,7 @@ import io.skep.model.volume.DetachPolicy;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import io.skep.state.Volumes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -78,6 +79,21 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
     return node(node).map(Node::isDown).orElse(true);
   }
 
+  /** Returns a node as an attachment would have it; empty if it is removed or lacks the driver. */
+  Optional<Attachment.Host> host(NodeId id) {
+    return node(id).flatMap(node -> Volumes.host(id, node, volume()));
+  }
+
+  /** Returns who can unmount it: its node, or one as which that machine has joined again. */
+  Optional<NodeId> speaker(Attachment attachment) {
+    return isLost(attachment.node())
+        ? view.nodes().keySet().stream()
+            .filter(other -> !isLost(other))
+            .filter(other -> host(other).filter(attachment.host()::sameMachine).isPresent())
+            .min(Comparator.naturalOrder())
+        : Optional.of(attachment.node());
+  }
+
   boolean hasGrant(User user) {
     return volume()
         .on(user.node())
@@ -103,17 +119,20 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
   }
 
   /** Returns a volume that was removed by force, has the same data and is still attached. */
-  Optional<Volume> twin() {
-    VolumeInfo info = volume().info();
-    return view.shared().volumes().all().values().stream()
-        .filter(other -> other.createdIndex() < entry.createdIndex())
-        .map(Versioned::value)
-        .filter(other -> other.stage() == Volume.Stage.FORGOTTEN)
-        .filter(other -> CsiInfo.sameDriver(other.spec().driver(), volume().spec().driver()))
-        .filter(
-            other ->
-                info != null
-                    && info.volumeId().equals(Objects.requireNonNull(other.info()).volumeId()))
+  Optional<VolumeScene> twin() {
+    return view.shared().volumes().forgotten().stream()
+        .sorted()
+        .flatMap(other -> of(view, other).stream())
+        .filter(other -> other.entry.createdIndex() < entry.createdIndex() && hasSameData(other))
         .findFirst();
+  }
+
+  private boolean hasSameData(VolumeScene other) {
+    VolumeInfo own = volume().info();
+    VolumeInfo theirs = other.volume().info();
+    return own != null
+        && theirs != null
+        && own.volumeId().equals(theirs.volumeId())
+        && CsiInfo.sameDriver(other.volume().spec().driver(), volume().spec().driver());
   }
 }

@@ -60,34 +60,39 @@ public final class VolumeWaits {
       Attachment own = volume.on(user.node()).orElseThrow();
       return trouble(scene, own).or(() -> step(own));
     }
+    Attachment.Host host = scene.host(user.node()).orElse(null);
+    if (host == null) {
+      return Optional.of("its node has lost driver " + volume.spec().driver());
+    }
     return scene
         .twin()
         .map(VolumeWaits::twin)
         .or(
             () ->
                 volume
-                    .inTheWay(user.node(), user.task().writesTo(scene.id()))
+                    .inTheWay(host, user.task().writesTo(scene.id()))
                     .map(
                         held ->
-                            trouble(scene, held).or(() -> step(held)).orElseGet(() -> used(held))))
-        .or(
-            () ->
-                scene
-                    .node(user.node())
-                    .filter(node -> node.driver(volume.spec().driver()).isEmpty())
-                    .map(_ -> "its node has lost driver " + volume.spec().driver()));
+                            trouble(scene, held).or(() -> step(held)).orElseGet(() -> used(held))));
   }
 
-  private static String twin(Volume twin) {
+  /** Whether a task waits for something that might work on another node. */
+  static boolean failsOnItsNode(VolumeScene scene, User user) {
+    return scene.hasGrant(user)
+        ? scene.volume().faultOn(user.node()).isPresent()
+        : scene.host(user.node()).isEmpty();
+  }
+
+  private static String twin(VolumeScene twin) {
     return "the volume of this name that was removed by force is still attached to "
-        + twin.attached().stream()
+        + twin.volume().attached().stream()
             .map(each -> each.host().hostname())
             .collect(Collectors.joining(", "));
   }
 
   private static Optional<String> trouble(VolumeScene scene, Attachment attachment) {
     String host = attachment.host().hostname();
-    if (attachment.phase() == Phase.UNMOUNTING && scene.isLost(attachment.node())) {
+    if (attachment.phase() == Phase.UNMOUNTING && scene.speaker(attachment).isEmpty()) {
       return Optional.of(lost(scene, attachment));
     }
     return scene.volume().faultOn(attachment.node()).map(fault -> failure(fault, host));
