@@ -11,7 +11,9 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
+import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.TaskReport;
@@ -42,12 +44,15 @@ public final class SteppedAgent {
   private final NodeId node;
   private final NodeDescription description;
   private final InMemoryEngine engine;
-  private final TaskWork work;
+  private final InstantSource clock;
   private final ActorRef<AgentMessage> self;
   private final TreeMap<TaskId, StoredTask> disk = new TreeMap<>();
   private final TreeMap<TaskId, TaskRecord> records = new TreeMap<>();
   private final Set<TaskId> due = new HashSet<>();
   private final Set<TaskId> dropped = new HashSet<>();
+  private VolumeDrivers drivers = VolumeDrivers.NONE;
+  private NodeVolumes volumes;
+  private TaskWork work;
   private int lives;
   private DispatcherSession link;
 
@@ -65,17 +70,37 @@ public final class SteppedAgent {
     this.node = node;
     this.description = description;
     this.engine = engine;
-    this.work =
+    this.clock = clock;
+    begin();
+    this.self = self;
+    this.link = freshLink();
+    link.describe(description);
+  }
+
+  private void begin() {
+    volumes = new NodeVolumes(drivers, engine, clock);
+    work =
         new TaskWork(
             engine,
             ContainerNetworks.none(""),
             clock,
             new PayloadFiles(MemoryFolder.at(NOWHERE)),
             new TaskSockets(MemoryFolder.at(NOWHERE), null),
-            new NodeVolumes(VolumeDrivers.NONE, engine, clock));
-    this.self = self;
-    this.link = freshLink();
-    link.describe(description);
+            volumes);
+  }
+
+  /** Gives its host drivers of cluster volumes. */
+  public void install(VolumeDrivers installed) {
+    drivers = installed;
+    begin();
+  }
+
+  /** Answers a question about a cluster volume. */
+  public AgentAnswer answer(AgentQuestion question) {
+    due.addAll(records.keySet());
+    return question instanceof AgentQuestion.MountVolume mount
+        ? volumes.mount(mount)
+        : volumes.unmount((AgentQuestion.UnmountVolume) question);
   }
 
   private DispatcherSession freshLink() {
@@ -84,6 +109,7 @@ public final class SteppedAgent {
 
   /** Restarts the agent with its data on disk. */
   public void restart() {
+    begin();
     link = freshLink();
     records.clear();
     dropped.clear();

@@ -14,6 +14,7 @@ import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.scheduler.NaiveScheduler;
@@ -51,7 +52,7 @@ final class DataLaws {
   }
 
   private static boolean hasVolume(Task task) {
-    return task.spec().containerSpec().mounts() != null;
+    return task.spec().containerSpec().mounts() != null && ClusterMount.of(task.spec()).isEmpty();
   }
 
   private static String label(SwarmView view, Task task) {
@@ -227,6 +228,7 @@ final class DataLaws {
 
   /** Whether a task with a volume has said that it cannot run beside the one before it. */
   static boolean needsRoom(Task task) {
-    return hasVolume(task) && TaskStatus.NEEDS_ROOM.equals(task.status().err());
+    return task.spec().containerSpec().mounts() != null
+        && TaskStatus.NEEDS_ROOM.equals(task.status().err());
   }
 }

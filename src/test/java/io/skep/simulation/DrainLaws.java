@@ -10,6 +10,7 @@ import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
+import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
@@ -128,6 +129,13 @@ final class DrainLaws {
     UpdateConfig config = service.spec().updateConfig();
     return config != null
         && "start-first".equals(config.order())
+        && task.volumes().stream()
+            .flatMap(each -> view.shared().volumes().get(each.id()).stream())
+            .allMatch(
+                volume ->
+                    volume.mode().scope().equals("multi")
+                        && !volume.mode().sharing().equals("none")
+                        && ClusterMount.of(task.spec()).stream().noneMatch(ClusterMount::writes))
         && (view.shared().homes().of(task).homes().isEmpty()
             || LocalVolumes.of(task.spec()).isEmpty()
             || service.spec().label(DataPolicy.LABEL).equals(Optional.of("freely")));

@@ -5,10 +5,13 @@ import io.skep.agent.engine.ContainerView;
 import io.skep.agent.memory.Call;
 import io.skep.agent.memory.Fault;
 import io.skep.agent.memory.InMemoryEngine;
+import io.skep.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
+import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.whatif.Timeline;
 import java.time.Duration;
@@ -35,6 +38,7 @@ final class SimulatedNode {
   private boolean gone;
   private boolean stepping;
   private int ticks;
+  private Runnable stepped = () -> {};
 
   SimulatedNode(
       NodeId id, NodeDescription description, Timeline time, Chance chance, Wire.Weather weather) {
@@ -129,8 +133,26 @@ final class SimulatedNode {
     List<TaskId> movable = agent.movable();
     if (!movable.isEmpty()) {
       agent.step(chance.oneOf(movable));
+      stepped.run();
       stepSoon();
     }
+  }
+
+  /**
+   * Gives the host drivers of cluster volumes.
+   *
+   * @param watcher runs after each step of a task
+   */
+  void install(VolumeDrivers drivers, Runnable watcher) {
+    agent.install(drivers);
+    stepped = watcher;
+  }
+
+  /** Answers a question about a cluster volume, which has arrived. */
+  AgentAnswer answer(AgentQuestion question) {
+    AgentAnswer answer = agent.answer(question);
+    stepSoon();
+    return answer;
   }
 
   /** Breaks or restores the network connection. */

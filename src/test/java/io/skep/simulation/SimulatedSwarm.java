@@ -57,6 +57,7 @@ final class SimulatedSwarm {
   private final Map<NodeId, SimulatedNode> nodes = new LinkedHashMap<>();
   private final List<TrialSwarm.Listener> listeners = new ArrayList<>();
   private Consumer<SimulatedLeader> equipment = any -> {};
+  private @Nullable SimulatedStorage storage;
   private @Nullable SimulatedLeader leader;
   private SwarmView seen = SwarmView.empty();
   private long term;
@@ -126,6 +127,11 @@ final class SimulatedSwarm {
     more.accept(leader);
   }
 
+  /** Gives all hosts that join from now on the driver of this storage. */
+  void equipHosts(SimulatedStorage shared) {
+    storage = shared;
+  }
+
   private Set<NodeId> unreachable() {
     Set<NodeId> all = new LinkedHashSet<>();
     nodes.values().stream().filter(n -> !n.isReachable()).forEach(n -> all.add(n.id()));
@@ -190,10 +196,14 @@ final class SimulatedSwarm {
   }
 
   /** Adds a host. */
-  SimulatedNode join(NodeSpec spec, NodeDescription description) {
+  SimulatedNode join(NodeSpec spec, NodeDescription plain) {
     NodeId id = new NodeId(ids.next());
+    NodeDescription description = storage == null ? plain : storage.describe(id, plain);
     users.node(id, new NodeCommand.JoinNode(spec, description, Specs.status(true), null), user());
     SimulatedNode node = new SimulatedNode(id, description, time, chance, weather);
+    if (storage != null) {
+      storage.connect(node);
+    }
     node.follow(leader);
     nodes.put(id, node);
     return node;
