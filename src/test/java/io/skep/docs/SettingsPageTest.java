@@ -23,6 +23,7 @@ final class SettingsPageTest {
           new Section("skep.autoscale", "Autoscaling"),
           new Section("skep.retention", "Retention"),
           new Section("skep.last-output", "Last output"),
+          new Section("skep.volumes", "Cluster volumes"),
           new Section("skep.image-cleanup", "Image cleanup"),
           new Section("skep.usage", "Samples of processor and memory"),
           new Section("skep.checkpoints", "Checkpoints"),

@@ -23,6 +23,7 @@ import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.subscription.SubscriptionEvent;
 import io.skep.entity.task.TaskEvent;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.journal.EventManifests.Manifest;
 import io.skep.model.Meta;
 import io.skep.model.Recorded;
@@ -71,6 +72,7 @@ final class EventFormTest {
                 SecretEvent.class,
                 ConfigEvent.class,
                 NetworkEvent.class,
+                VolumeEvent.class,
                 SubscriptionEvent.class,
                 AccessEvent.class)
             .flatMap(events -> Arrays.stream(events.getPermittedSubclasses())),
