@@ -1,0 +1,110 @@
+package io.skep.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.Ran;
+import io.skep.testbed.csi.TestDriver;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionEvaluationListener;
+import org.awaitility.core.EvaluatedCondition;
+import org.awaitility.core.ThrowingRunnable;
+import org.awaitility.core.TimeoutEvent;
+
+/** A swarm whose hosts all have the test driver as the plugin {@code store}. */
+record VolumeSwarm(TestDriver driver, Swarm swarm) implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofSeconds(150);
+
+  static VolumeSwarm start(TestDriver driver, int managers, int workers) {
+    VolumeSwarm started = new VolumeSwarm(driver, Swarm.start(Member.Kind.SKEP, managers, workers));
+    try {
+      for (Member member : started.swarm.members()) {
+        driver.install(member.host(), "store");
+        started.awaitOutput("node inspect " + member.name(), TestDriver.nodeId(member.name()));
+      }
+      return started;
+    } catch (RuntimeException | Error e) {
+      started.close();
+      throw e;
+    }
+  }
+
+  /** Runs a command on a living manager, a follower if there is one. Its words have no spaces. */
+  Ran run(String command, String... more) {
+    String[] words =
+        Stream.concat(Stream.of(command.split(" ")), Stream.of(more)).toArray(String[]::new);
+    return words[0].equals("skep")
+        ? client().daemon().skep(LIMIT, Arrays.copyOfRange(words, 1, words.length))
+        : swarm.docker(client()).run(words);
+  }
+
+  private SkepMember client() {
+    return (SkepMember)
+        swarm.managers().reversed().stream().filter(Member::isAlive).findFirst().orElseThrow();
+  }
+
+  String ok(String command, String... more) {
+    return run(command, more).orThrow().strip();
+  }
+
+  void volume(String name, String options) {
+    ok(("volume create -d store --type=mount " + options).strip() + " " + name);
+  }
+
+  /** Creates a service that runs a script, and then waits. */
+  void service(String name, String options, String script) {
+    ok(
+        "service create -d --init --restart-delay=1s --hostname={{.Node.Hostname}} --name=%s %s busybox sh -c"
+            .formatted(name, options),
+        script + "; sleep 9999");
+  }
+
+  /** Waits until a service has one running task and no other that should run; returns its host. */
+  String awaitHost(String service) {
+    String command = "service ps -f desired-state=running " + service + " --format";
+    return await("a running task of " + service)
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(500))
+        .conditionEvaluationListener(new Tasks(this, service))
+        .until(
+            () -> run(command, "{{.Node}} {{.CurrentState}}").out().strip(),
+            line -> line.matches("\\S+ Running [^\n]*"))
+        .split(" ")[0];
+  }
+
+  private record Tasks(VolumeSwarm in, String service)
+      implements ConditionEvaluationListener<String> {
+    @Override
+    public void conditionEvaluated(EvaluatedCondition<String> condition) {}
+
+    @Override
+    public void onTimeout(TimeoutEvent event) {
+      System.out.println(in.run("service ps --no-trunc " + service));
+      System.out.println(in.run("skep log"));
+    }
+  }
+
+  void awaitOutput(String command, String... parts) {
+    soon(
+        () -> {
+          Ran ran = run(command);
+          assertThat(ran.out() + ran.err()).contains(parts);
+        });
+  }
+
+  static void soon(ThrowingRunnable check) {
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(500))
+        .ignoreExceptions()
+        .untilAsserted(check);
+  }
+
+  @Override
+  public void close() {
+    swarm.close();
+    driver.close();
+  }
+}
