@@ -57,6 +57,8 @@
   <logger name="org.apache.ratis.util.NettyUtils" level="ERROR"/>
   <!-- It warns of every gossip heartbeat whose interval is longer than the accepted pause. -->
   <logger name="org.apache.pekko.remote.PhiAccrualFailureDetector" level="ERROR"/>
+  <!-- At DEBUG, it logs all that the engine and secret drivers send. -->
+  <logger name="org.apache.hc" level="WARN"/>
 
   <root level="WARN">
     <appender-ref ref="${form}"/>

@@ -1,0 +1,76 @@
+package io.skep.agent.docker;
+
+import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import java.io.IOException;
+import java.net.SocketException;
+import java.net.URI;
+import java.util.Map;
+
+/** Calls of a plugin's methods. They block, and may be interrupted. */
+final class PluginConnection implements AutoCloseable {
+  /** The largest secret fits in base64. */
+  static final int LARGEST = 1 << 20;
+
+  private static final String MEDIA_TYPE = "application/vnd.docker.plugins.v1.2+json";
+
+  private final URI address;
+  private final DockerHttpClient http;
+
+  /** A plugin's response. */
+  static final class Reply {
+    final int status;
+    final byte[] body;
+
+    Reply(int status, byte[] body) {
+      this.status = status;
+      this.body = body;
+    }
+  }
+
+  PluginConnection(URI address) {
+    this.address = address;
+    http = new ApacheDockerHttpClient.Builder().dockerHost(address).build();
+  }
+
+  Reply post(String method, byte[] json) throws PluginException {
+    Request request =
+        Request.builder()
+            .method(Request.Method.POST)
+            .path(method)
+            .headers(Map.of("Accept", MEDIA_TYPE, "Content-Type", "application/json"))
+            .bodyBytes(json)
+            .build();
+    try (Response response = http.execute(request)) {
+      byte[] body = response.getBody().readNBytes(LARGEST + 1);
+      if (body.length > LARGEST) {
+        throw new PluginException(
+            "sent too long an answer (expected: at most " + LARGEST + " bytes)");
+      }
+      return new Reply(response.getStatusCode(), body);
+    } catch (IOException | RuntimeException e) {
+      throw failure(e);
+    }
+  }
+
+  /** Only the system's messages are passed on. Those of the HTTP parser quote what it has read. */
+  private PluginException failure(Exception thrown) {
+    for (Throwable why = thrown; why != null; why = why.getCause()) {
+      if (why instanceof SocketException) {
+        return new PluginException("cannot be reached at " + address + ": " + why.getMessage());
+      }
+    }
+    return new PluginException("at " + address + " sent no complete HTTP response");
+  }
+
+  @Override
+  public void close() {
+    try {
+      http.close();
+    } catch (IOException e) {
+      // The answer is known already, and the connection is not used again.
+    }
+  }
+}

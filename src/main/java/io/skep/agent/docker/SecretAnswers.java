@@ -1,0 +1,118 @@
+package io.skep.agent.docker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.skep.agent.docker.PluginConnection.Reply;
+import io.skep.model.display.PlainText;
+import io.skep.model.spec.validation.PayloadSpecs;
+import io.skep.protocol.secret.SecretAnswer;
+import io.skep.protocol.secret.SecretRequest;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The JSON of secret providers. Of an answer, only the field {@code Err} is ever quoted: anything
+ * else might be the value.
+ */
+final class SecretAnswers {
+  private static final int LONGEST_WORDS = 500;
+
+  private SecretAnswers() {}
+
+  static byte[] json(SecretRequest request) {
+    return EngineApi.JSON.valueToTree(request).toString().getBytes(UTF_8);
+  }
+
+  /** Checks the answer to {@code /Plugin.Activate}. */
+  static void requireProvider(Reply reply) throws PluginException {
+    if (field(successful(reply), "Implements")
+        .valueStream()
+        .noneMatch(each -> each.asText().equals("secretprovider"))) {
+      throw new PluginException("is no secret provider (expected: it implements secretprovider)");
+    }
+  }
+
+  /** Reads the answer to {@code /SecretProvider.GetSecret}. No value is reused in any case. */
+  static SecretAnswer value(Reply reply) throws PluginException {
+    JsonNode value = field(successful(reply), "Value");
+    byte[] bytes =
+        decoded(value).orElseThrow(() -> new PluginException("sent a Value that is not base64"));
+    if (bytes.length == 0 || bytes.length >= PayloadSpecs.SECRET_LIMIT) {
+      throw new PluginException(
+          "sent %s (expected: from 1 to %d bytes)"
+              .formatted(
+                  bytes.length == 0 ? "no value" : "a value of " + bytes.length + " bytes",
+                  PayloadSpecs.SECRET_LIMIT - 1));
+    }
+    return new SecretAnswer.Value(Base64.getEncoder().encodeToString(bytes));
+  }
+
+  private static JsonNode successful(Reply reply) throws PluginException {
+    JsonNode json = parsed(reply.body);
+    JsonNode error = field(json, "Err");
+    if (error.isTextual() && !error.asText().isEmpty()) {
+      throw new PluginException("failed: " + words(error.asText(), field(json, "Value")));
+    }
+    if (reply.status != 200) {
+      throw new PluginException("answered with status " + reply.status + " and no Err");
+    }
+    if (!json.isObject()) {
+      throw new PluginException("sent an answer that is no JSON object");
+    }
+    if (!isAbsent(error) && !error.isTextual()) {
+      throw new PluginException("sent an Err that is no string");
+    }
+    return json;
+  }
+
+  private static JsonNode parsed(byte[] body) {
+    try {
+      return EngineApi.JSON.readTree(body);
+    } catch (IOException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  /** Go, in which the protocol is defined, ignores the case of names. */
+  private static JsonNode field(JsonNode object, String name) {
+    return object
+        .propertyStream()
+        .filter(each -> each.getKey().equalsIgnoreCase(name))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(MissingNode.getInstance());
+  }
+
+  private static boolean isAbsent(JsonNode field) {
+    return field.isMissingNode() || field.isNull();
+  }
+
+  private static Optional<byte[]> decoded(JsonNode value) {
+    if (!value.isTextual()) {
+      return isAbsent(value) ? Optional.of(new byte[0]) : Optional.empty();
+    }
+    try {
+      return Optional.of(Base64.getDecoder().decode(value.asText().replaceAll("[\r\n]", "")));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns an error as one short line, without a value that came with it. */
+  private static String words(String error, JsonNode value) {
+    String plain = decoded(value).map(bytes -> new String(bytes, UTF_8).strip()).orElse("");
+    String words = without(without(error, value.asText("")), plain).strip();
+    return PlainText.line(
+        words.codePointCount(0, words.length()) > LONGEST_WORDS
+            ? words.substring(0, words.offsetByCodePoints(0, LONGEST_WORDS)) + "..."
+            : words);
+  }
+
+  private static String without(String text, String value) {
+    return value.isEmpty() ? text : text.replace(value, "***");
+  }
+}
