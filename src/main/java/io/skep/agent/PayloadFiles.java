@@ -68,15 +68,9 @@ final class PayloadFiles {
                 () ->
                     new TemplateException(
                         "this node has no file system in memory (tmpfs) for secrets and configs"));
-    Map<String, java.util.function.Function<String, String>> named =
-        Map.of(
-            "secret",
-            name -> text("secret", name, files),
-            "config",
-            name -> text("config", name, files));
     List<Mount> mounts = new ArrayList<>();
     for (Wanted each : files) {
-      byte[] bytes = TaskTemplates.payload(task, spec, each.payload(), named);
+      byte[] bytes = contents(task, spec, each, files);
       Path file = folder.resolve(Integer.toString(mounts.size()));
       try {
         write(file, bytes, each.file(), engine.get());
@@ -88,14 +82,43 @@ final class PayloadFiles {
     return mounts;
   }
 
-  /** Returns the payload that a template refers to, without expanding templates in it. */
-  private static String text(String kind, String name, List<Wanted> files) {
-    return files.stream()
-        .filter(each -> each.kind().equals(kind) && each.name().equals(name))
-        .findFirst()
-        .map(each -> Base64.getDecoder().decode(each.payload().base64()))
-        .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
-        .orElseThrow(() -> new TemplateException(kind + " target " + name + " not found"));
+  /** The error of a template goes into the log, and may quote what the template has read. */
+  private static byte[] contents(
+      AssignedTask task, ContainerSpec spec, Wanted file, List<Wanted> files) {
+    List<Payload> read = new ArrayList<>(List.of(file.payload()));
+    try {
+      return TaskTemplates.payload(
+          task,
+          spec,
+          file.payload(),
+          Map.of(
+              "secret",
+              name -> text("secret", name, files, read),
+              "config",
+              name -> text("config", name, files, read)));
+    } catch (TemplateException e) {
+      if (read.stream().anyMatch(each -> DriverValues.include(task, each))) {
+        throw new TemplateException(
+            "the template of %s target %s cannot be expanded; the error might quote the value of a secret driver, and is not shown"
+                .formatted(file.kind(), file.name()));
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Returns the payload that a template refers to, without expanding templates in it, and adds it
+   * to those that were read.
+   */
+  private static String text(String kind, String name, List<Wanted> files, List<Payload> read) {
+    Payload payload =
+        files.stream()
+            .filter(each -> each.kind().equals(kind) && each.name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> new TemplateException(kind + " target " + name + " not found"))
+            .payload();
+    read.add(payload);
+    return new String(Base64.getDecoder().decode(payload.base64()), StandardCharsets.UTF_8);
   }
 
   private static void write(Path file, byte[] bytes, FileTarget target, Confinement engine)

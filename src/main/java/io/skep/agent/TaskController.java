@@ -123,6 +123,13 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     TaskState before = record.task().desired();
     record = record.ordered(message.task());
     TaskState now = record.task().desired();
+    if (DriverValues.failure(message.task()).isPresent()) {
+      pulling.cancel(false);
+    }
+    // A start may have waited for the drivers. If its files are restored, a LOOK follows.
+    due |=
+        DriverValues.failure(message.task()).isPresent()
+            || !message.task().met().payloads().isEmpty();
     if (now == before) {
       advance();
       return this;
@@ -219,7 +226,10 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   }
 
   private void prepare(AssignedTask task) {
-    if (pulled) {
+    if (pulled && DriverValues.areAwaited(task)) {
+      return;
+    }
+    if (pulled || DriverValues.failure(task).isPresent()) {
       step(steps.create(task, dismissed::get));
     } else {
       CompletableFuture<TaskMessage> pull = steps.pull(task);

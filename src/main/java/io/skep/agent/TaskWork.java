@@ -107,7 +107,7 @@ final class TaskWork {
   }
 
   private StepResult create(AssignedTask task, UnaryOperator<ContainerRequest> completion) {
-    Optional<String> obstacle = obstacle(task);
+    Optional<String> obstacle = DriverValues.failure(task).or(() -> obstacle(task));
     if (obstacle.isPresent()) {
       return StepResult.of(taskStatuses.rejected("preparing", obstacle.get()));
     }
@@ -196,6 +196,9 @@ final class TaskWork {
   private StepResult start(AssignedTask task, Optional<ContainerView> inspected) {
     Optional<ContainerView> found = inspected;
     if (found.isPresent() && !found.get().started()) {
+      if (DriverValues.areAwaited(task) && files.lacks(task)) {
+        return StepResult.NOTHING;
+      }
       boolean connected = isConnected(task);
       if (connected) {
         networks.settle();
@@ -203,6 +206,10 @@ final class TaskWork {
       try {
         // The host may have restarted since the container was created.
         sockets.mounts(task, TaskTemplates.spec(task, spec(task)));
+        Optional<String> failure = DriverValues.failure(task);
+        if (failure.isPresent() && files.lacks(task)) {
+          throw EngineException.refused(failure.get());
+        }
         if (files.lacks(task) && engine.confinement().selinux()) {
           // The engine would mount empty directories in place of files that it is to label.
           throw EngineException.refused(

@@ -51,7 +51,8 @@ final class AssignedDependencies {
         networks.made(),
         networks.overlays(),
         view.format() >= DeviceLabel.FORMAT && DeviceLabel.isAsked(task.spec()),
-        task.volumes());
+        task.volumes(),
+        null);
   }
 
   private static String text(@Nullable String given) {
@@ -103,6 +104,9 @@ final class AssignedDependencies {
   private void add(List<Payload> payloads, String object, @Nullable Versioned<SealedPayload> held) {
     if (held == null || payloads.stream().anyMatch(each -> each.object().equals(object))) {
       return;
+    }
+    if (object.startsWith(EntityKind.SECRET.persistenceId("")) && held.value().spec().hasDriver()) {
+      return; // DriverSecrets adds its value.
     }
     LogDriver templating = held.value().spec().templating();
     String language = templating == null ? null : templating.name();

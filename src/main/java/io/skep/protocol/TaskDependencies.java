@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param devices whether the leader vouches for the devices in the task's labels; older ones have
  *     not checked who set them
  * @param volumes the cluster volumes that the scheduler has chosen for its mounts
+ * @param drivers null unless the task needs values from secret drivers
  */
 public record TaskDependencies(
     String hostname,
@@ -31,7 +32,8 @@ public record TaskDependencies(
     List<NodeNetwork> networks,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<OverlayAttachment> overlays,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean devices,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskVolume> volumes) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskVolume> volumes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DriverSupply drivers) {
   /** No information. */
   public static final TaskDependencies NONE =
       new TaskDependencies("", "", "", List.of(), List.of(), List.of(), List.of());
@@ -63,7 +65,8 @@ public record TaskDependencies(
         networks,
         overlays,
         false,
-        List.of());
+        List.of(),
+        null);
   }
 
   /** Replaces a list that older managers do not send. */
@@ -73,15 +76,21 @@ public record TaskDependencies(
 
   /** Returns the same dependencies without the payloads, which must not be written to disk. */
   public TaskDependencies bare() {
+    return supplied(List.of(), drivers);
+  }
+
+  /** Returns the same dependencies with other payloads. */
+  public TaskDependencies supplied(List<Payload> others, @Nullable DriverSupply supply) {
     return new TaskDependencies(
         hostname,
         os,
         architecture,
-        List.of(),
+        others,
         networksNotCarried,
         networks,
         overlays,
         devices,
-        volumes);
+        volumes,
+        supply);
   }
 }
