@@ -1,6 +1,7 @@
 package io.skep.daemon;
 
 import com.typesafe.config.Config;
+import io.skep.agent.docker.SecretPlugins;
 import io.skep.agent.image.ImageCleanup;
 import io.skep.api.NativeRoutes;
 import io.skep.api.SwarmApi;
@@ -245,6 +246,9 @@ public final class Daemon implements AutoCloseable {
         metrics::decided,
         tracing.map(ViewListener.class::cast),
         Optional.of(sources),
+        new SecretPlugins(
+            options.containers()::plugins,
+            options.settings().all().getDuration("skep.secret-drivers.timeout")),
         new Leases(System::nanoTime),
         options.drivers());
   }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,9 @@ final class AgentSessions {
   /** What the sessions were told of the networks; null while they are told nothing. */
   private @Nullable NetworkScopes scopes;
 
+  /** Gets all assignments before they are sent. */
+  private UnaryOperator<List<AssignedTask>> supply = UnaryOperator.identity();
+
   AgentSessions(long term, Assignment assignment) {
     this(term, assignment, NetworkScopes.SMALL);
   }
@@ -100,6 +104,20 @@ final class AgentSessions {
     List<AssignedTask> tasks = assignment.all(view, node, lacking);
     tasks.forEach(task -> session.told.put(task.id(), task.causeIndex()));
     tell(node, session, true, tasks, List.of());
+  }
+
+  /** Has all further assignments completed by {@link DriverSecrets}. */
+  void supplyBy(UnaryOperator<List<AssignedTask>> drivers) {
+    supply = drivers;
+  }
+
+  /** Sends a task again, with its secrets and configs. */
+  void resend(SwarmView view, TaskId id) {
+    AssignedTask task = assignment.of(view, id, true).orElse(null);
+    Session session = task == null ? null : sessions.get(task.nodeId());
+    if (task != null && session != null) {
+      tell(task.nodeId(), session, false, List.of(task), List.of());
+    }
   }
 
   /** Closes the session if it belongs to this agent; returns whether it did. */
@@ -279,6 +297,7 @@ final class AgentSessions {
       List<TaskId> dropped) {
     session.generation++;
     generations.put(node, session.generation);
-    session.agent.tell(new Assignments(term, session.generation, complete, tasks, dropped));
+    session.agent.tell(
+        new Assignments(term, session.generation, complete, supply.apply(tasks), dropped));
   }
 }

@@ -71,7 +71,8 @@ final class Assignment {
     return of(view, id, false);
   }
 
-  private Optional<AssignedTask> of(SwarmView view, TaskId id, boolean lacking) {
+  /** The same; a task that is {@code lacking} gets its secrets and configs in any case. */
+  Optional<AssignedTask> of(SwarmView view, TaskId id, boolean lacking) {
     Versioned<Task> entry = view.tasks().get(id);
     if (entry == null) {
       return Optional.empty();

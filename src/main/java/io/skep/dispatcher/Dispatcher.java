@@ -3,16 +3,20 @@ package io.skep.dispatcher;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.node.NodeCommand.ReportRepairs;
+import io.skep.entity.task.TaskCommand.SettleTaskStatus;
 import io.skep.model.Cause;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.ReportsStored;
+import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.DispatcherMessage.Describe;
 import io.skep.protocol.DispatcherMessage.Heartbeat;
@@ -24,6 +28,7 @@ import io.skep.protocol.DispatcherMessage.Reports;
 import io.skep.protocol.DispatcherMessage.Stopping;
 import io.skep.protocol.Frame;
 import io.skep.protocol.TaskReport;
+import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -99,6 +104,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private final Backlog backlog;
   private final List<Reports> gathered = new ArrayList<>();
   private final AgentSessions agentSessions;
+  private final DriverSecrets driverSecrets;
   private final NodeMonitor nodes;
   private final Supplier<Set<NodeId>> unreachable;
   private final HostProbe hosts;
@@ -114,6 +120,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
       IdSource ids,
       long term,
       Decrypter decrypter,
+      SecretDrivers drivers,
       NodeMonitoring nodeMonitoring) {
     super(context);
     this.timers = timers;
@@ -137,6 +144,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     ActorRef<DispatcherMessage> self = context.getSelf();
     this.backlog = new Backlog(() -> self.tell(Tick.CHANGED));
     this.seen = live.listen(backlog);
+    this.driverSecrets = new DriverSecrets(drivers, self::tell, this::reject);
+    agentSessions.supplyBy(tasks -> driverSecrets.supply(seen, tasks));
     nodes.takeOver(seen);
     timers.startSingleTimer(Tick.LOOK, LOOK);
   }
@@ -156,6 +165,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
       IdSource ids,
       long term,
       Decrypter decrypter,
+      SecretDrivers drivers,
       NodeMonitoring nodeMonitoring) {
     return Behaviors.setup(
         context ->
@@ -170,6 +180,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
                         ids,
                         term,
                         decrypter,
+                        drivers,
                         nodeMonitoring)));
   }
 
@@ -186,6 +197,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessageEquals(Tick.GATHERED, this::storeGathered)
         .onMessage(Stored.class, this::stored)
         .onMessage(Noted.class, this::noted)
+        .onMessage(DriverSecrets.Answered.class, this::answered)
         .onMessage(Leaving.class, this::leaving)
         .onMessage(Leave.class, this::leave)
         .onMessage(Stopping.class, this::stopping)
@@ -198,6 +210,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
 
   private Behavior<DispatcherMessage> stopListening() {
     live.unlisten(backlog);
+    driverSecrets.close();
     return this;
   }
 
@@ -207,9 +220,25 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
       follow();
     }
     getContext().watchWith(register.agent(), new Gone(node, register.agent()));
+    driverSecrets.registered(seen, node, register.description().release(), register.lacking());
     agentSessions.open(node, register.agent(), seen, register.lacking());
     nodes.registered(seen, node, register.description());
     return this;
+  }
+
+  private Behavior<DispatcherMessage> answered(DriverSecrets.Answered answered) {
+    driverSecrets.deliver(seen, answered.task(), id -> agentSessions.resend(seen, id));
+    return this;
+  }
+
+  /** Rejects a task in place of its agent, and looks later whether that was stored. */
+  private void reject(AssignedTask task, String error) {
+    Instant now = clock.instant();
+    TaskStatus status = new TaskStatus(now, TaskState.REJECTED, "preparing", error, null, null);
+    Meta meta = new Meta(now, Principal.system("dispatcher"), Cause.event(task.causeIndex()));
+    var _ = commands.task(task.id(), new SettleTaskStatus(status), meta);
+    DriverSecrets.Answered again = new DriverSecrets.Answered(task.id());
+    timers.startSingleTimer(again, again, RETRY);
   }
 
   private Behavior<DispatcherMessage> describe(Describe describe) {
@@ -323,6 +352,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private void follow(Backlog.Part part) {
     SwarmView before = seen;
     seen = part.view();
+    driverSecrets.forgetSettled(seen);
     agentSessions.follow(before, seen, part.events(), clock.instant());
     agentSessions.releaseDrained(seen, clock.instant());
     part.events().forEach(nodes::follow);

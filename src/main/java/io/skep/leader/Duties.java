@@ -34,6 +34,7 @@ import io.skep.orchestrator.runtime.SchedulerActor;
 import io.skep.orchestrator.volume.VolumePlanner;
 import io.skep.protocol.AgentQuestions;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
 import io.skep.state.ViewListener;
 import java.time.Duration;
@@ -87,6 +88,7 @@ public final class Duties {
       ViewListener metrics,
       Optional<ViewListener> traces,
       Optional<Sources> automation,
+      SecretDrivers secretDrivers,
       Leases leases,
       VolumeDrivers drivers) {
     /** For a manager without a daemon around it. */
@@ -95,6 +97,7 @@ public final class Duties {
             (view, events) -> {},
             Optional.empty(),
             Optional.empty(),
+            SecretDrivers.NONE,
             new Leases(System::nanoTime),
             VolumeDrivers.NONE);
   }
@@ -112,7 +115,8 @@ public final class Duties {
     List<Duty<?>> all = new ArrayList<>();
     all.add(Duty.listening("metrics", term.view(), outside.metrics()));
     outside.traces().ifPresent(traces -> all.add(Duty.listening("traces", term.view(), traces)));
-    all.addAll(orchestration(term, manager.monitoring(), manager.agents()));
+    all.addAll(
+        orchestration(term, manager.monitoring(), manager.agents(), outside.secretDrivers()));
     all.add(plans("deployments", term, new DeploymentPlanner(term.limits())));
     all.add(plans("schedules", term, new CronPlanner(term.limits())));
     outside.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
@@ -139,6 +143,11 @@ public final class Duties {
 
   /** Returns the duties without which no task runs. */
   public static List<Duty<?>> orchestration(Term term, NodeMonitoring monitoring, Agents agents) {
+    return orchestration(term, monitoring, agents, SecretDrivers.NONE);
+  }
+
+  private static List<Duty<?>> orchestration(
+      Term term, NodeMonitoring monitoring, Agents agents, SecretDrivers drivers) {
     return List.of(
         plans(
             "services",
@@ -149,7 +158,7 @@ public final class Duties {
         plans("root-rotation", term, new RootRotationReconciler()),
         Duty.of(
             "scheduler", _ -> SchedulerActor.create(term.view(), term.commands(), term.clock())),
-        dispatcher(term, monitoring, agents));
+        dispatcher(term, monitoring, agents, drivers));
   }
 
   private static Duty<?> plans(String name, Term term, Planner<?> planner) {
@@ -160,7 +169,8 @@ public final class Duties {
                 planner, term.view(), term.commands(), term.committed(), term.clock()));
   }
 
-  private static Duty<?> dispatcher(Term term, NodeMonitoring monitoring, Agents agents) {
+  private static Duty<?> dispatcher(
+      Term term, NodeMonitoring monitoring, Agents agents, SecretDrivers drivers) {
     return new Duty<DispatcherMessage>(
         "dispatcher",
         _ ->
@@ -171,6 +181,7 @@ public final class Duties {
                 term.ids(),
                 term.number(),
                 term.decrypter(),
+                drivers,
                 monitoring),
         dispatcher -> new Duty.Connection(() -> agents.lead(dispatcher), agents::follow));
   }

@@ -22,6 +22,7 @@ import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.secret.SecretDrivers;
 import io.skep.simulation.InMemoryCommands;
 import io.skep.simulation.Specs;
 import io.skep.state.LiveView;
@@ -129,6 +130,7 @@ final class DispatcherTest {
             ids,
             term,
             Sealed::base64,
+            SecretDrivers.NONE,
             new NodeMonitoring(() -> unreachable, hosts, settings, nanos::get, clocks)));
   }
 

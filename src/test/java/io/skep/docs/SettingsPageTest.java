@@ -21,6 +21,7 @@ final class SettingsPageTest {
           new Section("skep.limits", "Limits"),
           new Section("skep.nodes", "Node failures"),
           new Section("skep.autoscale", "Autoscaling"),
+          new Section("skep.secret-drivers", "Secret drivers"),
           new Section("skep.retention", "Retention"),
           new Section("skep.last-output", "Last output"),
           new Section("skep.volumes", "Cluster volumes"),

@@ -37,6 +37,7 @@ record Range(long least, long most) {
           "session.manager-silence",
           "session.retry-first",
           "session.retry-most",
+          "secret-drivers.timeout",
           "cassandra.tail.age",
           "autoscale.interval");
 

@@ -130,6 +130,7 @@ final class SettingsTest {
                 "api.key-memory",
                 "api.socket-group",
                 "metrics.nodes-by-state",
+                "secret-drivers.timeout",
                 "autoscale.interval",
                 "autoscale.prometheus",
                 "discovery",

@@ -11,6 +11,7 @@ import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.orchestrator.deploy.Reversal;
 import io.skep.orchestrator.deploy.SharedSteps;
@@ -81,7 +82,7 @@ public final class UndoDraft {
     return !view.isGone(object.persistenceId())
         && SharedSteps.payload(view, object)
             .map(held -> held.spec().labels())
-            .filter(labels -> labels.containsKey(PayloadVersions.VERSION_OF))
+            .filter(labels -> labels.containsKey(PayloadSpec.VERSION_OF))
             .isEmpty();
   }
 

@@ -1,0 +1,118 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.task.Task;
+import io.skep.model.EntityKind;
+import io.skep.model.Immutable;
+import io.skep.model.OneOff;
+import io.skep.model.SecretId;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.LogDriver;
+import io.skep.model.spec.container.SecretReference;
+import io.skep.protocol.AssignedTask;
+import io.skep.protocol.secret.SecretRequest;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the secrets of a task that have a driver, and what each driver is asked. Pure. */
+final class SecretRequests {
+  private SecretRequests() {}
+
+  /**
+   * A secret with a driver.
+   *
+   * @param object its kind and id, as {@code secret|ID}
+   */
+  record Wanted(String object, PayloadSpec spec) {
+    String driver() {
+      return Objects.requireNonNullElse(name(spec.driver()), "");
+    }
+
+    @Nullable String templating() {
+      return name(spec.templating());
+    }
+
+    /** Returns the error of a task, from words that continue a sentence about the driver. */
+    String failure(String words) {
+      return "secret %s: driver %s %s".formatted(spec.name(), driver(), words);
+    }
+
+    private static @Nullable String name(@Nullable LogDriver driver) {
+      return driver == null ? null : driver.name();
+    }
+  }
+
+  /** Returns each secret once, also if the task has several files with it. */
+  static List<Wanted> wanted(SwarmView view, AssignedTask task) {
+    ContainerSpec container = task.spec().containerSpec();
+    List<SecretReference> secrets = container == null ? null : container.secrets();
+    if (secrets == null) {
+      return List.of();
+    }
+    return secrets.stream()
+        .map(each -> Objects.requireNonNullElse(each.secretId(), ""))
+        .filter(id -> !id.isEmpty())
+        .distinct()
+        .flatMap(
+            id ->
+                Optional.ofNullable(view.shared().secrets().get(new SecretId(id)))
+                    .map(held -> held.value().spec())
+                    .filter(PayloadSpec::hasDriver)
+                    .map(spec -> new Wanted(EntityKind.SECRET.persistenceId(id), spec))
+                    .stream())
+        .toList();
+  }
+
+  /**
+   * Returns the request for a secret. A later version from {@code skep deploy} goes by the name of
+   * the first, and a one-off task by its service, as the provider knows only those.
+   *
+   * @param whole the task as it is stored, as its assignment may leave ports out
+   */
+  static SecretRequest of(Wanted secret, AssignedTask task, Task whole) {
+    ContainerSpec container = Objects.requireNonNull(task.spec().containerSpec());
+    Map<String, String> labels = Immutable.sortedOrEmpty(secret.spec().labels());
+    return new SecretRequest(
+        labels.getOrDefault(PayloadSpec.VERSION_OF, String.valueOf(secret.spec().name())),
+        labels,
+        container.hostname(),
+        OneOff.owner(task.serviceId()).value(),
+        OneOff.ownerName(task.serviceName()),
+        task.serviceLabels(),
+        task.id().value(),
+        task.name(),
+        container.image(),
+        task.nodeId().value(),
+        endpoint(whole.endpoint()));
+  }
+
+  private static SecretRequest.@Nullable Endpoint endpoint(@Nullable EndpointSpec spec) {
+    if (spec == null) {
+      return null;
+    }
+    List<PortConfig> ports = Objects.requireNonNullElse(spec.ports(), List.of());
+    return new SecretRequest.Endpoint(
+        "dnsrr".equals(spec.mode()) ? 1 : 0, ports.stream().map(SecretRequests::port).toList());
+  }
+
+  private static SecretRequest.Port port(PortConfig port) {
+    int protocol =
+        switch (Objects.requireNonNullElse(port.protocol(), "")) {
+          case "udp" -> 1;
+          case "sctp" -> 2;
+          default -> 0;
+        };
+    return new SecretRequest.Port(
+        port.name(),
+        protocol,
+        port.targetPort(),
+        port.publishedPort(),
+        "host".equals(port.publishMode()) ? 1 : 0);
+  }
+}
