@@ -2,6 +2,7 @@ package io.skep.access;
 
 import io.skep.model.Immutable;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
@@ -89,6 +90,21 @@ public final class Needs {
   /** Returns what it takes to change a node: its role decides who has the keys of the swarm. */
   public static List<Action> toChange(NodeSpec old, NodeSpec spec) {
     return privilegedIf(!Objects.equals(old.role(), spec.role()), Kind.NODE, null);
+  }
+
+  /**
+   * Returns what it takes to create a secret, or to change its labels. With a driver, its name and
+   * labels choose among all that the provider holds, whoever that belongs to.
+   *
+   * @param old null for a new secret
+   */
+  public static List<Action> toChangeSecret(@Nullable PayloadSpec old, PayloadSpec spec) {
+    if (!spec.hasDriver() || spec.equals(old)) {
+      return List.of();
+    }
+    return Stream.concat(Stream.ofNullable(old), Stream.of(spec))
+        .map(each -> new Action(Verb.PRIVILEGED, Kind.SECRET, each.labels()))
+        .toList();
   }
 
   /** Returns what it takes to create or remove a network of the swarm. */

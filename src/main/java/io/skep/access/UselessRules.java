@@ -73,7 +73,8 @@ public final class UselessRules {
       case SERVICE -> allBut(Verb.USE);
       case NODE -> allBut(Verb.LOGS, Verb.CREATE, Verb.USE, Verb.EXEC);
       case NETWORK -> allBut(Verb.LOGS, Verb.UPDATE, Verb.EXEC);
-      case SECRET, CONFIG -> allBut(Verb.LOGS, Verb.EXEC, Verb.PRIVILEGED);
+      case SECRET -> allBut(Verb.LOGS, Verb.EXEC);
+      case CONFIG -> allBut(Verb.LOGS, Verb.EXEC, Verb.PRIVILEGED);
       case SWARM -> EnumSet.of(Verb.READ, Verb.UPDATE, Verb.PRIVILEGED, Verb.APPROVE);
       case HISTORY -> allBut(Verb.LOGS, Verb.USE, Verb.EXEC, Verb.PRIVILEGED);
       case ACCESS -> EnumSet.of(Verb.READ, Verb.UPDATE, Verb.APPROVE);

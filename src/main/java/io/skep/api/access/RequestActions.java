@@ -27,6 +27,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.json.DockerJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.state.SwarmView;
@@ -359,7 +360,20 @@ final class RequestActions {
             DockerMapper.tree(new Named(object, labels)));
         isHarmless = id != null && old.equals(labels);
         need(rule.kind(), labels);
+        if (rule.kind() == Kind.SECRET) {
+          secret(id);
+        }
       }
+    }
+  }
+
+  /** An update keeps the driver that the secret has, whatever the request says. */
+  private void secret(@Nullable String id) throws IOException {
+    PayloadSpec sent = DockerMapper.read(request.json(), PayloadSpec.class);
+    PayloadSpec old = id == null ? null : new ViewReferences(view).secret(id);
+    actions.addAll(Needs.toChangeSecret(old, old == null ? sent : old.labelled(sent.labels())));
+    if (old == null && sent.hasDriver()) {
+      compare(DockerMapper.tree(new Named(object, Map.of())), DockerMapper.tree(sent));
     }
   }
 

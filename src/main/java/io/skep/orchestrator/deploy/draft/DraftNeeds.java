@@ -70,6 +70,9 @@ public final class DraftNeeds {
   private void payload(StackChanges.PayloadStep step) {
     Optional.ofNullable(step.from()).ifPresent(from -> payload(Verb.UPDATE, from, step.object()));
     payload(step.from() == null ? Verb.CREATE : Verb.UPDATE, step.to(), step.object());
+    if (step.object().kind() == EntityKind.SECRET) {
+      add(Needs.toChangeSecret(step.from(), step.to()), step.object().name());
+    }
   }
 
   private void payload(Verb verb, PayloadSpec spec, SharedObject object) {
