@@ -44,7 +44,7 @@ final class SpecsComeBackTest extends ApiBench {
           "service.tasktemplate.networkattachmentspec", "only Swarm itself makes such tasks",
           "swarm.caconfig.signingcacert", "taken, not kept: the swarm's TLSInfo shows it",
           "swarm.caconfig.signingcakey", "a key is never shown",
-          "secret.driver", "secrets of plugins are refused",
+          "secret.driver", "needs a plugin: SecretDriversTest has it",
           "network.configonly", "such a network is its node's own, not the swarm's",
           "network.ingress", "there is one only, and it cannot be attachable",
           "network.enableipv4", "the swarm's networks always have it");

@@ -9,6 +9,7 @@ import io.skep.model.IdSource;
 import io.skep.model.SecretBox;
 import io.skep.model.limit.Limits;
 import io.skep.protocol.TaskLogs;
+import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
 import java.util.Optional;
 
@@ -24,6 +25,7 @@ public record ActiveSwarm(
     RefusalLog refusals,
     LeaderClient leader,
     IdSource ids,
+    SecretDrivers secretDrivers,
     Questions questions,
     Optional<LastOutput> output) {
   /** A manager with the default limits, which keeps no output of tasks. */
@@ -49,6 +51,7 @@ public record ActiveSwarm(
         refusals,
         leader,
         ids,
+        SecretDrivers.NONE,
         new Questions(Limits.DEFAULT),
         Optional.empty());
   }

@@ -26,6 +26,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.SealedBytes;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.container.LogDriver;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Arrays;
@@ -174,17 +175,31 @@ public final class PayloadRoutes<K extends Comparable<K>> {
         name,
         () -> {
           ErrorResponses.require(kind.fault(spec, payload.length));
-          K id = kind.id(swarm.ids().next());
-          SealedBytes sealed = swarm.secrets().sealPayload(object(id), payload);
-          return kind.ask(
-                  swarm.commands(),
-                  id,
-                  new CreatePayload(spec, sealed),
-                  ErrorResponses.meta(request))
-              .thenApply(
-                  commandResult ->
-                      done(commandResult, ApiResponse.json(201, new Created(id.toString()))));
+          return requireDriver(swarm, spec).thenCompose(_ -> store(swarm, request, spec, payload));
         });
+  }
+
+  /** Fails if the secret has a driver that this manager, the leader, could not call. */
+  private static CompletionStage<Void> requireDriver(ActiveSwarm swarm, PayloadSpec spec) {
+    LogDriver driver = spec.driver();
+    String name = driver == null ? null : driver.name();
+    return name == null
+        ? CompletableFuture.completedFuture(null)
+        : swarm
+            .secretDrivers()
+            .lookUp(name)
+            .thenAccept(absence -> ErrorResponses.require(absence.map(why -> why.refusal(name))));
+  }
+
+  private CompletionStage<ApiResponse> store(
+      ActiveSwarm swarm, ApiRequest request, PayloadSpec spec, byte[] payload) {
+    K id = kind.id(swarm.ids().next());
+    SealedBytes sealed = swarm.secrets().sealPayload(object(id), payload);
+    return kind.ask(
+            swarm.commands(), id, new CreatePayload(spec, sealed), ErrorResponses.meta(request))
+        .thenApply(
+            commandResult ->
+                done(commandResult, ApiResponse.json(201, new Created(id.toString()))));
   }
 
   private CompletionStage<ApiResponse> update(ApiRequest request) {

@@ -164,8 +164,14 @@ final class ResourceUsers {
                       payload.name(),
                       payload.spec().labels(),
                       payload.createdAt())
+                      .map(json -> kind == Kind.SECRET ? withDriver(json, payload) : json)
                       .stream();
                 }));
+  }
+
+  private static ObjectNode withDriver(ObjectNode json, SealedPayload secret) {
+    LogDriver driver = secret.spec().driver();
+    return driver == null ? json : json.put("driver", driver.name());
   }
 
   private Optional<ObjectNode> object(

@@ -5,10 +5,12 @@ import io.skep.entity.cluster.ClusterCommand.FinishUpgrade;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
 import io.skep.entity.node.NodeCommand.ReportRepairs;
+import io.skep.entity.payload.PayloadCommand.CreatePayload;
 import io.skep.entity.retention.HistoryRemoved;
 import io.skep.entity.subscription.SubscriptionCommand.CreateSubscription;
 import io.skep.model.Rejection;
 import io.skep.model.Release;
+import io.skep.model.spec.PayloadSpec;
 import io.skep.state.SwarmView;
 import io.skep.state.WayBack;
 import java.util.ArrayList;
@@ -21,7 +23,11 @@ import java.util.Optional;
  */
 public final class FormatRules {
   /** The feature would write what the release of the swarm's format cannot read. */
-  record NeedsFinishedUpgrade(String feature) implements Rejection {
+  record NeedsFinishedUpgrade(String feature, Release release) implements Rejection {
+    NeedsFinishedUpgrade(String feature) {
+      this(feature, Release.FIRST);
+    }
+
     @Override
     public Code code() {
       return Code.FAILED_PRECONDITION;
@@ -30,7 +36,7 @@ public final class FormatRules {
     @Override
     public String message() {
       return "%s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
-          .formatted(feature, Release.FIRST.version());
+          .formatted(feature, release.version());
     }
   }
 
@@ -40,6 +46,11 @@ public final class FormatRules {
   public static Optional<Rejection> against(SwarmView view, Object command) {
     if (command instanceof FinishUpgrade(int format)) {
       return DeviceRules.againstFormat(view, format);
+    }
+    if (command instanceof CreatePayload create
+        && create.spec().hasDriver()
+        && view.format() < PayloadSpec.DRIVERS_FORMAT) {
+      return Optional.of(new NeedsFinishedUpgrade("a secret with a driver", Release.SECOND));
     }
     return feature(command).filter(_ -> keepsFirstFormat(view)).map(NeedsFinishedUpgrade::new);
   }

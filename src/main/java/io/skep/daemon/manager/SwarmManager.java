@@ -234,6 +234,7 @@ public final class SwarmManager implements AutoCloseable {
             refusals,
             route,
             ids,
+            outside.secretDrivers(),
             new Questions(Limits.of(context.settings().all())),
             Optional.of(output.join()));
     this.routes = routes(context, node, journal);

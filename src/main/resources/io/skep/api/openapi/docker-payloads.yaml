@@ -173,7 +173,9 @@ components:
     CreatedPayload: { type: object, required: [ID], properties: { ID: { type: string } } }
     PayloadRequest:
       type: object
-      description: The spec of a secret or a config.
+      description: >-
+        The spec of a secret or a config. A secret with a `Driver` needs no `Data`, as that plugin
+        supplies a value for each task; a config has no driver.
       required: [Name]
       properties:
         Name: { type: string }

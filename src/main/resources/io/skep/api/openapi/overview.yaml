@@ -182,6 +182,7 @@ components:
         others:
           type: integer
           description: how many more services use it, which the client may not read
+        driver: { type: string, description: the plugin that supplies the value of a secret }
     UsedVolume:
       type: object
       required: [name, driver, users, nodes]

@@ -7,6 +7,7 @@ import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeEvent;
+import io.skep.entity.payload.PayloadCommand.CreatePayload;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.subscription.EventSelection;
 import io.skep.entity.subscription.SubscriptionCommand;
@@ -22,11 +23,14 @@ import io.skep.model.Recorded;
 import io.skep.model.Rejection;
 import io.skep.model.Release;
 import io.skep.model.Sealed;
+import io.skep.model.SealedBytes;
 import io.skep.model.ServiceId;
 import io.skep.model.address.ContainerEndpoint;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.node.TlsInfo;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -129,6 +133,16 @@ final class FormatRulesTest {
     assertThat(ServiceRules.of(swarm(2), id, create).verdict().apply(swarm(2)))
         .contains(new PublishedPortRules.LimitsNeedUpgrade());
     assertThat(ServiceRules.of(swarm(3), id, create).verdict().apply(swarm(3))).isEmpty();
+  }
+
+  @Test
+  void aSecretWithADriverWaitsForFormatThree() {
+    PayloadSpec spec = new PayloadSpec("pw", null, new LogDriver("vault", null), null);
+    CreatePayload create = new CreatePayload(spec, new SealedBytes(new byte[0]));
+    assertThat(FormatRules.against(swarm(2), create).map(Rejection::message))
+        .contains(
+            "a secret with a driver is unknown to Skep 0.2.0: upgrade all nodes, then run 'skep upgrade finish'");
+    assertThat(FormatRules.against(swarm(3), create)).isEmpty();
   }
 
   static SwarmView swarm(int format) {

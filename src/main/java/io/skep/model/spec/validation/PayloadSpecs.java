@@ -26,8 +26,9 @@ public final class PayloadSpecs {
   public static Optional<SpecFault> secret(PayloadSpec spec, int size) {
     return SpecFaults.first(
         () -> name(spec.name()),
-        () -> Optional.ofNullable(spec.driver()).map(PayloadSpecs::noDriver),
-        () -> size("secret", size, SECRET_LIMIT));
+        () -> Optional.ofNullable(spec.driver()).flatMap(PayloadSpecs::driver),
+        () ->
+            spec.hasDriver() && size == 0 ? Optional.empty() : size("secret", size, SECRET_LIMIT));
   }
 
   /** Returns the first fault in the spec of a new config with a payload of this size in bytes. */
@@ -35,14 +36,9 @@ public final class PayloadSpecs {
     return SpecFaults.first(() -> name(spec.name()), () -> size("config", size, CONFIG_LIMIT));
   }
 
-  /**
-   * Returns Swarm's message for a missing driver. Secret drivers are plugins, which Skep does not
-   * support.
-   */
-  private static SpecFault noDriver(LogDriver driver) {
-    return SpecFaults.isEmpty(driver.name())
-        ? SpecFault.invalid("secret driver must have a name")
-        : SpecFault.unknown("plugin " + SpecFaults.quoted(driver.name()) + " not found");
+  private static Optional<SpecFault> driver(LogDriver driver) {
+    return SpecFaults.invalidIf(
+        SpecFaults.isEmpty(driver.name()), "secret driver must have a name");
   }
 
   private static Optional<SpecFault> name(@Nullable String name) {
