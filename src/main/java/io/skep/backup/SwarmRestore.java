@@ -277,7 +277,8 @@ public final class SwarmRestore {
       String id,
       Versioned<SealedPayload> object,
       List<String> lost) {
-    if (box.payload(kind.persistenceId(id), object.value().sealed()).isEmpty()) {
+    boolean supplied = kind == EntityKind.SECRET && object.value().spec().hasDriver();
+    if (!supplied && box.payload(kind.persistenceId(id), object.value().sealed()).isEmpty()) {
       lost.add(kind + " " + object.value().name());
     }
   }

@@ -80,13 +80,18 @@ public record ImportPlan(
   }
 
   private ImportStep secret(String name, PayloadSpec spec) {
-    return supplied.contains(name)
+    return hasContent(name)
         ? ImportStep.create(SECRET, name, new CreateSecret(spec))
         : ImportStep.idle(
             Action.MISSING,
             SECRET,
             name,
             "put its content into DIR/" + name + " and give --secrets DIR");
+  }
+
+  private boolean hasContent(String secret) {
+    PayloadSpec spec = source.secrets().get(secret);
+    return supplied.contains(secret) || (spec != null && spec.hasDriver());
   }
 
   private ImportStep service(String name, Inventory.Service service) {
@@ -102,7 +107,7 @@ public record ImportPlan(
             .flatMap(List::stream)
             .map(SecretReference::secretName)
             .map(String::valueOf)
-            .filter(secret -> !target.secrets().containsKey(secret) && !supplied.contains(secret))
+            .filter(secret -> !target.secrets().containsKey(secret) && !hasContent(secret))
             .toList();
     return lacking.isEmpty()
         ? ImportStep.create(SERVICE, name, new CreateService(ServiceCopy.of(service, source)))

@@ -37,7 +37,7 @@ public record ImportStep(
   /** Creates a network of the swarm. */
   public record CreateNetwork(NetworkSpec spec) implements Work {}
 
-  /** Creates a secret, with the content that the user has supplied under its name. */
+  /** Creates a secret, with its driver or the content that the user has supplied under its name. */
   public record CreateSecret(PayloadSpec spec) implements Work {}
 
   /** Creates a config. */

@@ -175,7 +175,8 @@ final class UndoPlanner {
       }
       return Optional.empty();
     }
-    if (spec instanceof PayloadSpec) {
+    if (spec instanceof PayloadSpec payload
+        && !(target.kind() == EntityKind.SECRET && payload.hasDriver())) {
       conflicts.add(
           target
               + " was removed, and its content destroyed; create it again: "

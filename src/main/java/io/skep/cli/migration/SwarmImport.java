@@ -86,6 +86,8 @@ record SwarmImport(ApiClient source, ApiClient target, @Nullable Path secrets) {
       case LabelNode node -> label(node);
       case CreateNetwork network ->
           target.post("/networks/create", SpecJson.tree(NetworkRequest.of(network.spec())));
+      case CreateSecret(PayloadSpec spec) when spec.hasDriver() ->
+          target.post("/secrets/create", json(spec));
       case CreateSecret(PayloadSpec spec) ->
           target.post(
               "/secrets/create", json(spec).put("Data", content(String.valueOf(spec.name()))));

@@ -41,9 +41,6 @@ import java.util.stream.Stream;
  * would let its readers guess a secret.
  */
 final class PayloadVersions {
-  /** The label of a later version, with the name of the first. */
-  static final String VERSION_OF = "io.skep.version-of";
-
   /** How many versions a pruning leaves, for rollbacks. */
   private static final int KEPT = 5;
 
@@ -121,7 +118,7 @@ final class PayloadVersions {
             each ->
                 each.held().name().equals(name)
                     || (isOwn(each.held())
-                        && name.equals(labels(each.held().spec()).get(VERSION_OF))))
+                        && name.equals(labels(each.held().spec()).get(PayloadSpec.VERSION_OF))))
         .toList();
   }
 
@@ -135,9 +132,11 @@ final class PayloadVersions {
 
   private boolean has(Version version, PayloadSpec spec, byte[] content) {
     return Objects.equals(version.held().spec().templating(), spec.templating())
-        && box.payload(version.object().persistenceId(), version.held().sealed())
-            .filter(held -> MessageDigest.isEqual(held, content))
-            .isPresent();
+        && Objects.equals(version.held().spec().driver(), spec.driver())
+        && ((version.object().kind() == EntityKind.SECRET && spec.hasDriver())
+            || box.payload(version.object().persistenceId(), version.held().sealed())
+                .filter(held -> MessageDigest.isEqual(held, content))
+                .isPresent());
   }
 
   private static boolean isUnused(SwarmView view, SharedObject object) {
@@ -192,7 +191,7 @@ final class PayloadVersions {
   private static PayloadSpec spec(StackPayload payload, String name) {
     Map<String, String> labels = new TreeMap<>(labels(payload.spec()));
     if (!name.equals(payload.name())) {
-      labels.put(VERSION_OF, payload.name());
+      labels.put(PayloadSpec.VERSION_OF, payload.name());
     }
     return new PayloadSpec(name, labels, payload.spec().driver(), payload.spec().templating());
   }
