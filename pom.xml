@@ -857,6 +857,7 @@
                     <include>io/skep/e2e/SecretsTest.java</include>
                     <include>io/skep/e2e/StackTest.java</include>
                     <include>io/skep/testbed/csi/DriverUnderSwarmTest.java</include>
+                    <include>io/skep/multijvm/SecretDriversTest.java</include>
                   </includes>
                 </configuration>
               </execution>
