@@ -134,6 +134,12 @@ final class RoomsTest {
   }
 
   @Test
+  void onlyTheClientOfCsiDriversUsesGrpc() {
+    Pattern grpc = Pattern.compile("(io\\.grpc|com\\.google\\.protobuf)\\..*");
+    assertThat(using(grpc, in("csi.grpc").negate())).isEmpty();
+  }
+
+  @Test
   void theCommandLineStartsWithoutTheLibrariesOfTheDaemon() {
     Pattern heavy = Pattern.compile("(org\\.apache\\.(pekko|ratis)|org\\.rocksdb)\\..*");
     assertThat(using(heavy, in("cli.*", "migration"))).isEmpty();

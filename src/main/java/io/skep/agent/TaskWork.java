@@ -97,7 +97,7 @@ final class TaskWork {
    * this one may still have them.
    */
   StepResult create(AssignedTask task) {
-    if (task.met().volumes().isEmpty()) {
+    if (task.met().volumes().isEmpty() || DriverValues.failure(task).isPresent()) {
       return create(task, UnaryOperator.identity());
     }
     return StepResult.of(
@@ -176,6 +176,12 @@ final class TaskWork {
 
   /** Does nothing until the leader has had the volumes mounted for this task. */
   private StepResult startWithVolumes(AssignedTask task, Optional<ContainerView> unstarted) {
+    if (DriverValues.failure(task).isPresent()) {
+      return create(task);
+    }
+    if (DriverValues.areAwaited(task)) {
+      return StepResult.NOTHING;
+    }
     VolumeMounts mounts =
         volumes.starting(task).map(all -> new VolumeMounts(task.met().volumes(), all)).orElse(null);
     if (mounts == null) {

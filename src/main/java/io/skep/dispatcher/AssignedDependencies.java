@@ -61,15 +61,10 @@ final class AssignedDependencies {
 
   /**
    * Whether the node still needs the payloads. A container gets its files when it is created, and a
-   * task that should stop needs none. With cluster volumes, it is created only when it starts.
+   * task that should stop needs none.
    */
   private static boolean needsPayloads(Task task) {
-    boolean createdLate =
-        !task.volumes().isEmpty()
-            && task.state().compareTo(TaskState.RUNNING) < 0
-            && !task.status().namesContainer();
-    return (task.state().compareTo(TaskState.READY) < 0 || createdLate)
-        && !task.desired().isAfter(TaskState.COMPLETE);
+    return task.lacksContainer() && !task.desired().isAfter(TaskState.COMPLETE);
   }
 
   private List<Payload> payloads(SwarmView view, Task task) {

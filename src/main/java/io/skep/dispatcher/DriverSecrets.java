@@ -96,7 +96,7 @@ final class DriverSecrets {
             _ ->
                 new DriverCalls(
                     drivers, secrets, task, whole, () -> answered.accept(new Answered(id))));
-    if (id.equals(delivering) || TaskState.READY.isAfter(whole.state())) {
+    if (id.equals(delivering) || whole.lacksContainer()) {
       return Optional.of(task.in(asked.addTo(task.met())));
     }
     // A task with a container gets its other payloads only in a delivery, so one has to follow.
@@ -108,10 +108,13 @@ final class DriverSecrets {
 
   /** Returns the task if it can still use values. One that has started never gets others. */
   private Optional<Task> inNeed(SwarmView view, TaskId id) {
-    TaskState limit = lacking.contains(id) ? TaskState.RUNNING : TaskState.READY;
     return view.task(id)
         .map(Versioned::value)
-        .filter(task -> task.isRunnable() && limit.isAfter(task.state()));
+        .filter(Task::isRunnable)
+        .filter(
+            task ->
+                task.lacksContainer()
+                    || (lacking.contains(id) && TaskState.RUNNING.isAfter(task.state())));
   }
 
   /** Passes on a task that is to be sent again, with all its payloads, if it still needs that. */
@@ -126,7 +129,7 @@ final class DriverSecrets {
     delivering = null;
     if (asked != null && asked.hasFailed()) {
       calls.remove(id); // If the agent has missed it, the driver gets another chance.
-    } else if (asked != null && !TaskState.READY.isAfter(task.state())) {
+    } else if (asked != null && !task.lacksContainer()) {
       calls.remove(id);
       lacking.remove(id);
     }

@@ -78,6 +78,12 @@ public record Task(
     return addresses == null || removed || state().isTerminal() ? List.of() : addresses;
   }
 
+  /** Whether its container is still to be created. With cluster volumes, that is at its start. */
+  public boolean lacksContainer() {
+    return TaskState.READY.isAfter(state())
+        || (!volumes.isEmpty() && TaskState.RUNNING.isAfter(state()) && !status.namesContainer());
+  }
+
   /** Whether it has a writable mount of this cluster volume. */
   public boolean writesTo(VolumeId volume) {
     return ClusterMount.of(spec).stream()
