@@ -108,12 +108,20 @@ final class RestoreEvents {
   void suspendVolumes() {
     Volumes volumes = past.view().shared().volumes();
     for (VolumeId id : new TreeSet<>(volumes.all().keySet())) {
-      Volume volume = volumes.get(id).orElseThrow();
+      String name = EntityKind.VOLUME.persistenceId(id.value());
+      VolumeDecider ofVolume = new VolumeDecider(id.value());
+      Volume volume =
+          Objects.requireNonNull(
+              commands.execute(
+                  name,
+                  ofVolume,
+                  volumes.get(id).orElseThrow(),
+                  new VolumeCommand.SuspendVolume()));
       commands.execute(
-          EntityKind.VOLUME.persistenceId(id.value()),
-          new VolumeDecider(id.value()),
+          name,
+          ofVolume,
           volume,
-          new VolumeCommand.SuspendVolume(Volumes.suspects(past.view(), volume)));
+          new VolumeCommand.DoubtVolume(Volumes.suspects(past.view(), volume)));
     }
   }
 

@@ -104,6 +104,7 @@ public final class SwarmRestore {
    * @param lost secrets and configs without content, as their keys are missing: they were removed
    *     since, or the swarm was restored from an export
    * @param stoppedWebhooks the names of their subscriptions
+   * @param suspendedVolumes the names of the cluster volumes
    * @param clientCaLost whether access control is on, and the key of its CA is missing
    */
   public record Restored(
@@ -113,6 +114,7 @@ public final class SwarmRestore {
       int services,
       List<String> lost,
       List<String> stoppedWebhooks,
+      List<String> suspendedVolumes,
       boolean clientCaLost) {}
 
   /**
@@ -214,6 +216,7 @@ public final class SwarmRestore {
         past.view().services().size(),
         lost,
         stopped,
+        past.view().shared().volumes().names().keySet().stream().sorted().toList(),
         past.view().policy().ca() != null && !old.hasOldKeys());
   }
 

@@ -221,6 +221,7 @@ final class RestoreCommand implements Callable<Integer> {
                   "time", restored.time().toString(),
                   "leftOut", restored.leftOut(),
                   "stoppedWebhooks", restored.stoppedWebhooks(),
+                  "suspendedVolumes", restored.suspendedVolumes(),
                   "clientCaLost", restored.clientCaLost())));
     } else {
       out.printf(
@@ -254,6 +255,11 @@ final class RestoreCommand implements Callable<Integer> {
           export == null
               ? "Webhook %1$s is stopped until: skep subscription redeliver %1$s".formatted(name)
               : "Webhook " + name + " is stopped, and its secret is lost: create it again.");
+    }
+    for (String name : restored.suspendedVolumes()) {
+      out.println(
+          "Volume %1$s is suspended until: docker volume update --availability active %1$s"
+              .formatted(name));
     }
     if (restored.clientCaLost()) {
       out.println("The client CA has lost its key. After the start, run: skep access rotate-ca");

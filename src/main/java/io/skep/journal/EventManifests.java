@@ -167,6 +167,7 @@ final class EventManifests {
               entry(VolumeEvent.VolumeNodeGone.class, "volume-node-gone", 1),
               entry(VolumeEvent.VolumeFailed.class, "volume-failed", 1),
               entry(VolumeEvent.VolumeSuspended.class, "volume-suspended", 1),
+              entry(VolumeEvent.VolumeDoubted.class, "volume-doubted", 1),
               entry(VolumeEvent.VolumeDeleting.class, "volume-deleting", 1),
               entry(VolumeEvent.VolumeForgotten.class, "volume-forgotten", 1),
               entry(VolumeEvent.VolumeRemoved.class, "volume-removed", 1));

@@ -88,14 +88,15 @@ public record Volumes(
         .map(driver -> new Attachment.Host(id, hostname, driver.nodeId()));
   }
 
-  /** Returns the other nodes that may have had a volume after this view, if that matters. */
+  /** Returns the nodes that may have had a volume after this view, if that matters. */
   public static List<Attachment.Host> suspects(SwarmView view, Volume volume) {
-    if (volume.info() == null || !volume.mode().needsFencing()) {
+    if (volume.stage() == Volume.Stage.DELETING
+        || volume.info() == null
+        || !volume.mode().needsFencing()) {
       return List.of();
     }
     return new TreeMap<>(view.nodes())
         .entrySet().stream()
-            .filter(node -> volume.on(node.getKey()).filter(Attachment::counts).isEmpty())
             .flatMap(node -> host(node.getKey(), node.getValue().value(), volume).stream())
             .toList();
   }

@@ -8,10 +8,20 @@ import io.skep.audit.eventtree.Export;
 import io.skep.backup.SwarmRestore.Restored;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmMember;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeCommand;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
+import io.skep.model.VolumeId;
+import io.skep.model.volume.AccessMode;
+import io.skep.model.volume.ClusterVolumeSpec;
+import io.skep.model.volume.VolumeInfo;
+import io.skep.model.volume.VolumeSpec;
 import io.skep.node.StartupException;
+import io.skep.orchestrator.volume.VolumeCalls;
+import io.skep.state.SwarmView;
 import io.skep.testbed.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,5 +185,41 @@ final class SwarmRestoreTest {
 
   private static List<JsonNode> specs(JsonNode services) {
     return services.valueStream().map(service -> service.get("Spec")).toList();
+  }
+
+  @Test
+  void clusterVolumesAreSuspendedUntilTheyAreMadeActive() throws IOException {
+    long moment;
+    try (SwarmMember old = SwarmMember.founder(folder.resolve("old"))) {
+      VolumeId id = new VolumeId("v1");
+      AccessMode mode = new AccessMode("single", "none", null, new AccessMode.BlockVolume());
+      VolumeSpec spec =
+          new VolumeSpec(
+              "data",
+              "store",
+              Map.of(),
+              Map.of(),
+              new ClusterVolumeSpec(null, mode, null, null, List.of(), "active"));
+      VolumeInfo info = new VolumeInfo(0, Map.of(), "disk", List.of());
+      Meta meta = new Meta(Instant.now(), Principal.user("root", 0), Cause.command("1", "a test"));
+      for (VolumeCommand command :
+          List.of(
+              new VolumeCommand.CreateVolume(spec),
+              new VolumeCommand.RecordStep(0, new VolumeEvent.VolumeProvisioned(info, true)),
+              new VolumeCommand.RemoveVolume(false))) {
+        old.manager().system().commands().volume(id, command, meta).toCompletableFuture().join();
+      }
+      moment = index(old);
+    }
+    Path to = folder.resolve("new");
+
+    assertThat(restore("" + moment, to).suspendedVolumes()).containsExactly("data");
+    try (SwarmMember restored = SwarmMember.back(to, settings)) {
+      SwarmView view = restored.manager().system().view().current();
+      Volume volume = view.shared().volumes().get(new VolumeId("v1")).orElseThrow();
+      assertThat(volume.stage()).as("its deletion is called off").isEqualTo(Volume.Stage.PRESENT);
+      assertThat(volume.whyUnavailable().orElseThrow()).contains("is suspended");
+      assertThat(VolumeCalls.due(view, new VolumeId("v1"))).isEmpty();
+    }
   }
 }

@@ -265,10 +265,10 @@ final class VolumeCasesTest {
   void afterARestoreNoDriverIsCalledUntilTheVolumeIsResumed() {
     SimulatedNode first = startDb(true, "single/none", Map.of());
     VolumeId id = bench.id("data");
+    bench.give(id, new VolumeCommand.SuspendVolume());
     bench.give(
         id,
-        new VolumeCommand.SuspendVolume(
-            Volumes.suspects(bench.swarm.view(), bench.volume("data"))));
+        new VolumeCommand.DoubtVolume(Volumes.suspects(bench.swarm.view(), bench.volume("data"))));
     int calls = bench.storage.calls();
     first.powerOff();
     run(600);

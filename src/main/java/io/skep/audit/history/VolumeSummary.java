@@ -68,6 +68,13 @@ final class VolumeSummary {
       case VolumeEvent.VolumeFailed it ->
           step("failed to " + it.step().words(node(it.node())) + ": " + it.error());
       case VolumeEvent.VolumeSuspended _ -> deed("suspended", "the swarm was restored");
+      case VolumeEvent.VolumeDoubted it ->
+          step(
+              "may also be attached to "
+                  + it.suspects().stream()
+                      .map(Attachment.Host::hostname)
+                      .collect(Collectors.joining(", "))
+                  + ", as later events may be lost");
       case VolumeEvent.VolumeDeleting _ -> deed("removed", "its driver is to delete the data");
       case VolumeEvent.VolumeForgotten _ -> deed("removed", "by force, while it is attached");
       case VolumeEvent.VolumeRemoved it ->

@@ -7,6 +7,7 @@ import io.skep.entity.cluster.ClusterCommand.StartBranch;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
 import io.skep.entity.node.NodeCommand.UpdateNode;
+import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.Cause;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
@@ -16,7 +17,9 @@ import io.skep.model.spec.node.NodeSpec;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import io.skep.raft.GroupConfig;
+import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import io.skep.state.Volumes;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +53,7 @@ final class ForceNewCluster {
       ManagerSystem system = alone.requireManager().system();
       system.awaitLed(SwarmNode.FOUNDING);
       startBranch(system, committed, meta);
+      doubtVolumes(system, meta);
       ManagerSystem.await(demoteOthers(state, system, meta), SwarmNode.FOUNDING);
       alone.begin();
       return alone;
@@ -67,6 +71,24 @@ final class ForceNewCluster {
             .cluster(new StartBranch(branch), meta)
             .thenAccept(ErrorResponses::requireDone),
         SwarmNode.FOUNDING);
+  }
+
+  /** The other managers may have moved a cluster volume without this one. */
+  private static void doubtVolumes(ManagerSystem system, Meta meta) {
+    SwarmView view = system.view().current();
+    view.shared()
+        .volumes()
+        .all()
+        .forEach(
+            (id, entry) ->
+                ManagerSystem.await(
+                    system
+                        .commands()
+                        .volume(
+                            id,
+                            new VolumeCommand.DoubtVolume(Volumes.suspects(view, entry.value())),
+                            meta),
+                    SwarmNode.FOUNDING));
   }
 
   private static CompletableFuture<?> demoteOthers(

@@ -40,7 +40,10 @@ public sealed interface VolumeCommand {
   record ForgetNode(NodeId node) implements VolumeCommand {}
 
   /** Stops all calls of the driver, after a restore. */
-  record SuspendVolume(List<Attachment.Host> suspects) implements VolumeCommand {}
+  record SuspendVolume() implements VolumeCommand {}
+
+  /** Takes the volume from nodes that lost events may have given it to. */
+  record DoubtVolume(List<Attachment.Host> suspects) implements VolumeCommand {}
 
   /**
    * Records what has come of a step.

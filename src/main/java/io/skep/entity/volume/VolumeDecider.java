@@ -48,8 +48,8 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
               when(
                   state.on(node).filter(each -> !each.counts()).isPresent(),
                   new VolumeEvent.VolumeNodeGone(node));
-          case VolumeCommand.SuspendVolume suspend ->
-              Decision.accept(new VolumeEvent.VolumeSuspended(suspend.suspects()));
+          case VolumeCommand.SuspendVolume _ -> Decision.accept(new VolumeEvent.VolumeSuspended());
+          case VolumeCommand.DoubtVolume doubt -> doubt(state, doubt.suspects());
           case VolumeCommand.RecordStep(long epoch, VolumeEvent outcome) ->
               when(isNews(state, epoch, outcome), outcome);
         };
@@ -101,6 +101,14 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
             .filter(each -> each.phase().compareTo(last) <= 0)
             .isPresent(),
         released);
+  }
+
+  private static Decision<VolumeEvent> doubt(Volume state, List<Attachment.Host> suspects) {
+    List<Attachment.Host> others =
+        suspects.stream()
+            .filter(host -> state.on(host.node()).filter(Attachment::counts).isEmpty())
+            .toList();
+    return when(!others.isEmpty(), new VolumeEvent.VolumeDoubted(others));
   }
 
   /** Whether the outcome is that of a step which is still due, and tells something new. */

@@ -88,14 +88,17 @@ public sealed interface VolumeEvent {
       String error)
       implements VolumeEvent {}
 
+  /** The swarm was restored, and the old one may still use it. A deletion is called off. */
+  record VolumeSuspended() implements VolumeEvent {}
+
   /**
-   * The swarm was restored, so its driver may know better than the log. A deletion is called off.
+   * The log may have lost its end, so the volume is taken from further nodes as well.
    *
-   * @param suspects further nodes to which it may have been attached since the backup
+   * @param suspects those to which the lost events may have attached it
    */
-  record VolumeSuspended(List<Attachment.Host> suspects) implements VolumeEvent {
+  record VolumeDoubted(List<Attachment.Host> suspects) implements VolumeEvent {
     /** Copies the list. */
-    public VolumeSuspended {
+    public VolumeDoubted {
       suspects = List.copyOf(suspects);
     }
   }

@@ -109,7 +109,8 @@ final class VolumeFold {
               it.node(), was -> was.phase() == Phase.FENCING ? was.in(Phase.LEFT_OVER, now) : null);
       case VolumeEvent.VolumeNodeGone it -> advance(it.node(), _ -> null);
       case VolumeEvent.VolumeFailed it -> fail(it);
-      case VolumeEvent.VolumeSuspended it -> suspend(it.suspects());
+      case VolumeEvent.VolumeSuspended _ -> suspend();
+      case VolumeEvent.VolumeDoubted it -> doubt(it.suspects());
       case VolumeEvent.VolumeDeleting _ -> stage = Stage.DELETING;
       case VolumeEvent.VolumeForgotten _ -> stage = Stage.FORGOTTEN;
       case VolumeEvent.VolumeRemoved _ -> stage = Stage.REMOVED;
@@ -168,10 +169,13 @@ final class VolumeFold {
     faults.removeIf(fault -> Objects.equals(fault.node(), node));
   }
 
-  private void suspend(List<Attachment.Host> suspects) {
+  private void suspend() {
     suspended = true;
     stage = stage == Stage.DELETING ? Stage.PRESENT : stage;
     faults.clear();
+  }
+
+  private void doubt(List<Attachment.Host> suspects) {
     for (Attachment.Host host : suspects) {
       attachments.removeIf(each -> each.node().equals(host.node()));
       begin(host, Phase.UNMOUNTING);

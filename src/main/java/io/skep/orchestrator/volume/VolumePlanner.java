@@ -129,10 +129,15 @@ public final class VolumePlanner implements Planner<VolumeId> {
       }
     }
 
-    /** A task that waits for its turn keeps the volume on its node, unless another one is due. */
+    /**
+     * A task that waits for its turn keeps the volume on its node, unless another one is due, or
+     * the mount fails: somebody may have detached it, and then only a new attachment helps.
+     */
     private static boolean isNeeded(VolumeScene scene, NodeId node) {
       boolean contested =
-          scene.volume().mode().onOneNode() && scene.users().stream().anyMatch(User::isDue);
+          scene.volume().faultOn(node).isPresent()
+              || (scene.volume().mode().onOneNode()
+                  && scene.users().stream().anyMatch(User::isDue));
       return scene.users().stream()
           .anyMatch(user -> user.node().equals(node) && (user.isDue() || !contested));
     }
