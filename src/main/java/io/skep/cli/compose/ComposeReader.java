@@ -102,6 +102,7 @@ final class ComposeReader {
     JsonNode composed = secondReading(stack, profiles);
     ObjectNode model = config.get().model(composed);
     keepEmpty(model, composed, variables.keySet());
+    ClusterSpecs.restore(survey.volumes(), model);
     if (composed.isObject() && !compose.orElseThrow().legacy()) {
       Disagreements.report(model, composed, warn);
     } else {

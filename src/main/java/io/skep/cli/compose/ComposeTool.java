@@ -1,5 +1,6 @@
 package io.skep.cli.compose;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -50,8 +51,17 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     List<String> options = new ArrayList<>();
     profiles.forEach(profile -> options.add("--profile=" + profile));
     sources.composeFiles().forEach(file -> options.add("--file=" + file));
-    ObjectNode model = config(stack, options, warn);
+    ObjectNode model = config(stack, options, "json", warn);
+    if (!legacy && mayHaveClusterVolumes(model)) {
+      ClusterSpecs.copy(config(stack, options, "yaml", _ -> {}), model);
+    }
     return legacy ? LegacyModel.modernised(model, profiles) : model;
+  }
+
+  private boolean mayHaveClusterVolumes(JsonNode model) {
+    return model.path("services").findValuesAsText("type").contains("cluster")
+        || sources.survey().texts().values().stream()
+            .anyMatch(text -> text.contains(ClusterSpecs.KEY));
   }
 
   /** Lets Compose evaluate the files of variables, through a service that takes them all. */
@@ -65,6 +75,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
       config(
               stack,
               List.of("--file=" + sources.scratch("variables.yaml", probe.toString())),
+              "json",
               _ -> {})
           .at("/services/probe/environment")
           .propertyStream()
@@ -75,8 +86,8 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     return variables;
   }
 
-  private ObjectNode config(String stack, List<String> options, Consumer<String> warn)
-      throws IOException {
+  private ObjectNode config(
+      String stack, List<String> options, String format, Consumer<String> warn) throws IOException {
     List<String> command = new ArrayList<>(program);
     command.add("--project-name=" + projectName(stack));
     command.add("--project-directory=" + sources.directory());
@@ -89,7 +100,11 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
       // Names and references are left to the swarm, whose rules are those of docker stack deploy.
       command.addAll(
           List.of(
-              "--all-resources", "config", "--format=json", "--no-normalize", "--no-consistency"));
+              "--all-resources",
+              "config",
+              "--format=" + format,
+              "--no-normalize",
+              "--no-consistency"));
     }
     ToolOutput output = shell.run(command, "");
     for (String recent : List.of("--all-resources", "--no-consistency")) {

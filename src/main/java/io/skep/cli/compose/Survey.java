@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ final class Survey {
   private final Map<Path, String> texts = new LinkedHashMap<>();
   private final Set<String> absolute = new TreeSet<>();
   private final Set<String> lostInStacks = new TreeSet<>();
+  private final Map<String, JsonNode> volumes = new TreeMap<>();
   private String declaredFormat = "";
   private boolean needsCompose;
 
@@ -54,6 +56,11 @@ final class Survey {
     return lostInStacks;
   }
 
+  /** Returns the last declaration of each top-level volume, as it is written. */
+  Map<String, JsonNode> volumes() {
+    return volumes;
+  }
+
   void addEnv(Path file, String text) {
     texts.put(file, text);
   }
@@ -78,6 +85,7 @@ final class Survey {
               || document.has("include")
               || NESTED_VARIABLE.matcher(document.toString().replace("$$", "")).find();
       document.path("services").forEachEntry(this::noteLosses);
+      document.path("volumes").forEachEntry(volumes::put);
       follow(document, directory);
     }
   }

@@ -1,18 +1,22 @@
 package io.skep.model.stack;
 
 import io.skep.model.spec.NetworkRequest;
+import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 
 /**
  * The objects of a stack, with the full names and the labels that {@code docker stack deploy} gives
  * them. External objects are not listed; services refer to them by name.
+ *
+ * @param volumes the cluster volumes, with the names of their secrets
  */
 public record StackSpec(
     String name,
     List<StackService> services,
     List<NetworkRequest> networks,
     List<StackPayload> secrets,
-    List<StackPayload> configs) {
+    List<StackPayload> configs,
+    List<VolumeSpec> volumes) {
   /** The label that names the stack of an object. */
   public static final String NAMESPACE = "com.docker.stack.namespace";
 
@@ -25,5 +29,6 @@ public record StackSpec(
     networks = List.copyOf(networks);
     secrets = List.copyOf(secrets);
     configs = List.copyOf(configs);
+    volumes = List.copyOf(volumes);
   }
 }

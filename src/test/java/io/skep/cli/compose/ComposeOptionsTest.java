@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.cli.client.CommandFailed;
+import io.skep.migration.compose.read.FileFormat;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.NetworkRequest;
@@ -12,6 +13,8 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
+import io.skep.model.volume.AccessMode;
+import io.skep.model.volume.VolumeSpec;
 import io.skep.testbed.SavedAs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compose files are read with the real tools. */
 @Tag("integration")
@@ -136,6 +140,33 @@ final class ComposeOptionsTest {
         .containsExactly("a$b\nü", "$5 2");
     assertThat(String.join("\n", user.warnings))
         .contains("compose.override.yaml", "profile \"typo\"", "secrets.absent: left out");
+  }
+
+  /** Compose prints no extension in JSON, and the CLI drops what it does not know of this one. */
+  @ParameterizedTest
+  @ValueSource(strings = {"stack", "compose"})
+  void aClusterSpecGetsPastEitherTool(String format) throws IOException {
+    Workstation user = Workstation.complete(home);
+    String file =
+        FileFormat.KEY
+            + ": "
+            + format
+            + """
+
+    services: {db: {image: a, volumes: [{type: cluster, source: 'group:g', target: /d}]}}
+    volumes:
+      data:
+        driver: store
+        x-cluster-spec: {group: g, access_mode: {sharing: "${SHARING}", block_volume: null}}
+    """;
+    user.variables.put("SHARING", "all");
+    user.write("compose.yaml", file);
+    assertThat(user.stack("shop").volumes())
+        .map(VolumeSpec::mode)
+        .containsExactly(new AccessMode("single", "all", null, new AccessMode.BlockVolume()));
+    assertThat(user.warnings).isEmpty();
+    user.write("compose.yaml", file.replace("sharing", "sharng"));
+    assertThatThrownBy(() -> user.stack("shop")).hasMessageContaining("sharng");
   }
 
   @Test

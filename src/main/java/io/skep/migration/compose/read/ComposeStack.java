@@ -45,7 +45,8 @@ public record ComposeStack(StackSpec spec, List<String> warnings) {
             new Services(project, networks).read(),
             networks.used(),
             Payloads.declared(project, "secrets", body.path("secrets")),
-            Payloads.declared(project, "configs", body.path("configs")));
+            Payloads.declared(project, "configs", body.path("configs")),
+            ClusterVolumes.declared(project));
     model.forEachUnread(UnsupportedKeys::report);
     findings.throwIfRefused();
     return new ComposeStack(spec, findings.warnings());

@@ -43,10 +43,10 @@ final class Mounts {
     return mounts;
   }
 
-  /** A volume comes into being only by being mounted. */
+  /** A local volume comes into being only by being mounted. */
   void skipUnused() {
     project.model().get("volumes").entries().stream()
-        .filter(volume -> !used.contains(volume.key()))
+        .filter(volume -> !used.contains(volume.key()) && !ClusterVolumes.is(volume))
         .forEach(Value::skipUnused);
   }
 
@@ -73,14 +73,19 @@ final class Mounts {
     VolumeOptions volumeOptions = null;
     if (source != null && type.matches("volume|cluster") && !source.startsWith("group:")) {
       Value declared = project.declared("volumes", source, volume.get("source"));
-      if (type.equals("volume")) {
+      if (type.equals("volume") && ClusterVolumes.is(declared)) {
+        volume
+            .get("type")
+            .refuse(
+                "volume", "cluster, in the long syntax, as " + source + " has an x-cluster-spec");
+      } else if (type.equals("volume")) {
         used.add(source);
         volumeOptions = volumeOptions(options, declared);
       }
       source = project.name(declared);
     } else if (type.equals("volume") && !options.isBlank()) {
       options.ignore("the volume has no name");
-    } else if (type.matches("bind|image")) {
+    } else if (type.matches("bind|image|cluster")) {
       volume.get("source").required("what to mount");
     }
     return new Mount(
