@@ -11,6 +11,7 @@ import io.skep.entity.network.NetworkCommand.RemoveNetwork;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.payload.PayloadCommand.RemovePayload;
 import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.ObjectRejection;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
@@ -28,6 +29,13 @@ public sealed interface DeploymentOrder {
   record ToNetwork(StackChanges.SharedObject object, NetworkCommand command)
       implements DeploymentOrder {}
 
+  /** Creates a cluster volume. A deployment has no other command for one. */
+  record ToVolume(StackChanges.NewVolume volume) implements DeploymentOrder {
+    public VolumeCommand command() {
+      return new VolumeCommand.CreateVolume(volume.spec());
+    }
+  }
+
   /** Changes a secret or config. */
   record ToPayload(StackChanges.SharedObject object, PayloadCommand command)
       implements DeploymentOrder {}
@@ -43,6 +51,7 @@ public sealed interface DeploymentOrder {
     return switch (this) {
       case ToItself _ -> Optional.empty();
       case ToService to -> refused(to.name(), why, back, false);
+      case ToVolume to -> refused(to.volume().object().words(), why, back, false);
       case ToNetwork to ->
           refused(to.object().words(), why, back, to.command() instanceof RemoveNetwork);
       case ToPayload to ->

@@ -11,6 +11,7 @@ import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
 import io.skep.model.limit.Limits;
 import io.skep.orchestrator.deploy.Progress;
+import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Optional;
@@ -64,6 +65,11 @@ final class DeploymentJson {
         .filter(step -> step.problem() != null)
         .map(step -> step.object() + ": " + step.problem())
         .forEach(json.putArray("problems")::add);
+    if (found.value().goesBack()) {
+      new VolumeSteps(view, found.value().changes())
+          .existing()
+          .forEach(name -> json.withArrayProperty("keptVolumes").add(name));
+    }
     return json;
   }
 }

@@ -76,6 +76,7 @@ public record DraftJson(Draft draft, Masking masking) {
                 .put("kind", object.kind().toString())
                 .put("name", object.name());
     draft.changes().created().forEach(each -> add.accept("create", each));
+    draft.changes().volumes().forEach(each -> add.accept("create", each.object()));
     draft.changes().payloads().stream()
         .filter(each -> each.from() != null)
         .forEach(each -> add.accept("relabel", each.object()));

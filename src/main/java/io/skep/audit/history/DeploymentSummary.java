@@ -63,7 +63,10 @@ public final class DeploymentSummary {
 
   private static String started(DeploymentStarted started) {
     return Stream.concat(
-            notes(started.spec()).stream(),
+            Stream.concat(
+                notes(started.spec()).stream(),
+                started.changes().volumes().stream()
+                    .map(each -> "create " + each.object().words())),
             started.changes().services().stream()
                 .filter(ServiceStep::changes)
                 .map(step -> step.action().word() + " " + step.name()))

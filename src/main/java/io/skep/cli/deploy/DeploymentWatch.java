@@ -134,6 +134,11 @@ final class DeploymentWatch {
                 outcome,
                 deployment.has("reason") ? ": " + deployment.path("reason").asText() : ""));
     deployment.path("problems").forEach(each -> out.println("Given up: " + each.asText()));
+    deployment
+        .path("keptVolumes")
+        .forEach(
+            each ->
+                out.println("Volume " + each.asText() + " stays; a deployment deletes no data."));
     if (deployment.has("failedService")) {
       output(deployment);
     }

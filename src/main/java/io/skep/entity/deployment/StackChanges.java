@@ -1,21 +1,28 @@
 package io.skep.entity.deployment;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.EntityKind;
 import io.skep.model.SealedBytes;
+import io.skep.model.VolumeId;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All that a deployment changes. Networks, secrets and configs come first, and removals last. */
+/**
+ * All that a deployment changes. Networks, secrets and configs come first, then cluster volumes,
+ * and removals last.
+ */
 public record StackChanges(
     List<NewNetwork> networks,
     List<PayloadStep> payloads,
     List<ServiceStep> services,
-    List<SharedObject> removals) {
-  /** A network, secret or config. */
+    List<SharedObject> removals,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NewVolume> volumes) {
+  /** A network, secret, config or cluster volume. */
   public record SharedObject(EntityKind kind, String id, String name) {
     /** Returns its kind and name. */
     public String words() {
@@ -29,6 +36,13 @@ public record StackChanges(
 
   /** A network to create. */
   public record NewNetwork(SharedObject object, NetworkSpec spec) {}
+
+  /** A cluster volume to create, or one that its driver has yet to create. It is never removed. */
+  public record NewVolume(SharedObject object, VolumeSpec spec) {
+    public VolumeId id() {
+      return new VolumeId(object.id());
+    }
+  }
 
   /**
    * A secret or config to create, or to give other labels.
@@ -48,6 +62,16 @@ public record StackChanges(
     payloads = List.copyOf(payloads);
     services = List.copyOf(services);
     removals = List.copyOf(removals);
+    volumes = volumes == null ? List.of() : List.copyOf(volumes);
+  }
+
+  /** Changes without new cluster volumes. */
+  public StackChanges(
+      List<NewNetwork> networks,
+      List<PayloadStep> payloads,
+      List<ServiceStep> services,
+      List<SharedObject> removals) {
+    this(networks, payloads, services, removals, List.of());
   }
 
   /** Whether there is anything to do. */
@@ -55,6 +79,7 @@ public record StackChanges(
     return !networks.isEmpty()
         || !payloads.isEmpty()
         || !removals.isEmpty()
+        || !volumes.isEmpty()
         || services.stream().anyMatch(ServiceStep::changes);
   }
 
@@ -71,9 +96,13 @@ public record StackChanges(
     return services.stream().filter(each -> each.name().equals(name)).findFirst();
   }
 
-  /** Returns only what it does to which service. */
+  /** Returns only what it does to which service, and its volumes, which outlast it. */
   StackChanges outline() {
     return new StackChanges(
-        List.of(), List.of(), services.stream().map(ServiceStep::outline).toList(), List.of());
+        List.of(),
+        List.of(),
+        services.stream().map(ServiceStep::outline).toList(),
+        List.of(),
+        volumes);
   }
 }

@@ -222,6 +222,7 @@ public final class DeploymentForecast {
    * long. One may make room for another, so it goes round until none moves.
    */
   private boolean settle() {
+    view = new VolumeSteps(view, started.changes()).assumeCreated(origin);
     Rollout rollout = Rollout.of(view, TRIAL, now, effort.limits());
     List<ServiceStep> watched =
         rollout.changes().services().stream()

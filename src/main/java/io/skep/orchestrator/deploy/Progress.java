@@ -81,6 +81,12 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
         !current.changes()
             ? Stage.UNCHANGED
             : rollout.source().back() ? Stage.ROLLING_BACK : Stage.ROLLING_OUT;
+    List<Readiness> volumes =
+        new VolumeSteps(rollout.view(), rollout.changes())
+            .awaited(rollout.deployment(), rollout.now());
+    if (current.changes() && !volumes.isEmpty()) {
+      return new Progress(step, Stage.WAITING, "for " + volumes.getFirst().detail());
+    }
     return rollout
         .readiness(current)
         .map(readiness -> new Progress(step, stage, readiness.detail()))

@@ -176,7 +176,11 @@ public record Rollout(
   /** That of a removed service may also be taken by the next deployment. */
   private boolean holdsStorage(ServiceStep step) {
     return (step.action() == Action.REMOVE && Holdings.writes(view, step.id()))
-        || changes.services().stream().anyMatch(taker -> Holdings.stillWrites(view, step, taker));
+        || changes.services().stream()
+            .anyMatch(
+                taker ->
+                    Holdings.stillWrites(view, step, taker)
+                        || new VolumeHandover(view, step, taker).isHeld());
   }
 
   /** Waits for the containers that have storage which is passed on, until the timeout. */
@@ -308,7 +312,9 @@ public record Rollout(
         .filter(
             other ->
                 Holdings.stillWrites(view, other, step)
+                    || new VolumeHandover(view, other, step).isHeld()
                     || ((Holdings.passesPort(other, step)
+                            || !new VolumeHandover(view, other, step).volumes().isEmpty()
                             || !Holdings.passedStorage(other, step).isEmpty())
                         && command(other).isPresent()))
         .map(ServiceStep::name);

@@ -49,6 +49,7 @@ final class RolloutPlan {
     SwarmView view = rollout.view();
     if (deployment.stopsShort()
         || (noneOf(SharedSteps.first(view, rollout.changes(), rollout::isFinished))
+            && volumes()
             && services()
             && noneOf(SharedSteps.last(view, rollout.changes(), rollout::isFinished)))) {
       note(
@@ -62,6 +63,18 @@ final class RolloutPlan {
   private boolean noneOf(List<DeploymentOrder> due) {
     due.forEach(order -> add(order, rollout.lastTurn()));
     return due.isEmpty();
+  }
+
+  /** Plans for the new cluster volumes; returns whether their drivers have created them all. */
+  private boolean volumes() {
+    VolumeSteps volumes = new VolumeSteps(rollout.view(), rollout.changes());
+    List<Readiness> awaited = volumes.awaited(deployment, rollout.now());
+    Optional<Readiness> failed =
+        awaited.stream().filter(each -> each.state() == State.FAILED).findFirst();
+    failed.ifPresent(
+        why -> note(new FailDeployment(new DeploymentFailed(why.detail(), null)), why.cause()));
+    awaited.forEach(each -> Optional.ofNullable(each.wakeAt()).ifPresent(wakes::add));
+    return failed.isEmpty() && noneOf(volumes.orders()) && awaited.isEmpty();
   }
 
   /** Plans for the services; returns whether the deployment is done with all of them. */

@@ -16,6 +16,7 @@ import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.JobRuns;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.SpecDrift;
+import io.skep.orchestrator.VolumeWait;
 import io.skep.orchestrator.deploy.Readiness.State;
 import io.skep.state.CanaryProgress;
 import io.skep.state.Deployments;
@@ -73,7 +74,10 @@ final class ServiceWatch {
   boolean hasStarted() {
     return tasks.stream()
         .anyMatch(
-            each -> each.value().state() == TaskState.STARTING || each.value().runningAt() != null);
+            each ->
+                (each.value().state() == TaskState.STARTING
+                        && !VolumeWait.lacksContainer(each.value()))
+                    || each.value().runningAt() != null);
   }
 
   Readiness readiness() {
@@ -217,7 +221,9 @@ final class ServiceWatch {
                     State.FAILED,
                     "a task is still %s after %d s%s"
                         .formatted(
-                            task.state() == TaskState.STARTING ? "not healthy" : task.state(),
+                            task.state() == TaskState.STARTING && !VolumeWait.lacksContainer(task)
+                                ? "not healthy"
+                                : task.state(),
                             deployment.spec().timeoutSeconds(),
                             obstacle())));
   }
@@ -357,7 +363,7 @@ final class ServiceWatch {
 
   private String obstacle() {
     return wanted()
-        .filter(ServiceWatch::lacksNode)
+        .filter(task -> lacksNode(task) || VolumeWait.of(task).isPresent())
         .findFirst()
         .map(task -> " (" + task.status().err() + ")")
         .orElseGet(this::lastError);

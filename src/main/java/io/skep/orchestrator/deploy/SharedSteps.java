@@ -63,6 +63,7 @@ public final class SharedSteps {
       SwarmView view, StackChanges changes, Predicate<String> isGivenUp) {
     return changes.removals().stream()
         .filter(object -> exists(view, object) && !isGivenUp.test(object.words()))
+        .filter(object -> !VolumeSteps.needs(view, object))
         .<DeploymentOrder>map(
             object ->
                 object.kind() == EntityKind.NETWORK

@@ -5,6 +5,7 @@ import io.skep.command.admission.DeploymentRules;
 import io.skep.command.admission.NetworkRules;
 import io.skep.command.admission.PayloadUseRules;
 import io.skep.command.admission.ServiceRules;
+import io.skep.command.admission.VolumeRules;
 import io.skep.entity.config.ConfigDecider;
 import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.network.Network;
@@ -12,6 +13,7 @@ import io.skep.entity.network.NetworkDecider;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.secret.SecretDecider;
 import io.skep.entity.service.ServiceDecider;
+import io.skep.entity.volume.VolumeDecider;
 import io.skep.model.ConfigId;
 import io.skep.model.Decision;
 import io.skep.model.DeploymentId;
@@ -20,6 +22,7 @@ import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.Rejection;
 import io.skep.model.SecretId;
+import io.skep.model.VolumeId;
 import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.TrialSwarm;
 import io.skep.state.SwarmView;
@@ -56,6 +59,16 @@ public final class TrialOrders {
               new ServiceDecider(to.id().value())
                   .decide(view.service(to.id()).map(Versioned::value).orElse(null), to.command()),
               meta);
+      case DeploymentOrder.ToVolume to -> {
+        VolumeId volume = to.volume().id();
+        yield tried(
+            view,
+            to.volume().object().persistenceId(),
+            VolumeRules.of(volume, to.command()),
+            new VolumeDecider(volume.value())
+                .decide(view.shared().volumes().get(volume).orElse(null), to.command()),
+            meta);
+      }
       case DeploymentOrder.ToNetwork to -> {
         NetworkId network = new NetworkId(to.object().id());
         Versioned<Network> held = view.shared().networks().get(network);

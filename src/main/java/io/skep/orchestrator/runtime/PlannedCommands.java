@@ -41,6 +41,7 @@ public final class PlannedCommands {
     return switch (of.order()) {
       case DeploymentOrder.ToItself to -> commands.deployment(of.source().id(), to.command(), meta);
       case DeploymentOrder.ToService to -> commands.service(to.id(), to.command(), meta);
+      case DeploymentOrder.ToVolume to -> commands.volume(to.volume().id(), to.command(), meta);
       case DeploymentOrder.ToNetwork to ->
           commands.network(new NetworkId(to.object().id()), to.command(), meta);
       case DeploymentOrder.ToPayload to ->

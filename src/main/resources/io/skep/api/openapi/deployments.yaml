@@ -196,7 +196,7 @@ components:
       required: [action, kind, name]
       properties:
         action: { type: string, enum: [create, relabel, remove] }
-        kind: { type: string, enum: [network, secret, config] }
+        kind: { type: string, enum: [network, secret, config, volume] }
         name: { type: string }
     StackServicePlan:
       type: object
@@ -245,6 +245,10 @@ components:
         failedService: { type: string }
         services: { type: array, items: { $ref: "#/components/schemas/DeployedService" } }
         problems: { type: array, items: { type: string }, description: what it has given up on }
+        keptVolumes:
+          type: array
+          items: { type: string }
+          description: the cluster volumes that it has created, and that stay although it has failed
     DeployedService:
       type: object
       required: [name, action, state, detail]

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * A deployment that has not started.
  *
- * @param view the swarm, with the networks, secrets and configs that the deployment would create
+ * @param view the swarm, with the networks, secrets, configs and volumes that it would create
  * @param compared the secrets and configs whose content was compared with that of the stack
  * @param problems why it cannot start; the changes then lack the objects concerned
  */
@@ -62,6 +62,7 @@ public record Draft(
     List<String> lines = new ArrayList<>(problems);
     changes.networks().forEach(each -> lines.add(each.toString()));
     changes.payloads().forEach(each -> lines.add(each.toString()));
+    changes.volumes().forEach(each -> lines.add(each.spec().toString()));
     changes.removals().forEach(each -> lines.add(each.toString()));
     for (ServiceStep step : changes.services()) {
       lines.add(step.action() + " " + step.name() + " " + step.dependencies());

@@ -16,6 +16,8 @@ import io.skep.model.Immutable;
 import io.skep.model.NetworkId;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.volume.ClusterVolumeSpec;
+import io.skep.model.volume.VolumeSpec;
 import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.state.SwarmView;
 import java.util.LinkedHashMap;
@@ -46,6 +48,7 @@ public final class DraftNeeds {
     draft.compared().forEach(object -> all.existing(Verb.USE, object));
     changes.networks().forEach(each -> all.network(Verb.CREATE, each.spec(), each.object()));
     changes.payloads().forEach(all::payload);
+    changes.volumes().forEach(each -> all.volume(each.spec()));
     changes.services().forEach(step -> all.service(step, references));
     changes.removals().forEach(object -> all.existing(Verb.DELETE, object));
     return all.needs;
@@ -81,6 +84,16 @@ public final class DraftNeeds {
         object.kind() == EntityKind.SECRET ? Kind.SECRET : Kind.CONFIG,
         spec.labels(),
         object.name());
+  }
+
+  private void volume(VolumeSpec spec) {
+    add(Verb.CREATE, Kind.VOLUME, spec.labels(), spec.name());
+    for (ClusterVolumeSpec.Credential each : spec.clusterVolumeSpec().secrets()) {
+      view.shared()
+          .nameOf(EntityKind.SECRET, each.secret())
+          .ifPresent(
+              name -> existing(Verb.USE, new SharedObject(EntityKind.SECRET, each.secret(), name)));
+    }
   }
 
   private void service(ServiceStep step, References references) {

@@ -89,7 +89,11 @@ public final class StackDraft {
     stack.networks().forEach(this::network);
     stack.secrets().forEach(each -> payload(EntityKind.SECRET, each));
     stack.configs().forEach(each -> payload(EntityKind.CONFIG, each));
-    view = new TrialCreations(networks, payloads.steps).in(view, tools.meta(), problems::add);
+    DeclaredVolumes declared = new DeclaredVolumes(view, warnings, problems);
+    List<StackChanges.NewVolume> volumes =
+        declared.missing(stack, name -> payloads.named(EntityKind.SECRET, name), tools.ids());
+    view =
+        new TrialCreations(networks, payloads.steps, volumes).in(view, tools.meta(), problems::add);
     if (problems.isEmpty()) {
       stack.services().stream()
           .sorted(Comparator.comparing(StackService::name))
@@ -114,12 +118,21 @@ public final class StackDraft {
             .toList();
     services.forEach(this::announceFallback);
     new VolumeChecks(view, services, warnings, problems).check();
+    new ClusterMountChecks(view, services, warnings, problems)
+        .check(stack.name(), "create it, or declare it with x-cluster-spec");
+    if (options.prune()) {
+      declared.announceOrphans(stack);
+    }
     if (problems.isEmpty()) {
       new SecondWriters(services, warnings, problems).check(view, stack.name());
     }
     StackChanges changes =
         new StackChanges(
-            networks, payloads.steps, services, options.prune() ? payloads.outdated : List.of());
+            networks,
+            payloads.steps,
+            services,
+            options.prune() ? payloads.outdated : List.of(),
+            volumes);
     return new Draft(spec, changes, view, payloads.compared, warnings, problems);
   }
 

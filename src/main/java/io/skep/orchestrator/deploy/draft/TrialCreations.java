@@ -9,13 +9,16 @@ import io.skep.model.Meta;
 import io.skep.orchestrator.DeploymentOrder;
 import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.orchestrator.deploy.TrialOrders;
+import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.state.SwarmView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Creates the networks, secrets and configs of a draft in a copy of the view. */
-record TrialCreations(List<NewNetwork> networks, List<PayloadStep> payloads) {
+/** Creates the networks, secrets, configs and cluster volumes of a draft in a copy of the view. */
+record TrialCreations(
+    List<NewNetwork> networks, List<PayloadStep> payloads, List<StackChanges.NewVolume> volumes) {
   /** Returns the view with them, and names each that is refused. */
   SwarmView in(SwarmView start, Meta meta, Consumer<String> problem) {
     // Without new labels, as rights to what exists go by those that it has.
@@ -24,9 +27,12 @@ record TrialCreations(List<NewNetwork> networks, List<PayloadStep> payloads) {
             networks,
             payloads.stream().filter(step -> step.from() == null).toList(),
             List.of(),
-            List.of());
+            List.of(),
+            volumes);
     SwarmView view = start;
-    for (DeploymentOrder order : SharedSteps.first(view, creations, _ -> false)) {
+    List<DeploymentOrder> orders = new ArrayList<>(SharedSteps.first(view, creations, _ -> false));
+    orders.addAll(new VolumeSteps(view, creations).orders());
+    for (DeploymentOrder order : orders) {
       TrialOrders.Tried tried = TrialOrders.of(view, new DeploymentId("draft"), order, meta);
       view = tried.view();
       if (Optional.ofNullable(tried.refusal())

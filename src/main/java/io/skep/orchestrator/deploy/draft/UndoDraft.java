@@ -15,6 +15,7 @@ import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.orchestrator.deploy.Reversal;
 import io.skep.orchestrator.deploy.SharedSteps;
+import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
@@ -58,6 +59,11 @@ public final class UndoDraft {
             .map(undo::step)
             .toList();
     new VolumeChecks(view, services, undo.warnings, undo.problems).check();
+    new ClusterMountChecks(view, services, undo.warnings, undo.problems)
+        .check(spec.stack(), "an undo creates none, as it would lack the data");
+    new VolumeSteps(view, made)
+        .existing()
+        .forEach(name -> undo.warnings.add("volume " + name + " stays; an undo deletes no data"));
     new SecondWriters(services, undo.warnings, undo.problems).check(view, spec.stack());
     StackChanges changes =
         new StackChanges(
@@ -72,7 +78,7 @@ public final class UndoDraft {
             services,
             reverse.removals().stream().filter(undo::mustGo).toList());
     SwarmView prepared =
-        new TrialCreations(changes.networks(), List.of())
+        new TrialCreations(changes.networks(), List.of(), List.of())
             .in(view, tools.meta(), undo.problems::add);
     return new Draft(spec, changes, prepared, List.of(), undo.warnings, undo.problems);
   }
@@ -80,6 +86,7 @@ public final class UndoDraft {
   /** Later versions of a secret or config stay, so that the undo can be undone in turn. */
   private boolean mustGo(SharedObject object) {
     return !view.isGone(object.persistenceId())
+        && !VolumeSteps.needs(view, object)
         && SharedSteps.payload(view, object)
             .map(held -> held.spec().labels())
             .filter(labels -> labels.containsKey(PayloadSpec.VERSION_OF))

@@ -1,0 +1,54 @@
+package io.skep.orchestrator.deploy;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.volume.Volume;
+import io.skep.model.VolumeId;
+import io.skep.model.volume.ClusterMount;
+import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster volumes that one service of a deployment gives up, and that another can use only
+ * afterwards. Unlike {@link Holdings}, this counts readers, and the volumes behind a group.
+ */
+public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep taker) {
+  /** Returns them, by name. */
+  public List<VolumeId> volumes() {
+    Volumes all = view.shared().volumes();
+    return mounts(giver.from())
+        .flatMap(
+            old ->
+                all.selectedBy(old).stream().filter(id -> passes(old, all.get(id).orElseThrow())))
+        .distinct()
+        .toList();
+  }
+
+  private boolean passes(ClusterMount old, Volume volume) {
+    return mounts(giver.to()).noneMatch(each -> each.selects(volume.spec()))
+        && mounts(taker.from()).noneMatch(each -> each.selects(volume.spec()))
+        && mounts(taker.to())
+            .filter(each -> each.selects(volume.spec()))
+            .anyMatch(
+                each ->
+                    volume.mode().onOneNode()
+                        || !volume.mode().allows(each.writes(), old.writes()));
+  }
+
+  /** Whether a task of the giver that should run has one of them. */
+  boolean isHeld() {
+    return volumes().stream()
+        .flatMap(id -> view.shared().volumes().usersOf(id).stream())
+        .map(id -> view.task(id).orElseThrow().value())
+        .anyMatch(task -> task.isRunnable() && task.serviceId().equals(giver.id()));
+  }
+
+  /** Returns the cluster mounts of a service before or after a step. */
+  public static Stream<ClusterMount> mounts(ServiceStep.@Nullable Version version) {
+    return version == null
+        ? Stream.empty()
+        : ClusterMount.of(version.spec().taskTemplate()).stream();
+  }
+}

@@ -1,0 +1,130 @@
+package io.skep.orchestrator.deploy.draft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.entity.volume.Volume;
+import io.skep.model.spec.DataPolicy;
+import io.skep.model.stack.StackSpec;
+import io.skep.model.volume.ClusterMount;
+import io.skep.orchestrator.deploy.Holdings;
+import io.skep.orchestrator.deploy.VolumeHandover;
+import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds cluster mounts without a volume, and says what becomes of the volumes that services give
+ * up.
+ *
+ * @param view has the volumes that the deployment creates
+ */
+record ClusterMountChecks(
+    SwarmView view, List<ServiceStep> steps, List<String> warnings, List<String> problems) {
+  /**
+   * Adds the findings.
+   *
+   * @param remedy for a volume that is missing
+   */
+  void check(String stack, String remedy) {
+    for (ServiceStep step : steps) {
+      for (ClusterMount mount : VolumeHandover.mounts(step.to()).toList()) {
+        if (view.shared().volumes().selectedBy(mount).isEmpty()) {
+          problems.add(
+              "%s: %s; %s".formatted(step.name(), view.shared().volumes().missing(mount), remedy));
+        } else if (mount.group().isPresent()) {
+          strangers(stack, step, mount);
+        }
+      }
+      VolumeHandover.mounts(step.from()).forEach(mount -> givenUp(step, mount));
+    }
+  }
+
+  private List<Volume> selected(ClusterMount mount) {
+    Volumes all = view.shared().volumes();
+    return all.selectedBy(mount).stream().map(id -> all.get(id).orElseThrow()).toList();
+  }
+
+  /** Groups get no prefix, so two stacks from one file have the same. */
+  private void strangers(String stack, ServiceStep step, ClusterMount mount) {
+    selected(mount).stream()
+        .flatMap(volume -> Stream.ofNullable(volume.spec().labels().get(StackSpec.NAMESPACE)))
+        .filter(other -> !other.equals(stack))
+        .findFirst()
+        .ifPresent(
+            other ->
+                warnings.add(
+                    "%s may get volumes of the stack %s, which has some in %s"
+                        .formatted(step.name(), other, mount.source())));
+  }
+
+  private void givenUp(ServiceStep giver, ClusterMount mount) {
+    List<Volume> left =
+        selected(mount).stream().filter(volume -> !selects(giver.to(), volume)).toList();
+    if (left.isEmpty()) {
+      return;
+    }
+    List<ServiceStep> takers =
+        steps.stream()
+            .filter(
+                other ->
+                    left.stream()
+                        .anyMatch(it -> selects(other.to(), it) && !selects(other.from(), it)))
+            .toList();
+    if (takers.isEmpty()) {
+      warnings.add(
+          "%s no longer mounts %s; no volume is deleted".formatted(giver.name(), mount.source()));
+    }
+    for (ServiceStep taker : takers) {
+      if (VolumeHandover.mounts(taker.to())
+          .anyMatch(it -> it.group().isPresent() && it.source().equals(mount.source()))) {
+        passedGroup(mount, giver, taker);
+      } else if (!new VolumeHandover(view, giver, taker).volumes().isEmpty()
+          || Holdings.passedStorage(giver, taker).contains(mount.source())) {
+        warnings.add(
+            "%s takes the volume %s over from %s, whose tasks stop first"
+                .formatted(taker.name(), mount.source(), giver.name()));
+      }
+    }
+  }
+
+  /** A volume remembers its slot by the service's name, and a new slot prefers an unused one. */
+  private void passedGroup(ClusterMount mount, ServiceStep giver, ServiceStep taker) {
+    List<Volume> members = selected(mount);
+    String kept =
+        members.stream()
+            .flatMap(
+                volume ->
+                    volume.keepers().stream()
+                        .filter(keeper -> keeper.service().equals(giver.name()))
+                        .map(keeper -> keeper.words() + " has " + volume.name()))
+            .collect(Collectors.joining(", "));
+    String unused =
+        members.stream()
+            .filter(volume -> volume.keepers().isEmpty() && volume.availability().equals("active"))
+            .map(Volume::name)
+            .collect(Collectors.joining(", "));
+    if (kept.isEmpty()
+        || unused.isEmpty()
+        || VolumeChecks.isFree(requireNonNull(taker.to()).spec())) {
+      warnings.add(
+          "%s takes %s over from %s, whose tasks stop first; a slot may get the volume of another%s"
+              .formatted(
+                  taker.name(),
+                  mount.source(),
+                  giver.name(),
+                  kept.isEmpty() ? "" : " (" + kept + ")"));
+    } else {
+      problems.add(
+          "%s: it takes %s over from %s, but would get unused volumes before those with data; set the availability of %s to pause, or label it %s=freely"
+              .formatted(taker.name(), mount.source(), giver.name(), unused, DataPolicy.LABEL));
+    }
+  }
+
+  private static boolean selects(ServiceStep.@Nullable Version version, Volume volume) {
+    return VolumeHandover.mounts(version).anyMatch(mount -> mount.selects(volume.spec()));
+  }
+}
