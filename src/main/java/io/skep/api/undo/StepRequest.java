@@ -1,6 +1,7 @@
 package io.skep.api.undo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.skep.audit.undo.UndoPlan.Step;
 import io.skep.model.EntityKind;
@@ -18,6 +19,12 @@ record StepRequest(String method, String path, JsonNode body) {
     String objects = "/" + step.kind() + "s";
     String object = step.kind() == EntityKind.SWARM ? "/swarm" : objects + "/" + step.id();
     JsonNode spec = step.spec() == null ? MissingNode.getInstance() : SpecJson.tree(step.spec());
+    if (step.kind() == EntityKind.VOLUME) {
+      return new StepRequest(
+          "PUT",
+          object + "?version=" + step.version(),
+          JsonNodeFactory.instance.objectNode().set("Spec", spec));
+    }
     return switch (step.action()) {
       case CREATE ->
           new StepRequest(

@@ -80,14 +80,20 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
       SwarmView readable,
       Masking masking) {
     UndoPlanner planner = new UndoPlanner(new Specs(now), new Specs(readable), masking);
+    VolumeUndo volumes = new VolumeUndo(now, readable);
     events
         .filter(event -> !isOperation(event))
         .forEachOrdered(
             event -> {
               SwarmView earlier = before.apply(event.index());
-              planner.takeBack(event, new Specs(earlier), new Specs(earlier.apply(event)));
+              SwarmView later = earlier.apply(event);
+              if (event.kind() == EntityKind.VOLUME) {
+                volumes.takeBack(event, earlier, later);
+              } else {
+                planner.takeBack(event, new Specs(earlier), new Specs(later));
+              }
             });
-    return planner.plan();
+    return volumes.addedTo(planner.plan());
   }
 
   private static boolean isOperation(LoggedEvent event) {

@@ -13,7 +13,7 @@ import java.util.Set;
 final class UndoList {
   private static final int LONGEST = 160;
   private static final Set<String> UNDOABLE =
-      Set.of("service", "network", "secret", "config", "node", "swarm");
+      Set.of("service", "network", "secret", "config", "volume", "node", "swarm");
 
   private final Map<String, JsonNode> commandOfRequest = new HashMap<>();
   private final Map<String, ObjectNode> lineOfCommand = new HashMap<>();

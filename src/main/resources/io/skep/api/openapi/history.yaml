@@ -329,7 +329,7 @@ components:
             new one
         name: { type: string }
         changed: { type: string }
-        method: { type: string, enum: [POST, DELETE] }
+        method: { type: string, enum: [POST, PUT, DELETE] }
         path: { type: string }
         body: { $ref: "#/components/schemas/UndoBody" }
         differences: { type: array, items: { $ref: "#/components/schemas/Difference" } }
@@ -341,6 +341,10 @@ components:
         - { $ref: "#/components/schemas/SwarmSpec" }
         - { $ref: "#/components/schemas/NetworkRequest" }
         - { $ref: "#/components/schemas/PayloadRequest" }
+        - type: object
+          required: [Spec]
+          properties:
+            Spec: { type: object, additionalProperties: true, description: that of a cluster volume }
     WhyAnswer:
       oneOf:
         - { type: array, items: { $ref: "#/components/schemas/Event" } }

@@ -1,0 +1,142 @@
+package io.skep.audit.undo;
+
+import static java.util.Objects.requireNonNull;
+
+import io.skep.audit.difference.Difference;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeRejection;
+import io.skep.model.EntityKind;
+import io.skep.model.ServiceId;
+import io.skep.model.VolumeId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.ClusterMount;
+import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes back what requests did to cluster volumes, as far as that is safe: only the availability
+ * returns. No step removes a volume, or creates one that would lack its data.
+ */
+final class VolumeUndo {
+  /** What a volume was before the events so far, and after the last of them. */
+  private record Span(@Nullable Volume old, @Nullable Volume changed) {}
+
+  private final Map<VolumeId, Span> spans = new LinkedHashMap<>();
+  private final List<UndoPlan.Step> steps = new ArrayList<>();
+  private final List<String> conflicts = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+  private final SwarmView now;
+  private final SwarmView readable;
+
+  VolumeUndo(SwarmView now, SwarmView readable) {
+    this.now = now;
+    this.readable = readable;
+  }
+
+  /** Notes an event of a volume; the newest comes first. */
+  void takeBack(LoggedEvent event, SwarmView earlier, SwarmView later) {
+    VolumeId id = new VolumeId(event.id());
+    spans.merge(
+        id,
+        new Span(present(earlier, id), present(later, id)),
+        (newer, older) -> new Span(older.old(), newer.changed()));
+  }
+
+  private static @Nullable Volume present(SwarmView view, VolumeId id) {
+    return view.shared()
+        .volumes()
+        .get(id)
+        .filter(it -> it.stage() == Volume.Stage.PRESENT)
+        .orElse(null);
+  }
+
+  /** Returns the plan for the other objects with what concerns volumes. */
+  UndoPlan addedTo(UndoPlan others) {
+    conflicts.addAll(others.conflicts());
+    notes.addAll(others.notes());
+    spans.forEach(this::plan);
+    others.steps().forEach(this::requireVolumes);
+    steps.addAll(others.steps());
+    return new UndoPlan(steps, conflicts, notes);
+  }
+
+  private void plan(VolumeId id, Span span) {
+    Volume old = span.old();
+    Volume changed = span.changed();
+    if (old == null) {
+      Optional.ofNullable(present(now, id))
+          .ifPresent(
+              volume ->
+                  notes.add(
+                      "volume %1$s stays, as an undo deletes no data; 'docker volume rm %1$s' does"
+                          .formatted(volume.name())));
+    } else if (changed == null) {
+      removed(old);
+    } else if (!old.availability().equals(changed.availability())) {
+      updated(id, old, changed);
+    } else if (old.suspended()) {
+      notes.add("volume " + old.name() + " was resumed, which cannot be taken back");
+    }
+  }
+
+  private void removed(Volume old) {
+    if (now.shared().volumes().named(old.name()).map(id -> present(now, id)).isPresent()) {
+      notes.add("volume " + old.name() + " exists again, and stays as it is");
+    } else {
+      conflicts.add(
+          ("volume %s was removed, and is not created again: it would be empty, unless --force has"
+                  + " left its data with driver %s; for that data, create it with the same name and settings")
+              .formatted(old.name(), old.spec().driver()));
+    }
+  }
+
+  private void updated(VolumeId id, Volume old, Volume changed) {
+    String subject = "volume " + old.name();
+    Volume present = present(now, id);
+    if (present == null) {
+      conflicts.add(subject + " was removed since");
+    } else if (present(readable, id) == null) {
+      conflicts.add(subject + " was changed since, and you may not read it");
+    } else if (present.availability().equals(old.availability())) {
+      notes.add(subject + " has the availability " + old.availability() + " again");
+    } else if (!present.availability().equals(changed.availability())) {
+      conflicts.add(subject + " has another availability since");
+    } else if (present.suspended()) {
+      // Any update would resume it.
+      conflicts.add(new VolumeRejection.Suspended(old.name()).message());
+    } else {
+      steps.add(
+          new UndoPlan.Step(
+              UndoPlan.Action.UPDATE,
+              EntityKind.VOLUME,
+              id.value(),
+              old.name(),
+              old.spec().clusterVolumeSpec(),
+              requireNonNull(now.shared().volumes().all().get(id)).index(),
+              List.of(Difference.of("availability", present.availability(), old.availability()))));
+    }
+  }
+
+  /** A service must not get a mount back for which its tasks would wait. */
+  private void requireVolumes(UndoPlan.Step step) {
+    if (step.spec() instanceof ServiceSpec spec) {
+      List<ClusterMount> present =
+          now.service(new ServiceId(step.id()))
+              .map(it -> ClusterMount.of(it.value().spec().taskTemplate()))
+              .orElse(List.of());
+      for (ClusterMount mount : ClusterMount.of(spec.taskTemplate())) {
+        if (!present.contains(mount) && now.shared().volumes().selectedBy(mount).isEmpty()) {
+          conflicts.add(
+              "service %s needs the cluster volume %s, which is gone"
+                  .formatted(step.name(), mount.source()));
+        }
+      }
+    }
+  }
+}
