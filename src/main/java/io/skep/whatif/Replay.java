@@ -40,6 +40,7 @@ final class Replay {
   private final Planning<NodeId> nodes;
   private final Planning<ServiceId> schedules;
   private final ReplayedAutomation automation;
+  private final ReplayedVolumes volumes;
   private final Course course;
   private final Pace pace;
 
@@ -63,6 +64,7 @@ final class Replay {
     this.time = new Timeline(recorded.start());
     this.swarm = new TrialSwarm(view, this::follow);
     this.agents = new ReplayedAgents(swarm, time, lives);
+    this.volumes = new ReplayedVolumes(swarm);
     this.scheduler = Scheduler.of(view);
     ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()), pace.limits());
     this.services = new Planning<>(planner, swarm, time, agents, this::wake);
@@ -134,6 +136,7 @@ final class Replay {
     reaper.follow(before, after, event);
     nodes.follow(before, after, event);
     schedules.follow(before, after, event);
+    volumes.follow(before, after, event);
     if (event.recorded().event() instanceof TaskCreated) {
       TaskId id = new TaskId(event.id());
       unseen.add(id);
@@ -166,6 +169,7 @@ final class Replay {
     reaper.run();
     schedules.run();
     automation.catchUp();
+    volumes.catchUp(time.instant());
   }
 
   /** Starts a scheduling round after all else that happens at this time. */
