@@ -17,6 +17,8 @@ import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Forecast;
@@ -75,7 +77,7 @@ public record Rebalancing(
     if (view.policy().protectsServiceBy(Immutable.sortedOrEmpty(spec.labels()))) {
       return Optional.of("its changes need approval");
     }
-    if (!spec.writesToStorage()) {
+    if (!leavesData(spec)) {
       return Optional.empty();
     }
     DataPolicy policy = DataPolicy.of(spec);
@@ -85,6 +87,20 @@ public record Rebalancing(
     return isNamed || policy instanceof DataPolicy.Freely || spec.replicas().isEmpty()
         ? Optional.empty()
         : Optional.of("its data would stay behind; name it to move it anyway");
+  }
+
+  /** A cluster volume follows its task. */
+  private static boolean leavesData(ServiceSpec spec) {
+    return Optional.ofNullable(spec.taskTemplate())
+        .map(TaskSpec::containerSpec)
+        .map(ContainerSpec::mounts)
+        .stream()
+        .flatMap(List::stream)
+        .anyMatch(
+            mount ->
+                mount.allowsWrites()
+                    && !mount.namesSocket()
+                    && !ClusterMount.TYPE.equals(mount.type()));
   }
 
   /**

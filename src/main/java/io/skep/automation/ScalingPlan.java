@@ -85,11 +85,16 @@ public record ScalingPlan(Step.@Nullable Change<LoadQuestion> change, @Nullable 
     if (present == 0 || !Double.isFinite(needed)) {
       return NOTHING;
     }
-    long wanted = replicas(scaling, present, needed);
+    long asked = replicas(scaling, present, needed);
+    long room = VolumeRoom.of(view, question.id(), service.spec());
+    long wanted = Math.min(asked, Math.max(present, room));
+    String reason =
+        loads(scaling, question, load)
+            + (wanted < asked ? "; its cluster volumes suffice for " + room : "");
     // Tasks that fail or still start have no load, which is no reason to want fewer.
     return wanted < present && wanted >= question.running()
         ? NOTHING
-        : towards(view, limits, question.id(), wanted, loads(scaling, question, load));
+        : towards(view, limits, question.id(), wanted, reason);
   }
 
   /** Plans for a service outside its bounds, which takes neither a load nor a cooldown. */

@@ -1,0 +1,48 @@
+package io.skep.automation;
+
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.VolumeId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.ClusterMount;
+import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
+import java.util.List;
+
+/** Counts the replicas for which a service has cluster volumes. */
+final class VolumeRoom {
+  private VolumeRoom() {}
+
+  /**
+   * Returns the most; {@link Long#MAX_VALUE} if its tasks can share their volumes, or have none.
+   */
+  static long of(SwarmView view, ServiceId id, ServiceSpec spec) {
+    Volumes all = view.shared().volumes();
+    List<ClusterMount> mounts = ClusterMount.of(spec.taskTemplate());
+    long most = Long.MAX_VALUE;
+    for (ClusterMount mount : mounts) {
+      List<VolumeId> offered = all.selectedBy(mount);
+      if (offered.stream()
+          .noneMatch(
+              each -> all.get(each).orElseThrow().mode().allows(mount.writes(), mount.writes()))) {
+        long needed =
+            mounts.stream().filter(other -> other.source().equals(mount.source())).count();
+        most =
+            Math.min(most, offered.stream().filter(each -> isFor(view, each, id)).count() / needed);
+      }
+    }
+    return most;
+  }
+
+  private static boolean isFor(SwarmView view, VolumeId volume, ServiceId service) {
+    Volumes all = view.shared().volumes();
+    List<Task> users =
+        all.usersOf(volume).stream()
+            .map(id -> view.task(id).orElseThrow().value())
+            .filter(Task::isRunnable)
+            .toList();
+    return users.isEmpty()
+        ? all.get(volume).orElseThrow().whyUnavailable().isEmpty()
+        : users.stream().anyMatch(task -> task.serviceId().equals(service));
+  }
+}
