@@ -75,7 +75,7 @@ public record Volumes(
     NodeId node = task.nodeId();
     return view.service(task.serviceId())
         .map(service -> service.value().spec())
-        .filter(spec -> task.slot() > 0 || !spec.runsToCompletion())
+        .filter(spec -> !spec.runsToCompletion())
         .map(_ -> task.slot() > 0 || node == null ? String.valueOf(task.slot()) : node.value())
         .map(slot -> new Keeper(task.serviceName(), slot, target));
   }
