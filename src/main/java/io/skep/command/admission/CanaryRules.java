@@ -6,19 +6,23 @@ import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceRejection;
+import io.skep.entity.volume.Volume;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.Rejection;
 import io.skep.model.Release;
 import io.skep.model.ServiceId;
+import io.skep.model.VolumeId;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.volume.ClusterMount;
 import io.skep.state.CanaryProgress;
 import io.skep.state.Endpoints;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import io.skep.state.Volumes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,16 +49,43 @@ public final class CanaryRules {
                       .formatted(CanaryPolicy.LABEL, Release.SECOND.version())));
     }
     CanaryStep step = before == null ? null : CanaryStep.of(before, next);
-    if (before == null || step == null || step == CanaryStep.END) {
+    if (before == null) {
+      return unshared(view, next, next);
+    }
+    if (step == null || step == CanaryStep.END) {
       return Optional.empty();
     }
     return lost(view, before.stable().spec(), next)
-        .map(
+        .<Rejection>map(
             what ->
                 SpecFault.unreadable(
                     ("canaries cannot try a change of %s, as the old tasks would lose it at once"
                             + " (expected: %s=0 for this update)")
-                        .formatted(what, CanaryPolicy.LABEL)));
+                        .formatted(what, CanaryPolicy.LABEL)))
+        .or(() -> unshared(view, before.stable().spec(), next));
+  }
+
+  /** A group does not help, as a canary has the slot of an old task, and so gets its volume. */
+  private static Optional<Rejection> unshared(
+      SwarmView view, ServiceSpec stable, ServiceSpec next) {
+    Volumes volumes = view.shared().volumes();
+    for (ClusterMount mount : ClusterMount.of(next.taskTemplate())) {
+      for (VolumeId id : volumes.selectedBy(mount)) {
+        Volume volume = volumes.get(id).orElseThrow();
+        if (ClusterMount.of(stable.taskTemplate()).stream()
+            .anyMatch(
+                old ->
+                    old.selects(volume.spec())
+                        && !volume.mode().allows(mount.writes(), old.writes()))) {
+          return Optional.of(
+              SpecFault.unreadable(
+                  ("a canary cannot use volume %s beside the old task, as it has sharing %s"
+                          + " (expected: %s=0)")
+                      .formatted(volume.name(), volume.mode().sharing(), CanaryPolicy.LABEL)));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** The routing mesh and the virtual addresses follow the service's spec, not those of tasks. */
