@@ -77,7 +77,10 @@ final class ServiceJudge {
             : fault(judged, desired)
                 .map(this::withPause)
                 .orElseGet(
-                    () -> job ? ofJob(completed, desired) : ofService(judged, running, desired));
+                    () ->
+                        withVolumeWait(
+                            job ? ofJob(completed, desired) : ofService(judged, running, desired),
+                            judged));
     return new ServiceHealth(verdict, running, desired, completed, time.next());
   }
 
@@ -162,6 +165,22 @@ final class ServiceJudge {
             });
   }
 
+  /** Volumes take their time to move, so such a wait is no fault until the task counts as stuck. */
+  private static HealthVerdict withVolumeWait(HealthVerdict verdict, List<Judged> judged) {
+    return judged.stream()
+        .filter(
+            each -> each.phase() == Phase.WAITING_FOR_VOLUME && verdict.state() == State.CHANGING)
+        .findFirst()
+        .map(
+            each ->
+                new HealthVerdict(
+                    State.CHANGING,
+                    each.phase().code(),
+                    each.reason().get() + "; " + verdict.reason(),
+                    each.task()))
+        .orElse(verdict);
+  }
+
   private HealthVerdict withPause(HealthVerdict fault) {
     return service.hasPaused() && !job
         ? new HealthVerdict(
@@ -197,7 +216,11 @@ final class ServiceJudge {
           "stuck",
           tasks + ", and no more are created: run \"skep health\" on the leader");
     }
-    if (judged.size() < desired || count(judged, each -> each.phase() == Phase.STARTING) > 0) {
+    if (judged.size() < desired
+        || count(
+                judged,
+                each -> each.phase() == Phase.STARTING || each.phase() == Phase.WAITING_FOR_VOLUME)
+            > 0) {
       return new HealthVerdict(State.CHANGING, "starting", tasks);
     }
     Judged first = Collections.min(judged, Comparator.comparing(Judged::phase));

@@ -11,6 +11,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Restarts;
+import io.skep.orchestrator.VolumeWait;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class SlotVerdicts {
     STUCK,
     RESTARTING,
     NODE_SILENT,
+    WAITING_FOR_VOLUME,
     STARTING,
     RUNNING,
     PERIODIC,
@@ -100,6 +102,7 @@ final class SlotVerdicts {
     }
     return FailureSeries.of(view, service, slot)
         .filter(series -> !series.isOver(task, time))
+        .filter(series -> series.count() > 1 || VolumeWait.of(task).isEmpty())
         .map(series -> failed(slot, series))
         .orElseGet(() -> withoutFailures(slot));
   }
@@ -154,7 +157,9 @@ final class SlotVerdicts {
             () ->
                 "is still %s after %d minutes%s"
                     .formatted(task.state(), PATIENCE.toMinutes(), error))
-        : of(slot, Phase.STARTING, current, () -> "is starting" + error);
+        : VolumeWait.of(task)
+            .map(why -> of(slot, Phase.WAITING_FOR_VOLUME, current, () -> "is " + why))
+            .orElseGet(() -> of(slot, Phase.STARTING, current, () -> "is starting" + error));
   }
 
   private Judged of(SlotHistory slot, Phase phase, SlotHistory.Entry told, Supplier<String> words) {
