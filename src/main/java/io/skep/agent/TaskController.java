@@ -190,7 +190,8 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       switch (TaskPlan.next(task.desired(), record.state())) {
         case TaskPlan.Rest rest -> {}
         case TaskPlan.Enter enter -> enter(enter);
-        case TaskPlan.Prepare prepare when !record.awaitsAuth() -> prepare(task);
+        case TaskPlan.Prepare prepare when (due || !pulled) && !record.awaitsAuth() ->
+            prepare(task);
         case TaskPlan.Prepare prepare -> {}
         case TaskPlan.Start start when due && !record.awaitsPayloads() ->
             step(steps.start(task, record.hasContainer(), dismissed::get));
@@ -293,6 +294,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     message.trouble().ifPresent(why -> LOG.debug("task {}: {}", id(), why));
     busy = false;
     pulled = true;
+    due = true;
     advance();
     return this;
   }

@@ -10,6 +10,7 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.agent.volume.VolumeMounts;
+import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
@@ -100,10 +101,29 @@ final class TaskWork {
     if (task.met().volumes().isEmpty() || DriverValues.failure(task).isPresent()) {
       return create(task, UnaryOperator.identity());
     }
+    if (OneOff.is(task.serviceId())) {
+      return createOneOff(task);
+    }
     return StepResult.of(
         engine.hasImage(image(task))
             ? taskStatuses.prepared("", remarks(task))
             : taskStatuses.rejected("preparing", "No such image: " + image(task)));
+  }
+
+  /** Its client attaches before the start, so it waits for its volumes here. */
+  private StepResult createOneOff(AssignedTask task) {
+    VolumeMounts mounts =
+        volumes.starting(task).map(all -> new VolumeMounts(task.met().volumes(), all)).orElse(null);
+    if (mounts == null) {
+      return StepResult.NOTHING;
+    }
+    try {
+      engine.inspect(task.name()).ifPresent(old -> engine.remove(old.id()));
+      StepResult created = create(task, mounts::addTo);
+      return mounts.areIntact() ? created : StepResult.NOTHING;
+    } finally {
+      volumes.started(task.id());
+    }
   }
 
   private StepResult create(AssignedTask task, UnaryOperator<ContainerRequest> completion) {

@@ -253,7 +253,7 @@ public final class VolumePlanner implements Planner<VolumeId> {
           && !why.equals(status.err())
           && !ended.contains(user.id())
           && (status.err() != null || hasCome(user.task().updatedAt().plus(PATIENCE)))) {
-        settle(user, TaskState.STARTING, status.message(), why, scene.entry().index());
+        settle(user, user.task().state(), status.message(), why, scene.entry().index());
       }
     }
 

@@ -6,6 +6,7 @@ import io.skep.entity.volume.Attachment;
 import io.skep.entity.volume.Grant;
 import io.skep.entity.volume.Volume;
 import io.skep.model.NodeId;
+import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.TaskState;
@@ -40,7 +41,7 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
 
     /** Whether it may start. Until then it leaves the volume to the task before it. */
     boolean isDue() {
-      return task().desired().isAfter(TaskState.READY);
+      return task().desired().isAfter(TaskState.READY) || OneOff.is(task().serviceId());
     }
 
     boolean hasContainer() {
@@ -49,7 +50,9 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
 
     /** Whether its node has done all else, and waits for its volumes. */
     boolean waits() {
-      return task().state() == TaskState.STARTING && !hasContainer();
+      // The client of a one-off task attaches to its container before it lets that start.
+      TaskState creation = OneOff.is(task().serviceId()) ? TaskState.PREPARING : TaskState.STARTING;
+      return task().state() == creation && !hasContainer();
     }
   }
 
