@@ -3,16 +3,20 @@ package io.skep.orchestrator.oneoff;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.entity.task.TaskEvent;
+import io.skep.entity.volume.Attachment;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
+import io.skep.orchestrator.VolumeWait;
 import io.skep.state.LoggedEvent;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
@@ -38,6 +42,9 @@ public final class OneOffPlanner implements Planner<ServiceId> {
 
   private static final int MOST_KEPT = 32;
 
+  /** How long a command waits for a cluster volume. Unlike a service, it has a user who waits. */
+  private static final Duration FOR_VOLUME = Duration.ofMinutes(2);
+
   private final Function<TaskId, Duration> leaseLeft;
 
   /** Creates a planner that asks here how long the client of a task is vouched for. */
@@ -61,6 +68,14 @@ public final class OneOffPlanner implements Planner<ServiceId> {
       if (task.desired() == TaskState.REMOVE) {
         continue;
       }
+      if (VolumeWait.of(task).isPresent() && !hasItsVolumes(view, id, task)) {
+        Instant end = task.createdAt().plus(FOR_VOLUME);
+        if (!now.isBefore(end)) {
+          orders.add(giveUp(id, entry, now));
+          continue;
+        }
+        deadlines.add(end);
+      }
       Instant until = null;
       if (needsClient(task)) {
         until = now.plus(leaseLeft.apply(id));
@@ -82,6 +97,24 @@ public final class OneOffPlanner implements Planner<ServiceId> {
       }
     }
     return new Plan(orders, deadlines.stream().min(Comparator.naturalOrder()).orElse(null));
+  }
+
+  /** The reason of a wait stays in its status while the node still pulls the image. */
+  private static boolean hasItsVolumes(SwarmView view, TaskId id, Task task) {
+    return task.volumes().stream()
+        .allMatch(
+            each ->
+                view.shared().volumes().get(each.id()).stream()
+                    .flatMap(volume -> volume.attachments().stream())
+                    .anyMatch(it -> it.phase() == Attachment.Phase.MOUNTED && it.serves(id)));
+  }
+
+  private static PlannedCommand giveUp(TaskId id, Versioned<Task> entry, Instant now) {
+    String why =
+        "the command was not started after %d minutes of %s"
+            .formatted(FOR_VOLUME.toMinutes(), entry.value().status().err());
+    TaskStatus status = new TaskStatus(now, TaskState.REJECTED, "preparing", why, null, null);
+    return new PlannedCommand.ToTask(id, new TaskCommand.SettleTaskStatus(status), entry.index());
   }
 
   /** Returns the drain that lets the command finish, as it does a job. */

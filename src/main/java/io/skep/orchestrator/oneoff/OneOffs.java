@@ -64,6 +64,10 @@ public final class OneOffs {
       return refuse(
           service, "commands at once: %d (expected: <= %d)".formatted(count, MOST_AT_ONCE));
     }
+    Optional<String> obstacle = new OneOffVolumes(view, template).obstacle(run.slot());
+    if (obstacle.isPresent()) {
+      return refuse(service, obstacle.get());
+    }
     Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(service.spec().labels()));
     labels.put(OneOff.LABEL, OneOffSpec.mode(run));
     labels.put(LastOutputLabel.LABEL, "off");

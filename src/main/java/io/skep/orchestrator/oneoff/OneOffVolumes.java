@@ -1,0 +1,58 @@
+package io.skep.orchestrator.oneoff;
+
+import io.skep.model.OneOff;
+import io.skep.model.VolumeId;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.volume.AccessMode;
+import io.skep.model.volume.ClusterMount;
+import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Finds why a one-off task could not get the cluster volumes of its service. */
+record OneOffVolumes(SwarmView view, TaskSpec template) {
+  /**
+   * Returns the reason, with its remedy. The scheduler finds all others.
+   *
+   * @param slot the one that the client has named
+   */
+  Optional<String> obstacle(@Nullable Long slot) {
+    return ClusterMount.of(template).stream()
+        .flatMap(
+            mount -> (mount.group().isPresent() ? ofGroup(mount, slot) : ofVolume(mount)).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> ofGroup(ClusterMount mount, @Nullable Long slot) {
+    return Optional.ofNullable(slot)
+        .map(
+            number ->
+                "slot: %d (expected: none, as a command takes no slot's volume of %s)"
+                    .formatted(number, mount.source()));
+  }
+
+  private Optional<String> ofVolume(ClusterMount mount) {
+    Volumes volumes = view.shared().volumes();
+    VolumeId id = volumes.named(mount.source()).orElse(null);
+    if (id == null) {
+      return Optional.of(volumes.missing(mount));
+    }
+    AccessMode mode = volumes.get(id).orElseThrow().mode();
+    return volumes.usersOf(id).stream()
+        .sorted()
+        .map(task -> view.task(task).orElseThrow().value())
+        .filter(task -> task.isRunnable() && !mode.allows(mount.writes(), task.writesTo(id)))
+        .findFirst()
+        .map(
+            task ->
+                "volume %s has sharing %s, and %s uses it; %s"
+                    .formatted(
+                        mount.source(),
+                        mode.sharing(),
+                        task.slotName(),
+                        OneOff.is(task.serviceId())
+                            ? "wait for that command"
+                            : "use docker exec, or scale " + task.serviceName() + " to 0"));
+  }
+}
