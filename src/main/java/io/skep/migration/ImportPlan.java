@@ -17,6 +17,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.SecretReference;
+import io.skep.model.volume.ClusterMount;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +32,14 @@ import java.util.stream.Stream;
  *
  * @param supplied the secrets whose content the user has supplied
  * @param named the services to copy; empty for all that can run twice without harm
+ * @param detached the cluster volumes that the user knows to be attached to no node
  */
 public record ImportPlan(
-    Inventory source, Inventory target, Set<String> supplied, Set<String> named) {
+    Inventory source,
+    Inventory target,
+    Set<String> supplied,
+    Set<String> named,
+    Set<String> detached) {
   /** Returns the steps, each after those that it needs. */
   public List<ImportStep> steps() {
     NetworkCopies networks = new NetworkCopies(target.networks().values());
@@ -46,9 +52,18 @@ public record ImportPlan(
                 CONFIG,
                 Inventory::configs,
                 (name, config) -> ImportStep.create(CONFIG, name, new CreateConfig(config))),
+            volumes().steps(),
             each(SERVICE, Inventory::services, this::service))
         .flatMap(steps -> steps)
         .toList();
+  }
+
+  private VolumeCopies volumes() {
+    return new VolumeCopies(
+        source,
+        target,
+        detached,
+        secret -> target.secrets().containsKey(secret) || supplied.contains(secret));
   }
 
   private <T> Stream<ImportStep> each(
@@ -99,6 +114,11 @@ public record ImportPlan(
     if (skipped.isPresent()) {
       return ImportStep.idle(Action.SKIP, SERVICE, name, skipped.get());
     }
+    List<String> awaited = volumes().awaitedBy(service.spec());
+    if (!awaited.isEmpty()) {
+      return ImportStep.idle(
+          Action.WAIT, SERVICE, name, "needs volume " + String.join(", ", awaited));
+    }
     List<String> lacking =
         Optional.ofNullable(service.spec().taskTemplate())
             .map(TaskSpec::containerSpec)
@@ -121,6 +141,9 @@ public record ImportPlan(
     }
     if (spec.runsToCompletion()) {
       return Optional.of("the job would run again: copy it with --service");
+    }
+    if (ClusterMount.of(spec.taskTemplate()).stream().anyMatch(ClusterMount::writes)) {
+      return Optional.of("writes to a cluster volume: copy it with --service when that has moved");
     }
     return spec.writesToStorage()
         ? Optional.of(

@@ -4,6 +4,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.VolumeSpec;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ public record ImportStep(
 
   /** Creates a config. */
   public record CreateConfig(Inventory.Config config) implements Work {}
+
+  /** Creates a cluster volume, for which its driver finds the storage of that name. */
+  public record CreateVolume(VolumeSpec spec) implements Work {}
 
   /** Creates a service, once the ids of its secrets and configs are replaced by the target's. */
   public record CreateService(ServiceSpec spec) implements Work {}

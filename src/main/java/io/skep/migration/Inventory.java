@@ -4,6 +4,7 @@ import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -20,7 +21,17 @@ public record Inventory(
     SortedMap<String, PayloadSpec> secrets,
     SortedMap<String, Config> configs,
     List<Node> nodes,
-    Map<String, String> networkNames) {
+    Map<String, String> networkNames,
+    SortedMap<String, Volume> volumes) {
+  /**
+   * A cluster volume.
+   *
+   * @param spec with the names of its secrets
+   * @param storage the driver's id for it; empty until the driver has created it
+   * @param attachedTo the nodes on which the swarm takes it to be
+   */
+  public record Volume(VolumeSpec spec, String storage, List<String> attachedTo) {}
+
   /** A service, and its ports with the numbers that the swarm has chosen. */
   public record Service(ServiceSpec spec, List<PortConfig> ports) {}
 

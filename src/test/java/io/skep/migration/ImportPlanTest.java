@@ -13,6 +13,9 @@ import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.AccessMode;
+import io.skep.model.volume.ClusterVolumeSpec;
+import io.skep.model.volume.VolumeSpec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +123,8 @@ final class ImportPlanTest {
             "web",
             new Inventory.Service(
                 spec(old), List.of(new PortConfig(null, null, 80, 30_001, null))));
-    assertThat(new ImportPlan(source, target, Set.of(), Set.of()).steps().getLast().work())
+    assertThat(
+            new ImportPlan(source, target, Set.of(), Set.of(), Set.of()).steps().getLast().work())
         .isEqualTo(
             new CreateService(
                 spec(
@@ -142,6 +146,56 @@ final class ImportPlanTest {
             "WAIT absent: has not joined yet", "KEEP done: has all labels", "LABEL fresh: ");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "single, none, active, '', false, WAIT, --availability drain data",
+    "single, none, pause, a, true, WAIT, --availability drain data",
+    "multi, onewriter, drain, a, false, WAIT, still attached to a",
+    "multi, onewriter, drain, a, true, CREATE, the same storage",
+    "single, all, drain, '', false, CREATE, the same storage",
+    "multi, all, active, a, false, CREATE, the same storage"
+  })
+  void aVolumeIsNeverInTwoSwarmsUnlessItCanBeShared(
+      String scope,
+      String sharing,
+      String availability,
+      String node,
+      boolean detached,
+      ImportStep.Action action,
+      String note)
+      throws IOException {
+    ClusterVolumeSpec cluster =
+        new ClusterVolumeSpec(
+            "g",
+            new AccessMode(scope, sharing, null, new AccessMode.BlockVolume()),
+            null,
+            null,
+            null,
+            availability);
+    VolumeSpec spec = new VolumeSpec("data", "store", Map.of("a", "b"), null, cluster);
+    source
+        .volumes()
+        .put("data", new Inventory.Volume(spec, "v1", node.isEmpty() ? List.of() : List.of(node)));
+    service(
+        "db",
+        "{'TaskTemplate':{'ContainerSpec':{'Mounts':[{'Type':'cluster','Source':'group:g'}]}}}");
+    ImportPlan plan =
+        new ImportPlan(
+            source, target, Set.of(), Set.of("db"), detached ? Set.of("data") : Set.of());
+    assertThat(plan.steps()).map(ImportStep::action).containsExactly(action, action);
+    assertThat(plan.steps().getFirst().note()).contains(note);
+    assertThat(plan.steps().getFirst().work())
+        .isEqualTo(
+            action == ImportStep.Action.WAIT
+                ? null
+                : new ImportStep.CreateVolume(spec.with(cluster.withAvailability("active"))));
+
+    target.volumes().put("data", new Inventory.Volume(spec, "v2", List.of()));
+    assertThat(plan.steps())
+        .map(ImportStep::note)
+        .containsExactly("has the storage v2 here, but v1 in the old swarm", "needs volume data");
+  }
+
   private static Inventory empty() {
     return new Inventory(
         new TreeMap<>(),
@@ -149,7 +203,8 @@ final class ImportPlanTest {
         new TreeMap<>(),
         new TreeMap<>(),
         new ArrayList<>(),
-        Map.of("id", "back"));
+        Map.of("id", "back"),
+        new TreeMap<>());
   }
 
   private static void network(Inventory swarm, String name, String driver, String... subnets) {
@@ -173,7 +228,7 @@ final class ImportPlanTest {
   }
 
   private List<String> rows(Set<String> supplied, Set<String> named) {
-    return new ImportPlan(source, target, supplied, named)
+    return new ImportPlan(source, target, supplied, named, Set.of())
         .steps().stream()
             .map(step -> step.action() + " " + step.name() + ": " + step.note())
             .toList();
@@ -181,7 +236,7 @@ final class ImportPlanTest {
 
   /** The planned networks, each with its subnets. */
   private List<String> networks() {
-    return new ImportPlan(source, target, Set.of(), Set.of())
+    return new ImportPlan(source, target, Set.of(), Set.of(), Set.of())
         .steps().stream()
             .map(step -> ((CreateNetwork) step.work()).spec())
             .map(

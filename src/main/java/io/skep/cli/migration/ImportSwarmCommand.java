@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import-swarm",
     description = {
-      "Copy services, networks, configs and node labels from Docker Swarm, without"
-          + " changing it.",
+      "Copy services, networks, configs, cluster volumes and node labels from Docker Swarm,"
+          + " without changing it.",
       "Without --yes, only the plan is shown. Run the command again after each host"
           + " that you move."
     })
@@ -54,6 +54,14 @@ public final class ImportSwarmCommand implements Callable<Integer> {
   Set<String> services = new TreeSet<>();
 
   @Option(
+      names = "--detached",
+      paramLabel = "VOLUME",
+      description =
+          "take this cluster volume over although Docker Swarm lists it as in use, as you have"
+              + " detached it from all hosts; may be repeated")
+  Set<String> detached = new TreeSet<>();
+
+  @Option(
       names = {"-y", "--yes"},
       description = "carry out the plan")
   boolean yes;
@@ -68,7 +76,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
         throw new CommandFailed(
             "--from: " + from + " is the swarm to copy to (expected: another one; see --host)");
       }
-      ArrayNode steps = new SwarmImport(docker, skep, secrets).run(services, yes);
+      ArrayNode steps = new SwarmImport(docker, skep, secrets).run(services, detached, yes);
       options.print(
           spec,
           steps,

@@ -18,6 +18,7 @@ import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.VolumeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,11 +39,12 @@ record SwarmImport(ApiClient source, ApiClient target, @Nullable Path secrets) {
    * Returns a row for each step of the plan.
    *
    * @param named the services to copy; empty for the usual ones
+   * @param detached the cluster volumes that the user knows to be attached to no node
    * @param forReal whether to carry the steps out
    */
-  ArrayNode run(Set<String> named, boolean forReal) {
+  ArrayNode run(Set<String> named, Set<String> detached, boolean forReal) {
     ArrayNode rows = ApiClient.JSON.createArrayNode();
-    for (ImportStep step : plan(named)) {
+    for (ImportStep step : plan(named, detached)) {
       ObjectNode row =
           rows.addObject()
               .put("action", step.action().name().toLowerCase(Locale.ROOT))
@@ -60,19 +62,26 @@ record SwarmImport(ApiClient source, ApiClient target, @Nullable Path secrets) {
     return rows;
   }
 
-  private List<ImportStep> plan(Set<String> named) {
-    Inventory old = SwarmReader.inventory(source);
+  private List<ImportStep> plan(Set<String> named, Set<String> detached) {
+    Inventory old = SwarmReader.inventory(source, true);
     for (String name : named) {
       if (!old.services().containsKey(name)) {
         throw new CommandFailed(
             "--service: " + name + " (expected: one of " + old.services().keySet() + ")");
       }
     }
+    for (String name : detached) {
+      if (!old.volumes().containsKey(name)) {
+        throw new CommandFailed(
+            "--detached: " + name + " (expected: one of " + old.volumes().keySet() + ")");
+      }
+    }
     Set<String> supplied =
         old.secrets().keySet().stream()
             .filter(name -> file(name).isPresent())
             .collect(Collectors.toSet());
-    return new ImportPlan(old, SwarmReader.inventory(target), supplied, named).steps();
+    Inventory present = SwarmReader.inventory(target, !old.volumes().isEmpty());
+    return new ImportPlan(old, present, supplied, named, detached).steps();
   }
 
   private static String note(ImportStep step) {
@@ -93,6 +102,8 @@ record SwarmImport(ApiClient source, ApiClient target, @Nullable Path secrets) {
               "/secrets/create", json(spec).put("Data", content(String.valueOf(spec.name()))));
       case CreateConfig(Inventory.Config config) ->
           target.post("/configs/create", json(config.spec()).put("Data", config.data()));
+      case ImportStep.CreateVolume(VolumeSpec spec) ->
+          target.post("/volumes/create", SpecJson.tree(spec));
       case CreateService(ServiceSpec spec) ->
           target.post(
               "/services/create",

@@ -1,6 +1,7 @@
 package io.skep.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Paths;
@@ -13,7 +14,10 @@ import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.VolumeSpec;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,12 +41,52 @@ final class SwarmReader {
             id -> api.get("/networks/" + id + "?scope=swarm").path("Name").asText());
       }
     }
-    return new SwarmObjects(services, networks, byName(api.get("/configs"), "/Spec/Name"), names);
+    return new SwarmObjects(
+        services,
+        networks,
+        byName(api.get("/configs"), "/Spec/Name"),
+        names,
+        services.values().stream().anyMatch(SwarmReader::mountsClusterVolume)
+            ? volumes(api)
+            : new TreeMap<>());
   }
 
-  /** Returns what an import needs. */
-  static Inventory inventory(ApiClient api) {
+  private static boolean mountsClusterVolume(JsonNode service) {
+    return service
+        .at("/Spec/TaskTemplate/ContainerSpec/Mounts")
+        .findValuesAsText("Type")
+        .contains(ClusterMount.TYPE);
+  }
+
+  /** Returns the cluster volumes, with names in place of the ids of their secrets. */
+  private static SortedMap<String, JsonNode> volumes(ApiClient api) {
+    SortedMap<String, JsonNode> volumes = new TreeMap<>();
+    for (JsonNode volume : api.get("/volumes").path("Volumes")) {
+      if (volume.hasNonNull("ClusterVolume")) {
+        volumes.put(volume.path("Name").asText(), volume);
+        for (JsonNode each : volume.at("/ClusterVolume/Spec/Secrets")) {
+          ((ObjectNode) each).put("Secret", secretName(api, each.path("Secret").asText()));
+        }
+      }
+    }
+    return volumes;
+  }
+
+  /** Swarm lets a secret be removed although a volume needs it. */
+  private static String secretName(ApiClient api, String id) {
+    return api.get("/secrets?filters=" + Paths.part("{\"id\":[\"" + id + "\"]}"))
+        .at("/0/Spec/Name")
+        .asText(id);
+  }
+
+  /**
+   * Returns what an import needs.
+   *
+   * @param withVolumes whether to list volumes, which takes another right
+   */
+  static Inventory inventory(ApiClient api, boolean withVolumes) {
     SwarmObjects all = objects(api);
+    List<Inventory.Node> nodes = api.get("/nodes").valueStream().map(SwarmReader::node).toList();
     return new Inventory(
         each(all.services(), SwarmReader::service),
         each(all.networks(), network -> read(network, NetworkRequest.class).spec()),
@@ -50,8 +94,27 @@ final class SwarmReader {
         each(
             all.configs(),
             config -> new Inventory.Config(payload(config), config.at("/Spec/Data").asText())),
-        api.get("/nodes").valueStream().map(SwarmReader::node).toList(),
-        all.networkNames());
+        nodes,
+        all.networkNames(),
+        withVolumes ? each(volumes(api), volume -> volume(volume, nodes)) : new TreeMap<>());
+  }
+
+  private static Inventory.Volume volume(JsonNode json, List<Inventory.Node> nodes) {
+    ObjectNode request = json.deepCopy();
+    request.set("DriverOpts", json.get("Options"));
+    request.set("ClusterVolumeSpec", json.at("/ClusterVolume/Spec"));
+    return new Inventory.Volume(
+        read(request, VolumeSpec.class),
+        json.at("/ClusterVolume/Info/VolumeID").asText(),
+        json.at("/ClusterVolume/PublishStatus").findValuesAsText("NodeID").stream()
+            .map(
+                id ->
+                    nodes.stream()
+                        .filter(node -> node.id().equals(id))
+                        .map(Inventory.Node::hostname)
+                        .findFirst()
+                        .orElse(id))
+            .toList());
   }
 
   private static Inventory.Service service(JsonNode json) {

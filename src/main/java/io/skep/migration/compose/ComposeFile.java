@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skep.model.volume.ClusterMount;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -143,6 +145,33 @@ public final class ComposeFile implements ComposeService.Declarations {
         "Labels=labels",
         "DriverConfig/Name=driver",
         "DriverConfig/Options=driver_opts");
+    return key(name);
+  }
+
+  @Override
+  public String clusterVolume(String source) {
+    Optional<String> group = new ClusterMount(source, "", false).group();
+    if (group.isEmpty()) {
+      return declareClusterVolume(source);
+    }
+    swarm
+        .volumes()
+        .forEach(
+            (name, volume) -> {
+              if (volume.at("/ClusterVolume/Spec/Group").asText().equals(group.get())) {
+                declareClusterVolume(name);
+              }
+            });
+    return source;
+  }
+
+  private String declareClusterVolume(String name) {
+    JsonNode volume = swarm.volumes().get(name);
+    if (volume == null || !isOwn(volume)) {
+      return external("volume", name);
+    }
+    ComposeVolume.translate(volume, declare("volume", name), this::secret);
+    notes.add("volume " + name + " is created by skep deploy, but not by docker stack deploy");
     return key(name);
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.volume.ClusterMount;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +37,9 @@ final class ComposeService {
 
     /** Takes the options that it uses out of the mount. */
     String volume(JsonNode mount);
+
+    /** Takes the name of a cluster volume, or {@code group:NAME}. */
+    String clusterVolume(String source);
 
     String secret(String name);
 
@@ -153,6 +157,8 @@ final class ComposeService {
       ObjectNode to = service.withArrayProperty("volumes").addObject();
       if (mount.path("Type").asText().equals("volume") && mount.has("Source")) {
         ((ObjectNode) mount).put("Source", declared.volume(mount));
+      } else if (mount.path("Type").asText().equals(ClusterMount.TYPE)) {
+        ((ObjectNode) mount).put("Source", declared.clusterVolume(mount.path("Source").asText()));
       }
       move(
           mount,

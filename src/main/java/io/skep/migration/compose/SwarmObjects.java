@@ -9,12 +9,14 @@ import java.util.SortedMap;
  * The objects of a swarm as its API shows them, each by its name.
  *
  * @param networkNames by id, also of the predefined networks that services use
+ * @param volumes the cluster volumes, with the names of their secrets
  */
 public record SwarmObjects(
     SortedMap<String, JsonNode> services,
     SortedMap<String, JsonNode> networks,
     SortedMap<String, JsonNode> configs,
-    Map<String, String> networkNames) {
+    Map<String, String> networkNames,
+    SortedMap<String, JsonNode> volumes) {
   static final String STACK = "com.docker.stack.namespace";
 
   /** The networks of a service; old clients have put them beside the template. */

@@ -3,7 +3,14 @@ package io.skep.migration.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.skep.cli.client.ApiClient;
+import io.skep.migration.compose.read.ComposeStack;
+import io.skep.model.json.SpecJson;
+import io.skep.model.stack.StackSpec;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.ClusterVolumeSpec;
+import io.skep.model.volume.VolumeSpec;
 import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,7 +28,8 @@ final class ComposeFileTest {
             one("web", service),
             one("back", "{'Driver': 'overlay', " + network + "}"),
             new TreeMap<>(),
-            Map.of("id", "back")),
+            Map.of("id", "back"),
+            new TreeMap<>()),
         "",
         null);
   }
@@ -68,5 +76,52 @@ final class ComposeFileTest {
         export("'OomScoreAdj': -500, 'Healthcheck': {'StartInterval': 2000000000}", "'IPAM': {}");
     assertThat(file.notes()).singleElement().asString().endsWith("OomScoreAdj");
     assertThat(file.yaml()).contains("\"3.13\"", "start_interval: \"2s\"");
+  }
+
+  @Test
+  void clusterVolumesAreDeployedAgainAsTheyWere() throws IOException {
+    String mounts =
+        "{'Type': 'cluster', 'Source': 'group:g', 'Target': '/a', 'ClusterOptions': {}},"
+            + "{'Type': 'cluster', 'Source': 'other', 'Target': '/b'}";
+    String spec =
+        """
+    {'Group': 'g', 'Availability': 'pause', 'Secrets': [{'Key': 'k', 'Secret': 'token'}],
+     'AccessMode': {'Scope': 'multi', 'Sharing': 'all', 'MountVolume': {'FsType': 'xfs'}},
+     'AccessibilityRequirements': {'Requisite': [{'Segments': {'zone': 'a'}}]},
+     'CapacityRange': {'RequiredBytes': 1024, 'LimitBytes': 0}}""";
+    String labels = "{'com.docker.stack.namespace': 's'}";
+    SortedMap<String, JsonNode> volumes =
+        one(
+            "s_data",
+            "{'Driver': 'store', 'Options': {'a': '$b'}, 'Labels': %s, 'ClusterVolume': {'Spec': %s}}"
+                .formatted(labels, spec));
+    SortedMap<String, JsonNode> services =
+        one(
+            "s_db",
+            "{'Spec': {'Labels': %s, 'TaskTemplate': {'ContainerSpec': {'Image': 'db', 'Mounts': [%s]}}}}"
+                .formatted(labels, mounts));
+    ComposeFile file =
+        new ComposeFile(
+            new SwarmObjects(services, new TreeMap<>(), new TreeMap<>(), Map.of(), volumes),
+            "s",
+            null);
+    StackSpec stack =
+        ComposeStack.of("s", JsonNodeFactory.instance.objectNode().set("compose", file.json()))
+            .spec();
+    assertThat(stack.volumes())
+        .containsExactly(
+            new VolumeSpec(
+                "s_data",
+                "store",
+                Map.of("a", "$b"),
+                Map.of(StackSpec.NAMESPACE, "s"),
+                SpecJson.read(
+                    volumes.get("s_data").at("/ClusterVolume/Spec"), ClusterVolumeSpec.class)));
+    assertThat(ClusterMount.of(stack.services().getFirst().spec().taskTemplate()))
+        .map(ClusterMount::source)
+        .containsExactly("group:g", "other");
+    assertThat(file.notes())
+        .contains("volume other must exist before the file is deployed")
+        .noneMatch(note -> note.contains("cannot have"));
   }
 }
