@@ -63,7 +63,7 @@ public record ImportPlan(
         source,
         target,
         detached,
-        secret -> target.secrets().containsKey(secret) || supplied.contains(secret));
+        secret -> target.secrets().containsKey(secret) || hasContent(secret));
   }
 
   private <T> Stream<ImportStep> each(
@@ -115,7 +115,8 @@ public record ImportPlan(
       return ImportStep.idle(Action.SKIP, SERVICE, name, skipped.get());
     }
     List<String> awaited = volumes().awaitedBy(service.spec());
-    if (!awaited.isEmpty()) {
+    // Its tasks would start at once with a volume of that name.
+    if (awaited.stream().anyMatch(target.volumes()::containsKey)) {
       return ImportStep.idle(
           Action.WAIT, SERVICE, name, "needs volume " + String.join(", ", awaited));
     }
@@ -130,7 +131,12 @@ public record ImportPlan(
             .filter(secret -> !target.secrets().containsKey(secret) && !hasContent(secret))
             .toList();
     return lacking.isEmpty()
-        ? ImportStep.create(SERVICE, name, new CreateService(ServiceCopy.of(service, source)))
+        ? new ImportStep(
+            Action.CREATE,
+            SERVICE,
+            name,
+            awaited.isEmpty() ? "" : "its tasks wait for volume " + String.join(", ", awaited),
+            new CreateService(ServiceCopy.of(service, source)))
         : ImportStep.idle(Action.WAIT, SERVICE, name, "needs secret " + String.join(", ", lacking));
   }
 
@@ -143,7 +149,7 @@ public record ImportPlan(
       return Optional.of("the job would run again: copy it with --service");
     }
     if (ClusterMount.of(spec.taskTemplate()).stream().anyMatch(ClusterMount::writes)) {
-      return Optional.of("writes to a cluster volume: copy it with --service when that has moved");
+      return Optional.of("writes to a cluster volume: copy it with --service");
     }
     return spec.writesToStorage()
         ? Optional.of(

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Plans the takeover of cluster volumes. Neither swarm knows of the other's attachments, so a
- * volume that cannot be on two nodes is copied only after the old swarm has let go of it.
+ * volume that cannot be on two nodes is copied only after the old swarm has let go of it. Its
+ * services come first, and their tasks wait: Swarm may not detach it before they are removed.
  *
  * @param detached the volumes that the user knows to be detached, whatever the old swarm says
  * @param hasSecret whether the target has a secret, or gets it in this import
@@ -90,9 +91,7 @@ record VolumeCopies(
       return Optional.empty();
     }
     if (!isDrained(old) && isMounted(old)) {
-      return Optional.of(
-          "the old swarm uses it: run 'docker volume update --availability drain %s' there"
-              .formatted(name));
+      return Optional.of("the old swarm uses it: copy its services, then remove them there");
     }
     return old.attachedTo().isEmpty() || detached.contains(name)
         ? Optional.empty()

@@ -148,8 +148,8 @@ final class ImportPlanTest {
 
   @ParameterizedTest
   @CsvSource({
-    "single, none, active, '', false, WAIT, --availability drain data",
-    "single, none, pause, a, true, WAIT, --availability drain data",
+    "single, none, active, '', false, WAIT, the old swarm uses it",
+    "single, none, pause, a, true, WAIT, the old swarm uses it",
     "multi, onewriter, drain, a, false, WAIT, still attached to a",
     "multi, onewriter, drain, a, true, CREATE, the same storage",
     "single, all, drain, '', false, CREATE, the same storage",
@@ -182,7 +182,9 @@ final class ImportPlanTest {
     ImportPlan plan =
         new ImportPlan(
             source, target, Set.of(), Set.of("db"), detached ? Set.of("data") : Set.of());
-    assertThat(plan.steps()).map(ImportStep::action).containsExactly(action, action);
+    assertThat(plan.steps())
+        .map(ImportStep::action)
+        .containsExactly(action, ImportStep.Action.CREATE);
     assertThat(plan.steps().getFirst().note()).contains(note);
     assertThat(plan.steps().getFirst().work())
         .isEqualTo(
