@@ -129,7 +129,7 @@ record VolumeFilter(
   private String nothingFor(ClusterMount mount) {
     Volumes volumes = uses.view().shared().volumes();
     return volumes.selectedBy(mount).isEmpty()
-        ? volumes.missing(mount)
+        ? Volumes.missing(uses.view(), mount)
         : "all volumes of group " + mount.group().orElse("") + " belong to other slots";
   }
 

@@ -101,19 +101,26 @@ public record Volumes(
             .toList();
   }
 
-  /** Says that a mount selects no volume, and which one may be meant. */
-  public String missing(ClusterMount mount) {
+  /**
+   * Says that a mount selects no volume, and which one may be meant. Under access control it
+   * suggests no similar name, which may be that of another team.
+   */
+  public static String missing(SwarmView view, ClusterMount mount) {
+    Set<String> names = view.shared().volumes().names().keySet();
     String name = mount.source();
     if (mount.group().isPresent()) {
       return "there is no cluster volume in group " + mount.group().orElseThrow();
     }
     // A stack puts its own name before that of a volume which its file does not declare external.
     Optional<String> meant =
-        names.keySet().stream().filter(other -> name.endsWith("_" + other)).sorted().findFirst();
+        names.stream().filter(other -> name.endsWith("_" + other)).sorted().findFirst();
     return "there is no cluster volume "
         + name
         + meant
-            .or(() -> Spelling.meant(name, new TreeSet<>(names.keySet())))
+            .or(
+                () ->
+                    Spelling.meant(name, new TreeSet<>(names))
+                        .filter(_ -> view.policy().ca() == null))
             .map(other -> " (did you mean " + other + "?)")
             .orElse("");
   }

@@ -24,7 +24,7 @@ public final class VolumeAdvice {
     Volumes volumes = view.shared().volumes();
     List<String> warnings = new ArrayList<>();
     for (ClusterMount mount : ClusterMount.of(spec.taskTemplate())) {
-      against(volumes, mount, spec.replicas().orElse(1L))
+      against(view, mount, spec.replicas().orElse(1L))
           .ifPresent(why -> warnings.add("mount " + mount.target() + ": " + why));
     }
     Optional.ofNullable(spec.taskTemplate())
@@ -43,11 +43,12 @@ public final class VolumeAdvice {
     return warnings;
   }
 
-  private static Optional<String> against(Volumes volumes, ClusterMount mount, long replicas) {
+  private static Optional<String> against(SwarmView view, ClusterMount mount, long replicas) {
+    Volumes volumes = view.shared().volumes();
     List<Volume> offered =
         volumes.selectedBy(mount).stream().map(id -> volumes.get(id).orElseThrow()).toList();
     if (offered.isEmpty()) {
-      return Optional.of(volumes.missing(mount) + "; the tasks wait until there is one");
+      return Optional.of(Volumes.missing(view, mount) + "; the tasks wait until there is one");
     }
     List<Volume> fitting =
         offered.stream().filter(volume -> !(mount.writes() && volume.mode().onlyReads())).toList();
