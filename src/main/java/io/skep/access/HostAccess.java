@@ -11,6 +11,9 @@ import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.Privileges;
 import io.skep.model.spec.container.SeccompOptions;
 import io.skep.model.spec.container.VolumeOptions;
+import io.skep.model.volume.AccessMode;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.VolumeSpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * spec. The build fails for a field without one, and for one that is judged otherwise here.
  */
 final class HostAccess {
-  private static final Set<String> CONFINED_MOUNTS = Set.of("volume", "tmpfs", "image");
+  private static final Set<String> CONFINED_MOUNTS =
+      Set.of("volume", "tmpfs", "image", ClusterMount.TYPE);
 
   /** The options of log drivers that name files, such as {@code syslog-tls-key}. */
   private static final Pattern FILE_OPTION = Pattern.compile(".*-(tls-(ca-cert|cert|key)|capath)");
@@ -57,6 +61,15 @@ final class HostAccess {
   /** All networks but plain overlays concern the interfaces or ports of hosts. */
   static boolean isGivenBy(NetworkSpec network) {
     return !network.spans() || network.ingress() || network.predefined();
+  }
+
+  /**
+   * The driver acts on options and flags as root, and they can name any share that it reaches. A
+   * block volume is a device of the host.
+   */
+  static boolean isGivenBy(VolumeSpec volume) {
+    AccessMode.MountVolume mount = volume.mode().mountVolume();
+    return !volume.driverOpts().isEmpty() || mount == null || !mount.mountFlags().isEmpty();
   }
 
   private static boolean isGivenBy(ContainerSpec container) {

@@ -16,6 +16,8 @@ public enum Kind {
   HISTORY,
   /** The policy. */
   ACCESS,
+  /** A volume of the swarm, which a CSI driver provides. */
+  CLUSTER_VOLUME,
   /** Any container on the manager's own engine. */
   CONTAINER,
   IMAGE,
@@ -30,6 +32,6 @@ public enum Kind {
 
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -9,6 +9,7 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.volume.ClusterMount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,9 @@ public final class Needs {
     networks.forEach(network -> actions.add(use(Kind.NETWORK, network.labels())));
     if (task.containerSpec() != null) {
       actions.addAll(uses(task.containerSpec(), references));
+    }
+    for (ClusterMount mount : ClusterMount.of(task)) {
+      actions.addAll(VolumeNeeds.toMount(mount, spec.labels(), references));
     }
     actions.addAll(privilegedIf(HostAccess.isGivenBy(task, networks), Kind.SERVICE, spec.labels()));
     return actions;

@@ -2,12 +2,18 @@ package io.skep.access;
 
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.VolumeSpec;
+import java.util.List;
 
-/** Finds the objects that a service refers to. Each method throws if there is not exactly one. */
+/** Finds the objects that a service refers to. A method for one throws unless exactly one fits. */
 public interface References {
   NetworkSpec network(String target);
 
   PayloadSpec secret(String id);
 
   PayloadSpec config(String id);
+
+  /** Returns the cluster volumes that a mount can get now; there may be none yet. */
+  List<VolumeSpec> volumes(ClusterMount mount);
 }

@@ -17,7 +17,7 @@ public record Sight(String subject, Rights rights) {
   public static final Action WHOLE_HISTORY = new Action(Verb.READ, Kind.HISTORY);
 
   private static final List<Kind> OBJECTS =
-      List.of(Kind.SERVICE, Kind.NODE, Kind.NETWORK, Kind.SECRET, Kind.CONFIG);
+      List.of(Kind.SERVICE, Kind.NODE, Kind.NETWORK, Kind.SECRET, Kind.CONFIG, Kind.CLUSTER_VOLUME);
 
   /** Whether nothing is hidden. */
   public boolean isWhole() {

@@ -56,7 +56,7 @@ public final class UselessRules {
     }
     return labels.isEmpty()
         || switch (action.kind()) {
-          case SERVICE, NETWORK, SECRET, CONFIG -> true;
+          case SERVICE, NETWORK, SECRET, CONFIG, CLUSTER_VOLUME -> true;
           case NODE -> verb != Verb.PRIVILEGED;
           case HISTORY -> verb == Verb.READ;
           case VOLUME ->
@@ -73,7 +73,7 @@ public final class UselessRules {
       case SERVICE -> allBut(Verb.USE);
       case NODE -> allBut(Verb.LOGS, Verb.CREATE, Verb.USE, Verb.EXEC);
       case NETWORK -> allBut(Verb.LOGS, Verb.UPDATE, Verb.EXEC);
-      case SECRET -> allBut(Verb.LOGS, Verb.EXEC);
+      case SECRET, CLUSTER_VOLUME -> allBut(Verb.LOGS, Verb.EXEC);
       case CONFIG -> allBut(Verb.LOGS, Verb.EXEC, Verb.PRIVILEGED);
       case SWARM -> EnumSet.of(Verb.READ, Verb.UPDATE, Verb.PRIVILEGED, Verb.APPROVE);
       case HISTORY -> allBut(Verb.LOGS, Verb.USE, Verb.EXEC, Verb.PRIVILEGED);

@@ -54,7 +54,7 @@ public final class SwarmApi {
       Duration keyMemory) {
     addObjects(routes, engineProxy, lifecycle, keyMemory);
     ForwardedNetworks.add(routes, engineProxy, lifecycle);
-    new VolumeChanges(new Gate(lifecycle)).addTo(routes);
+    new VolumeChanges(new Gate(lifecycle), keyMemory).addTo(routes);
   }
 
   /** A dry run stays on this manager, so that it takes no time from the leader. */

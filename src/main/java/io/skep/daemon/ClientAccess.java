@@ -117,7 +117,7 @@ final class ClientAccess {
 
   RequestFilter filter() {
     return new RecordingFilter(
-        new AccessControl(host, identities, tasks), records, host, engine, sessions);
+        new AccessControl(host, identities, tasks, engine), records, host, engine, sessions);
   }
 
   RequestLog records() {

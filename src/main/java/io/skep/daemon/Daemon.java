@@ -279,7 +279,7 @@ public final class Daemon implements AutoCloseable {
         Release.CURRENT.version(),
         Clock.systemUTC());
     NetworkRoutes.add(routes, engineProxy, host);
-    new VolumeRoutes(engineProxy, host).addTo(routes);
+    new VolumeRoutes(engineProxy, host, keyMemory).addTo(routes);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
     ids.addTo(routes);
     AttachableContainers attachable = new AttachableContainers(engineProxy, host);

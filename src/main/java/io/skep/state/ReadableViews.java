@@ -80,8 +80,17 @@ public final class ReadableViews {
                     (id, it) -> sight.reads(Kind.NETWORK, it.value().spec().labels())),
                 all.names());
     Deployments deployments = all.deployments();
-    return left.withDeployments(
-            deployments.without(deployments.newest(each -> !sight.sees(each.topic()))))
+    Volumes volumes = all.volumes();
+    var shown =
+        only(
+            volumes.all(),
+            (id, it) -> sight.reads(Kind.CLUSTER_VOLUME, it.value().spec().labels()));
+    return left.withVolumes(
+            new Volumes(
+                shown,
+                only(volumes.names(), (name, id) -> shown.containsKey(id)),
+                only(volumes.users(), (id, tasks) -> shown.containsKey(id))))
+        .withDeployments(deployments.without(deployments.newest(each -> !sight.sees(each.topic()))))
         .withSubscriptions(
             HashTreePMap.empty(),
             only(

@@ -13,6 +13,8 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.RequestFilter;
 import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.Headers;
+import io.skep.api.proxy.EngineProxy;
+import io.skep.api.volume.VolumeScope;
 import io.skep.model.Principal;
 import java.io.IOException;
 import java.util.Optional;
@@ -29,15 +31,18 @@ public final class AccessControl implements RequestFilter {
   private final Gate gate;
   private final Identities identities;
   private final TaskProxy tasks;
+  private final VolumeScope volumes;
   private final AccessLog log;
   private final ApprovalFilter approvals;
 
   /** Creates it for a daemon. */
-  public AccessControl(SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks) {
+  public AccessControl(
+      SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks, EngineProxy engine) {
     this.lifecycle = lifecycle;
     this.gate = new Gate(lifecycle);
     this.identities = identities;
     this.tasks = tasks;
+    this.volumes = new VolumeScope(engine, lifecycle);
     this.log = new AccessLog(gate);
     this.approvals = new ApprovalFilter(new ApprovalLog(gate, log));
   }
@@ -63,6 +68,10 @@ public final class AccessControl implements RequestFilter {
       throw refuse(request, 403, "authorization denied: this is for persons, not for tasks");
     }
     boolean trusted = identities.isTrusted(request.principal());
+    if (VolumeScope.concerns(request.target())) {
+      volumes.decide(request, trusted ? Rights.ALL : identities.rights(request.principal()));
+      rule = RouteRule.of(request);
+    }
     if (!trusted && request.principal().isTask() && gate.isWorker() && rule.worksOnWorkers()) {
       rights(request, rule).authorizeOnWorker();
       return;

@@ -17,6 +17,7 @@ import io.skep.entity.access.AccessEvent.ApprovalUsed;
 import io.skep.entity.access.AccessEvent.OfApproval;
 import io.skep.entity.access.Approval;
 import io.skep.entity.access.Policy;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.Approved;
 import java.io.IOException;
 import java.time.Instant;
@@ -55,7 +56,8 @@ record ApprovalFilter(ApprovalLog log) {
       return;
     }
     List<Action> needed =
-        policy.approvalsFor(wanted.actions(), () -> Labelled.all(swarm.view().current()));
+        policy.approvalsFor(
+            storable(wanted.actions(), swarm), () -> Labelled.all(swarm.view().current()));
     if (needed.isEmpty() || wanted.isHarmless()) {
       return;
     }
@@ -99,6 +101,13 @@ record ApprovalFilter(ApprovalLog log) {
       }
       request.name(new ApprovalHeader(isLogged ? Use.ON_SUCCESS : Use.IN_ADVANCE, approved));
     }
+  }
+
+  /** Until an upgrade is finished there are no cluster volumes, and some nodes lack their kind. */
+  private static List<Action> storable(List<Action> actions, ActiveSwarm swarm) {
+    return swarm.view().current().format() >= VolumeEvent.FORMAT
+        ? actions
+        : actions.stream().filter(each -> each.kind() != Kind.CLUSTER_VOLUME).toList();
   }
 
   /** With a secret in it, so that the id tells nothing about the body. */

@@ -4,6 +4,7 @@ import io.skep.access.Kind;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
+import io.skep.api.volume.VolumeLookup;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
@@ -36,6 +37,10 @@ record Labelled(String id, String name, Map<String, String> labels) {
       }
       case SECRET -> of(payload(EntityKind.SECRET, view.shared().secrets(), asked));
       case CONFIG -> of(payload(EntityKind.CONFIG, view.shared().configs(), asked));
+      case CLUSTER_VOLUME -> {
+        var found = VolumeLookup.evenIfRemoved(view, asked);
+        yield of(found.id(), found.value().name(), found.value().spec().labels());
+      }
       case SWARM, HISTORY, ACCESS, CONTAINER, IMAGE, VOLUME, HOST ->
           throw new IllegalArgumentException(kind + " has no labels");
     };
@@ -49,7 +54,8 @@ record Labelled(String id, String name, Map<String, String> labels) {
             view.nodes().values().stream().map(each -> each.value().spec().labels()),
             shared.networks().values().stream().map(each -> each.value().spec().labels()),
             shared.secrets().values().stream().map(each -> each.value().spec().labels()),
-            shared.configs().values().stream().map(each -> each.value().spec().labels()))
+            shared.configs().values().stream().map(each -> each.value().spec().labels()),
+            shared.volumes().all().values().stream().map(each -> each.value().spec().labels()))
         .flatMap(labels -> labels)
         .map(Immutable::sortedOrEmpty);
   }

@@ -61,7 +61,13 @@ record OwnObjects(SwarmView view, Rights rights) {
   }
 
   private boolean mayRead(String asked) {
-    return Stream.of(Kind.SERVICE, Kind.NODE, Kind.NETWORK, Kind.SECRET, Kind.CONFIG)
+    return Stream.of(
+                Kind.SERVICE,
+                Kind.NODE,
+                Kind.NETWORK,
+                Kind.SECRET,
+                Kind.CONFIG,
+                Kind.CLUSTER_VOLUME)
             .anyMatch(kind -> mayRead(kind, () -> Labelled.find(view, kind, asked).labels()))
         || mayRead(
             Kind.SERVICE, () -> ObjectLookup.labels(view, ObjectLookup.task(view, asked).value()));

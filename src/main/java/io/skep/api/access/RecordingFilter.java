@@ -32,7 +32,7 @@ public final class RecordingFilter implements RequestFilter {
   @Override
   public void apply(IncomingRequest request) throws IOException {
     access.apply(request);
-    RouteRule rule = RouteRule.of(request.head().method(), request.target());
+    RouteRule rule = RouteRule.of(request);
     if (rule.kind() == Kind.HISTORY || request.target().path().startsWith("/skep/v1/why/")) {
       recorder.beforeHistoryIsRead();
     }

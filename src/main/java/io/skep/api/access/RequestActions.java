@@ -30,6 +30,7 @@ import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeSpec;
+import io.skep.model.volume.VolumeSpec;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.time.Instant;
@@ -274,6 +275,17 @@ final class RequestActions {
     outcome = wanted.outcome();
   }
 
+  private void newVolume() throws IOException {
+    VolumeSpec spec = VolumeRequest.read(request, view);
+    object = spec.name();
+    sentBody = request.body().utf8String();
+    need(Kind.CLUSTER_VOLUME, spec.labels());
+    actions.addAll(VolumeRequest.toCreate(spec, view, names));
+    compare(Json.object(), DockerMapper.tree(spec));
+    // With the ids of the secrets that were judged.
+    request.replaceBody(DockerMapper.tree(spec));
+  }
+
   private void object() throws IOException {
     if (rule.position() < 0) {
       body(null);
@@ -306,6 +318,9 @@ final class RequestActions {
     }
     if (rule.recording() == Recording.RUN) {
       entry(EntryRequest.ofRun(request, found, new ViewReferences(view, names)));
+    } else if (rule.kind() == Kind.CLUSTER_VOLUME) {
+      detail = VolumeRequest.words(request);
+      outcome = detail;
     } else if (rule.method().equals("POST")) {
       requireKnownVersion();
       body(found.id());
@@ -330,6 +345,7 @@ final class RequestActions {
   private void body(@Nullable String id) throws IOException {
     switch (rule.kind()) {
       case SERVICE -> service(id);
+      case CLUSTER_VOLUME -> newVolume();
       case NODE -> {
         NodeSpec old = ObjectLookup.node(view, String.valueOf(id)).value().spec();
         NodeSpec spec = DockerMapper.read(request.json(), NodeSpec.class);

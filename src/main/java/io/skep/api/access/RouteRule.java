@@ -7,9 +7,11 @@ import io.skep.access.Rights;
 import io.skep.access.Rule;
 import io.skep.access.Sight;
 import io.skep.access.Verb;
+import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.RoutePattern;
 import io.skep.api.record.Recording;
+import io.skep.api.volume.VolumeScope;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What a route needs: a row of {@code routes.txt}. */
 record RouteRule(
@@ -66,8 +69,25 @@ record RouteRule(
   }
 
   static RouteRule of(String method, RequestTarget target) {
+    return first(ALL.stream(), method, target);
+  }
+
+  /** Returns the row of a request whose {@link VolumeScope} is known. */
+  static RouteRule of(IncomingRequest request) {
+    RouteRule rule = of(request.head().method(), request.target());
+    return VolumeScope.concerns(request.target()) && VolumeScope.isCluster(request.head().headers())
+        ? ofClusterVolumes(request.head().method(), request.target())
+        : rule;
+  }
+
+  /** Docker has the same paths for both kinds of volumes, so these have a second row. */
+  static RouteRule ofClusterVolumes(String method, RequestTarget target) {
+    return first(ALL.stream().filter(rule -> rule.kind == Kind.CLUSTER_VOLUME), method, target);
+  }
+
+  private static RouteRule first(Stream<RouteRule> rules, String method, RequestTarget target) {
     List<String> segments = target.segments();
-    return ALL.stream()
+    return rules
         .filter(rule -> rule.method.equals(method) && rule.path.match(segments).isPresent())
         .findFirst()
         .orElse(OTHERWISE);
@@ -94,6 +114,11 @@ record RouteRule(
       return !rights.allow(Sight.WHOLE_HISTORY)
           || (path.segments().contains("why")
               && !rights.allow(new Action(Verb.LOGS, Kind.SERVICE)));
+    }
+    if (scope == Scope.LIST && kind == Kind.CLUSTER_VOLUME) {
+      // Docker's list also has local volumes, and Skep's has services.
+      return !Stream.of(kind, Kind.VOLUME, Kind.SERVICE)
+          .allMatch(each -> rights.allow(new Action(Verb.READ, each)));
     }
     return scope == Scope.LIST
         ? !rights.allow(new Action(Verb.READ, kind))

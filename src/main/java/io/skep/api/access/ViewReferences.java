@@ -9,8 +9,12 @@ import io.skep.model.EntityKind;
 import io.skep.model.Immutable;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.volume.ClusterMount;
+import io.skep.model.volume.VolumeSpec;
 import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +52,16 @@ record ViewReferences(SwarmView view, Map<Action, Named> used) implements Refere
         Labelled.payload(EntityKind.CONFIG, view.shared().configs(), id).value().spec();
     note(Kind.CONFIG, spec.labels(), spec.name(), id);
     return spec;
+  }
+
+  @Override
+  public List<VolumeSpec> volumes(ClusterMount mount) {
+    Volumes all = view.shared().volumes();
+    List<VolumeSpec> found =
+        all.selectedBy(mount).stream().map(id -> all.get(id).orElseThrow().spec()).toList();
+    // Not by their own names: a client may not know the members of a group.
+    found.forEach(spec -> note(Kind.CLUSTER_VOLUME, spec.labels(), null, mount.source()));
+    return found;
   }
 
   private void note(

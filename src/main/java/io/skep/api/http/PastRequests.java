@@ -29,6 +29,9 @@ final class PastRequests {
               "/configs/{id}",
               "/networks",
               "/networks/{id}",
+              "/volumes",
+              "/volumes/{name}",
+              "/skep/v1/volumes",
               "/skep/v1/services/{id}/revisions",
               "/skep/v1/networks/{id}/explain")
           .map(RoutePattern::of)
@@ -52,7 +55,7 @@ final class PastRequests {
           400,
           "%s: %s is only known for the present (expected: services, tasks, nodes, networks,"
                   .formatted(AsOf.PARAMETER, path)
-              + " secrets, configs or the swarm)");
+              + " secrets, configs, cluster volumes or the swarm)");
     }
   }
 }

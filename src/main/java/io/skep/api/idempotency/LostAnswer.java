@@ -7,7 +7,9 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.service.ServiceChanges;
+import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.volume.VolumeSpec;
 import io.skep.state.LoggedEvent;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +28,7 @@ import java.util.concurrent.Executor;
 public final class LostAnswer {
   private static final Executor READER = Thread::startVirtualThread;
   private static final Set<EntityKind> GONE_WITHOUT_A_BODY =
-      Set.of(EntityKind.SECRET, EntityKind.CONFIG, EntityKind.NETWORK);
+      Set.of(EntityKind.SECRET, EntityKind.CONFIG, EntityKind.NETWORK, EntityKind.VOLUME);
 
   private LostAnswer() {}
 
@@ -72,6 +74,10 @@ public final class LostAnswer {
       throw new ApiException(
           503, "the request was carried out, but its response was lost when the leader failed");
     }
+    if (effect.recorded().event() instanceof VolumeEvent.VolumeCreated(VolumeSpec spec)) {
+      return ApiResponse.json(
+          201, new MadeVolume(new Made(effect.id()), spec.driver(), spec.name(), "global"));
+    }
     if (request.path().endsWith("/create")) {
       return effect.kind() == EntityKind.NETWORK
           ? ApiResponse.json(201, new MadeNetwork(effect.id(), ""))
@@ -84,6 +90,12 @@ public final class LostAnswer {
   }
 
   private record Made(@JsonProperty("ID") String id) {}
+
+  private record MadeVolume(
+      @JsonProperty("ClusterVolume") Made cluster,
+      @JsonProperty("Driver") String driver,
+      @JsonProperty("Name") String name,
+      @JsonProperty("Scope") String scope) {}
 
   private record MadeNetwork(
       @JsonProperty("Id") String id, @JsonProperty("Warning") String warning) {}

@@ -1,10 +1,13 @@
 package io.skep.api.volume;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
+import io.skep.api.idempotency.Idempotency;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
@@ -17,12 +20,14 @@ import io.skep.model.json.DockerJson;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.model.volume.VolumeSpecs;
 import io.skep.state.SwarmView;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The changes of cluster volumes, which run on the leader. */
-public record VolumeChanges(Gate gate) {
+public record VolumeChanges(Gate gate, Idempotency keyed) {
 
   /** The body of an update, of which only the availability counts. */
   @DockerJson
@@ -31,15 +36,39 @@ public record VolumeChanges(Gate gate) {
     record Spec(@Nullable String availability) {}
   }
 
+  /** Creates them with how long the response to an {@code Idempotency-Key} is remembered. */
+  public VolumeChanges(Gate gate, Duration keyMemory) {
+    this(gate, new Idempotency(gate, keyMemory));
+  }
+
+  /** Reads the body of an update; empty if it asks for no availability. */
+  public static Optional<String> availability(JsonNode body) {
+    return Optional.ofNullable(DockerMapper.read(body, Update.class).spec())
+        .map(Update.Spec::availability)
+        .filter(word -> !word.isEmpty());
+  }
+
   /** Adds them for requests that other managers forward. */
   public void addTo(Router.Builder routes) {
     routes
-        .post("/volumes/create", gate.leading(this::create))
-        .on("PUT", "/volumes/{name}", gate.leading(this::update))
-        .delete("/volumes/{name}", gate.leading(this::remove));
+        .post("/volumes/create", creating())
+        .on("PUT", "/volumes/{name}", updating())
+        .delete("/volumes/{name}", removing());
   }
 
-  CompletionStage<ApiResponse> create(ApiRequest request) {
+  Handler creating() {
+    return gate.leading(keyed.once(this::create));
+  }
+
+  Handler updating() {
+    return gate.leading(keyed.once(this::update));
+  }
+
+  Handler removing() {
+    return gate.leading(this::remove);
+  }
+
+  private CompletionStage<ApiResponse> create(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     VolumeSpec sent = DockerMapper.read(request.json(), VolumeSpec.class);
     return Mutations.run(
@@ -61,7 +90,7 @@ public record VolumeChanges(Gate gate) {
         });
   }
 
-  CompletionStage<ApiResponse> update(ApiRequest request) {
+  private CompletionStage<ApiResponse> update(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     String asked = request.variable("name");
     return Mutations.run(
@@ -72,12 +101,9 @@ public record VolumeChanges(Gate gate) {
         () -> {
           long version = Versions.parse(request, "swarm object");
           VolumeId id = VolumeLookup.find(swarm.view().current(), asked);
-          Update.Spec spec =
-              request.body().isEmpty()
-                  ? null
-                  : DockerMapper.read(request.json(), Update.class).spec();
-          String availability = spec == null ? null : spec.availability();
-          if (availability == null || availability.isEmpty()) {
+          String availability =
+              request.body().isEmpty() ? null : availability(request.json()).orElse(null);
+          if (availability == null) {
             return CompletableFuture.completedFuture(ApiResponse.empty(200));
           }
           ErrorResponses.require(VolumeSpecs.availability(availability));
@@ -86,7 +112,7 @@ public record VolumeChanges(Gate gate) {
         });
   }
 
-  CompletionStage<ApiResponse> remove(ApiRequest request) {
+  private CompletionStage<ApiResponse> remove(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     String asked = request.variable("name");
     boolean force = request.query().flag("force");

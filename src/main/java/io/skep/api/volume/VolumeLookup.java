@@ -1,5 +1,9 @@
 package io.skep.api.volume;
 
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Verb;
+import io.skep.api.http.ApiRequest;
 import io.skep.api.resource.FilterSet;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.volume.Volume;
@@ -36,6 +40,23 @@ public final class VolumeLookup {
             VolumeId::value,
             (_, volume) -> volume.name().equalsIgnoreCase(asked))
         .id();
+  }
+
+  /** Like {@link #find}, but also finds one that was removed by force and is still attached. */
+  public static ObjectLookup.Found<VolumeId, Volume> evenIfRemoved(SwarmView view, String asked) {
+    return ObjectLookup.find(
+        EntityKind.VOLUME,
+        knows(view, asked) ? find(view, asked).value() : asked,
+        view.shared().volumes().all(),
+        VolumeId::value,
+        (_, volume) -> volume.name().equalsIgnoreCase(asked));
+  }
+
+  /** Whether a list may show the volume to its client. */
+  static boolean isShown(Volume volume, ApiRequest request) {
+    return request
+        .shown()
+        .allow(new Action(Verb.READ, Kind.CLUSTER_VOLUME, volume.spec().labels()));
   }
 
   /** Whether {@link #find} would find any. */

@@ -62,7 +62,7 @@ final class EventTopics {
     }
     String author = event.recorded().meta().principal().subject();
     return switch (event.kind()) {
-      case SERVICE, NODE, NETWORK, SECRET, CONFIG ->
+      case SERVICE, NODE, NETWORK, SECRET, CONFIG, VOLUME ->
           Topic.of(kind(event), labels.at(event.persistenceId(), index).orElse(null));
       case TASK -> ofService(serviceOf(event), index);
       case EXEC, REQUEST -> ofRequest(body, author, index);
@@ -71,7 +71,7 @@ final class EventTopics {
       case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
       case TERM -> Topic.of(Kind.NODE, null);
       case DEPLOYMENT -> ofDeployment(event);
-      case VOLUME, SUBSCRIPTION -> Topic.ANYTHING;
+      case SUBSCRIPTION -> Topic.ANYTHING;
     };
   }
 
@@ -104,8 +104,8 @@ final class EventTopics {
       case NETWORK -> Kind.NETWORK;
       case SECRET -> Kind.SECRET;
       case CONFIG -> Kind.CONFIG;
-      case SWARM, VOLUME, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
-          Kind.HISTORY;
+      case VOLUME -> Kind.CLUSTER_VOLUME;
+      case SWARM, SUBSCRIPTION, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> Kind.HISTORY;
     };
   }
 

@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
       "A RULE is VERBS:KINDS[:LABELS], such as read,update:service:team=a.",
       "Verbs: read, logs, create, update, delete, use, exec, privileged, approve, or *.",
       "Kinds: service, node, network, secret, config, swarm, history, access,"
-          + " container, image, volume, host, or *."
+          + " cluster-volume, container, image, volume, host, or *."
     })
 public final class AccessCommand {
   private static final String PATH = "/skep/v1/access";

@@ -42,7 +42,8 @@ public record Policy(
       new Policy(null, Map.of(), Map.of(), Map.of(), List.of(), Map.of());
 
   private static final String VIEW =
-      "read,logs:service,node,network,secret,config,swarm,history,container,image,volume";
+      "read,logs:service,node,network,secret,config,swarm,history,container,image,volume,"
+          + "cluster-volume";
 
   /** The rules of the roles that every swarm has. */
   public static final Map<String, List<Rule>> BUILT_IN =
@@ -54,6 +55,7 @@ public record Policy(
               VIEW,
               "create,update,delete,use:service,network,secret,config",
               "use:volume",
+              "create,update,use:cluster-volume",
               "update:node"),
           "admin",
           Rights.ALL.rules());

@@ -7,6 +7,7 @@ import io.skep.model.Principal;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Holds the routes that change objects of the swarm against a log. */
 public final class EventsOfRoutes {
@@ -23,7 +24,11 @@ public final class EventsOfRoutes {
             .filter(event -> !event.path("event").asText().equals("ApprovalRequested"))
             .map(event -> event.path("cause").asText().split(" "))
             .filter(cause -> cause.length == 3 && cause[0].startsWith("command:"))
-            .map(cause -> RouteRule.of(cause[1], RequestTarget.parse(cause[2])))
+            .flatMap(
+                cause ->
+                    Stream.of(
+                        RouteRule.of(cause[1], RequestTarget.parse(cause[2])),
+                        RouteRule.ofClusterVolumes(cause[1], RequestTarget.parse(cause[2]))))
             .collect(Collectors.toSet());
     return RouteRule.ALL.stream()
         .filter(rule -> Set.of(Recording.EVENTS, Recording.EITHER).contains(rule.recording()))

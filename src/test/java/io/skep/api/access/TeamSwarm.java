@@ -1,6 +1,7 @@
 package io.skep.api.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.http.ListenAddress;
 import io.skep.ca.PemContext;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /** Managers, and users with tokens at the TLS port of the last one. */
 final class TeamSwarm implements AutoCloseable {
@@ -41,10 +43,22 @@ final class TeamSwarm implements AutoCloseable {
 
   /** With one manager, users talk to the leader. */
   TeamSwarm(Path folder, int count) throws IOException {
+    this(
+        folder,
+        count,
+        number -> ListenAddress.parse("unix://" + folder.resolve("m" + number) + ".none"),
+        "");
+  }
+
+  /** The same with an engine for each manager, counted from 1, and one more setting. */
+  TeamSwarm(Path folder, int count, IntFunction<ListenAddress> engines, String setting)
+      throws IOException {
     for (int number = 1; number <= count; number++) {
       managers.add(
           new LocalDaemon(
               folder.resolve("m" + number),
+              engines.apply(number),
+              setting,
               "skep.raft-journal.election-timeout = 2s",
               number < count ? "" : "skep.tls.listen = \"127.0.0.1:" + port + "\""));
     }
@@ -77,8 +91,8 @@ final class TeamSwarm implements AutoCloseable {
   /** Adds a user with the role that the manual gives a team. */
   void member(String name, String team) {
     access(
-        ("role team-%1$s read,logs,create,update,delete,use,exec:service,network,secret,config"
-                + ":team=%1$s read:node use:volume:name=%1$s_*")
+        ("role team-%1$s read,logs,create,update,delete,use,exec:service,network,secret,config,"
+                + "cluster-volume:team=%1$s read:node use:volume:name=%1$s_*")
             .formatted(team));
     user(name, "team-" + team);
   }

@@ -1,0 +1,115 @@
+package io.skep.api.volume;
+
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.gate.SwarmLifecycle;
+import io.skep.api.http.ApiVersion;
+import io.skep.api.http.AsOf;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.Json;
+import io.skep.api.http.RequestTarget;
+import io.skep.api.http.message.Headers;
+import io.skep.api.proxy.EngineProxy;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Decides once whether a request to Docker's routes is about local volumes or cluster volumes, so
+ * that its rights, its record and its handler agree. A local volume comes before a cluster volume
+ * of its name; workers and clients before API 1.42 see only local ones.
+ */
+public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
+  private static final String HEADER = "X-Skep-Volume-Scope";
+  private static final String CLUSTER = "cluster";
+  private static final ApiVersion CLUSTER_VOLUMES = new ApiVersion(1, 42);
+
+  /** Whether this is a path of Docker's routes for volumes. */
+  public static boolean concerns(RequestTarget target) {
+    List<String> path = target.segments();
+    return !path.isEmpty() && path.getFirst().equals("volumes");
+  }
+
+  /** Whether {@link #decide} has taken the request with these headers for cluster volumes. */
+  public static boolean isCluster(Headers headers) {
+    return headers.value(HEADER).filter(CLUSTER::equals).isPresent();
+  }
+
+  static boolean isRecent(ApiVersion version) {
+    return version.compareTo(CLUSTER_VOLUMES) >= 0;
+  }
+
+  /**
+   * Notes the scope in the request, whatever its client has claimed. Blocks.
+   *
+   * @param rights a client that may deal with only one kind of volume does not meet the other
+   */
+  public void decide(IncomingRequest request, Rights rights) throws IOException {
+    request.setHeader(HEADER, isAboutCluster(request, rights) ? CLUSTER : "local");
+  }
+
+  private boolean isAboutCluster(IncomingRequest request, Rights rights) throws IOException {
+    List<String> path = request.target().segments();
+    boolean isRecent = isRecent(request.target().version().orElse(ApiVersion.MAXIMUM));
+    return path.size() <= 2
+        && switch (request.head().method()) {
+          case "POST" ->
+              isRecent && path.getLast().equals("create") && hasClusterSpec(request.body());
+          case "PUT" -> path.size() == 2;
+          // Engines have no record of their past.
+          case "GET" ->
+              AsOf.of(request.query(), request.head().headers()).isPresent()
+                  || (isRecent && reaches(request, Verb.READ, rights));
+          case "DELETE" -> isRecent && path.size() == 2 && reaches(request, Verb.DELETE, rights);
+          default -> false;
+        };
+  }
+
+  /** What is no JSON is the engine's to refuse. Go matches the names of fields in any case. */
+  private static boolean hasClusterSpec(ByteString body) {
+    try {
+      return Json.tree(body)
+          .propertyStream()
+          .anyMatch(
+              it -> it.getKey().equalsIgnoreCase("ClusterVolumeSpec") && !it.getValue().isNull());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private boolean reaches(IncomingRequest request, Verb verb, Rights rights) {
+    ActiveSwarm swarm = lifecycle.manager().orElse(null);
+    if (swarm == null || !rights.allowSome(new Action(verb, Kind.CLUSTER_VOLUME))) {
+      return false;
+    }
+    List<String> path = request.target().segments();
+    if (path.size() == 1 || !rights.allow(new Action(verb, Kind.VOLUME))) {
+      return true;
+    }
+    String asked = path.getLast();
+    if (asked.isEmpty() || !engineLacks(asked)) {
+      return false;
+    }
+    if (!VolumeLookup.knows(swarm.view().current(), asked)
+        && !Gate.takesStale(request.head().headers())) {
+      // Without a leader, the engine's answer stands.
+      Gate.upToDate(lifecycle).exceptionally(_ -> null).toCompletableFuture().join();
+    }
+    return VolumeLookup.knows(swarm.view().current(), asked);
+  }
+
+  /** An engine that fails may have the volume, and then the cluster's must not go in its place. */
+  private boolean engineLacks(String name) {
+    return engine
+        .get(ApiVersion.MAXIMUM, "/volumes/" + URLEncoder.encode(name, StandardCharsets.UTF_8))
+        .handle((answer, failure) -> failure == null && answer.head().status() == 404)
+        .toCompletableFuture()
+        .join();
+  }
+}
