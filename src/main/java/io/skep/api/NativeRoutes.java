@@ -24,6 +24,8 @@ import io.skep.api.swarm.TokenRoutes;
 import io.skep.api.swarm.UpgradeRoutes;
 import io.skep.api.task.LineRoutes;
 import io.skep.api.undo.UndoRoutes;
+import io.skep.api.volume.ReleaseRoute;
+import io.skep.api.volume.VolumeOverview;
 import io.skep.api.whatif.WhatIfRoutes;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -59,6 +61,8 @@ public final class NativeRoutes {
     new PromotionRoutes(gate).addTo(routes);
     new DrainPlanRoutes(gate).addTo(routes);
     new DrainRoutes(gate).addTo(routes);
+    new VolumeOverview(gate).addTo(routes);
+    new ReleaseRoute(gate, new Idempotency(gate, keyMemory)).addTo(routes);
     new TokenRoutes(gate).addTo(routes);
     new SubscriptionRoutes(gate).addTo(routes);
     new NetworkCheckRoutes(gate).addTo(routes);

@@ -10,6 +10,8 @@ import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.spec.swarm.SwarmSpec;
+import io.skep.model.volume.ClusterVolumeSpec;
+import io.skep.model.volume.VolumeInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -41,6 +43,7 @@ public final class OpenApi {
           "output",
           "deployments",
           "networks",
+          "volumes",
           "events",
           "event-types",
           "history",
@@ -53,6 +56,7 @@ public final class OpenApi {
           "docker-swarm",
           "docker-payloads",
           "docker-networks",
+          "docker-volumes",
           "docker-specs");
 
   /** The records that operations refer to, besides events. */
@@ -62,7 +66,9 @@ public final class OpenApi {
           ServiceStatus.class,
           NodeSpec.class,
           SwarmSpec.class,
-          NetworkRequest.class);
+          NetworkRequest.class,
+          ClusterVolumeSpec.class,
+          VolumeInfo.class);
 
   private static @Nullable ByteString served;
 

@@ -23,6 +23,7 @@ tags:
   - name: Services and tasks
     description: Revisions, health, plans and explanations of services and their tasks.
   - { name: Networks, description: Checks and explanations of overlay networks. }
+  - { name: Volumes, description: The nodes and problems of cluster volumes. }
   - { name: History, description: "The events of the swarm, and what can be computed from them." }
   - name: Subscriptions
     description: Events that are kept for a client until it acknowledges them.

@@ -1,0 +1,100 @@
+package io.skep.api.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.idempotency.Idempotency;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.Mutations;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.command.admission.VolumeRelease;
+import io.skep.entity.CommandResult;
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeCommand;
+import io.skep.entity.volume.VolumeEvent;
+import io.skep.entity.volume.VolumeRejection;
+import io.skep.model.EntityKind;
+import io.skep.model.VolumeId;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** {@code POST /skep/v1/volumes/{id}/release}: takes a volume from nodes that cannot give it up. */
+public record ReleaseRoute(Gate gate, Idempotency keyed) {
+  /** Adds the route to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.post("/skep/v1/volumes/{id}/release", gate.leading(keyed.once(this::handle)));
+  }
+
+  private CompletionStage<ApiResponse> handle(ApiRequest request) {
+    ActiveSwarm swarm = gate.manager();
+    return Mutations.run(
+        swarm, request, EntityKind.VOLUME, request.variable("id"), () -> release(swarm, request));
+  }
+
+  private static CompletionStage<ApiResponse> release(ActiveSwarm swarm, ApiRequest request) {
+    JsonNode body = read(request);
+    boolean withoutDriver = body.path("withoutDriver").asBoolean();
+    SwarmView view = swarm.view().current();
+    ObjectLookup.Found<VolumeId, Volume> volume =
+        VolumeLookup.evenIfRemoved(view, request.variable("id"));
+    List<Attachment> attachments =
+        switch (VolumeRelease.of(
+            view, volume.value(), body.path("node").asText(""), withoutDriver)) {
+          case VolumeRelease.Refused(String message) -> throw new ApiException(409, message);
+          case VolumeRelease.Planned(List<Attachment> planned) -> planned;
+        };
+    ObjectNode answer =
+        Json.object().put("id", volume.id().value()).put("name", volume.value().name());
+    ArrayNode nodes = answer.putArray("nodes");
+    CompletionStage<Void> sent = CompletableFuture.completedStage(null);
+    for (Attachment each : attachments) {
+      nodes.addObject().put("id", each.node().value()).put("name", each.host().hostname());
+      VolumeCommand command =
+          new VolumeCommand.ReleaseVolume(
+              each.epoch(),
+              new VolumeEvent.VolumeReleased(each.node(), "on request", withoutDriver));
+      sent =
+          sent.thenCompose(
+                  _ -> swarm.commands().volume(volume.id(), command, ErrorResponses.meta(request)))
+              .thenAccept(ReleaseRoute::requireDone);
+    }
+    return sent.thenApply(_ -> ApiResponse.json(200, answer));
+  }
+
+  private static void requireDone(CommandResult result) {
+    if (result instanceof CommandResult.Refused(VolumeRejection.NodeUsesIt why)) {
+      throw new ApiException(409, why.message());
+    }
+    ErrorResponses.requireDone(result);
+  }
+
+  /** A misspelt node would mean all that are down, so nothing unknown is taken. */
+  private static JsonNode read(ApiRequest request) {
+    JsonNode body = request.body().isEmpty() ? Json.object() : request.json();
+    if (!body.isObject() || !body.propertyStream().allMatch(ReleaseRoute::isKnown)) {
+      throw new ApiException(
+          400,
+          "invalid body (expected: an object with at most the text node and the boolean withoutDriver)");
+    }
+    return body;
+  }
+
+  private static boolean isKnown(Map.Entry<String, JsonNode> field) {
+    return switch (field.getKey()) {
+      case "node" -> field.getValue().isTextual();
+      case "withoutDriver" -> field.getValue().isBoolean();
+      default -> false;
+    };
+  }
+}

@@ -1,0 +1,131 @@
+package io.skep.api.volume;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Rights;
+import io.skep.access.Verb;
+import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
+import io.skep.api.http.Router;
+import io.skep.api.resource.LimitedReads;
+import io.skep.diagnosis.verdict.VolumeState;
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Grant;
+import io.skep.entity.volume.Keeper;
+import io.skep.entity.volume.Volume;
+import io.skep.model.Immutable;
+import io.skep.model.ServiceId;
+import io.skep.model.VolumeId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.AccessMode;
+import io.skep.model.volume.ClusterMount;
+import io.skep.orchestrator.volume.VolumeWaits;
+import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** {@code GET /skep/v1/volumes}: the cluster volumes, with their nodes, users and problems. */
+public record VolumeOverview(Gate gate) {
+  /** Adds the route to the table. */
+  public void addTo(Router.Builder routes) {
+    routes.get("/skep/v1/volumes", LimitedReads.reading(gate, gate.ofView(VolumeOverview::list)));
+  }
+
+  private static CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
+    SwarmView view = source.get();
+    Map<VolumeId, Set<ServiceId>> users = users(view, request.shown());
+    ObjectNode json = Json.object();
+    ArrayNode all = json.putArray("volumes");
+    view.shared().volumes().all().entrySet().stream()
+        .filter(each -> VolumeLookup.isShown(each.getValue().value(), request))
+        .sorted(
+            Map.Entry.comparingByValue(
+                Comparator.<Versioned<Volume>, String>comparing(each -> each.value().name())
+                    .thenComparingLong(Versioned::createdIndex)))
+        .forEach(
+            each ->
+                all.add(
+                    volume(
+                        view,
+                        each.getKey(),
+                        each.getValue().value(),
+                        users.getOrDefault(each.getKey(), Set.of()))));
+    return CompletableFuture.completedFuture(ApiResponse.json(200, json));
+  }
+
+  /** Returns the readable services whose mounts select each volume, by name. */
+  private static Map<VolumeId, Set<ServiceId>> users(SwarmView view, Rights rights) {
+    Map<VolumeId, Set<ServiceId>> users = new HashMap<>();
+    for (ServiceId service : new TreeMap<>(view.serviceNames()).values()) {
+      ServiceSpec spec = view.service(service).orElseThrow().value().spec();
+      if (rights.allow(
+          new Action(Verb.READ, Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels())))) {
+        ClusterMount.of(spec.taskTemplate()).stream()
+            .flatMap(mount -> view.shared().volumes().selectedBy(mount).stream())
+            .forEach(id -> users.computeIfAbsent(id, _ -> new LinkedHashSet<>()).add(service));
+      }
+    }
+    return users;
+  }
+
+  private static ObjectNode volume(
+      SwarmView view, VolumeId id, Volume volume, Set<ServiceId> users) {
+    AccessMode mode = volume.mode();
+    ObjectNode json =
+        Json.object()
+            .put("id", id.value())
+            .put("name", volume.name())
+            .put("driver", volume.spec().driver());
+    Optional.ofNullable(volume.spec().clusterVolumeSpec().group())
+        .ifPresent(group -> json.put("group", group));
+    json.put("scope", mode.scope())
+        .put("sharing", mode.sharing())
+        .put("type", mode.mountVolume() == null ? "block" : "mount")
+        .put("availability", volume.availability())
+        .put("state", VolumeState.of(volume).toString())
+        .put("createdAt", volume.createdAt().toString());
+    json.putArray("nodes").addAll(volume.attachments().stream().map(VolumeOverview::node).toList());
+    volume.keepers().stream().map(Keeper::words).distinct().forEach(json.putArray("slots")::add);
+    ArrayNode services = json.putArray("services");
+    users.forEach(
+        each ->
+            services
+                .addObject()
+                .put("id", each.value())
+                .put("name", view.service(each).orElseThrow().value().name()));
+    VolumeWaits.problems(view, id).forEach(json.putArray("problems")::add);
+    return json;
+  }
+
+  private static ObjectNode node(Attachment attachment) {
+    ObjectNode json =
+        Json.object()
+            .put("id", attachment.node().value())
+            .put("name", attachment.host().hostname())
+            .put("phase", attachment.phase().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+            .put("since", attachment.since().toString());
+    ArrayNode tasks = json.putArray("tasks");
+    for (Grant grant : attachment.grants()) {
+      tasks
+          .addObject()
+          .put("id", grant.task().value())
+          .put("name", grant.name())
+          .put("writes", grant.writes());
+    }
+    return json;
+  }
+}

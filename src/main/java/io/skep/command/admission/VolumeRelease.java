@@ -1,0 +1,80 @@
+package io.skep.command.admission;
+
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Volume;
+import io.skep.entity.volume.VolumeRejection;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * What comes of a user's wish to take a volume from nodes that cannot give it up. {@link
+ * VolumeRules} then checks that no known task is cut off.
+ */
+public sealed interface VolumeRelease {
+  /** The attachments to end; not empty. */
+  record Planned(List<Attachment> attachments) implements VolumeRelease {}
+
+  /** Why there are none. */
+  record Refused(String message) implements VolumeRelease {}
+
+  /**
+   * Chooses the attachments.
+   *
+   * @param node a host name, an id or its start; empty for all nodes that are down or removed
+   * @param withoutDriver whether they are to count as detached, by the word of the user
+   */
+  static VolumeRelease of(SwarmView view, Volume volume, String node, boolean withoutDriver) {
+    if (volume.suspended()) {
+      return new Refused(new VolumeRejection.Suspended(volume.name()).message());
+    }
+    List<Attachment> named = named(volume.attached(), node);
+    List<Attachment> lost =
+        named.stream()
+            .filter(each -> view.node(each.node()).map(it -> it.value().isDown()).orElse(true))
+            .toList();
+    // A host that has joined again has the name of its earlier self.
+    List<Attachment> meant = node.isEmpty() || !lost.isEmpty() ? lost : named;
+    if (meant.isEmpty()) {
+      return new Refused(
+          "volume %s is %s (it is attached to %s)"
+              .formatted(
+                  volume.name(),
+                  node.isEmpty() ? "on no node that is down or removed" : "not attached to " + node,
+                  volume.attached().isEmpty() ? "no node" : hosts(volume.attached())));
+    }
+    if (!node.isEmpty() && meant.size() > 1) {
+      return new Refused(
+          "node %s is ambiguous (expected: one of the IDs %s)"
+              .formatted(
+                  node,
+                  meant.stream()
+                      .map(each -> each.node().value())
+                      .collect(Collectors.joining(", "))));
+    }
+    List<Attachment> open =
+        meant.stream()
+            .filter(
+                each -> withoutDriver || each.phase().compareTo(Attachment.Phase.UNMOUNTING) <= 0)
+            .toList();
+    return open.isEmpty()
+        ? new Refused(
+            ("volume %s is already being detached from %s; if its driver cannot do that, detach it at the storage and add --without-driver")
+                .formatted(volume.name(), hosts(meant)))
+        : new Planned(open);
+  }
+
+  private static List<Attachment> named(List<Attachment> all, String node) {
+    List<Attachment> byName =
+        all.stream().filter(each -> each.host().hostname().equals(node)).toList();
+    return node.isEmpty() || byName.isEmpty()
+        ? all.stream().filter(each -> each.node().value().startsWith(node)).toList()
+        : byName;
+  }
+
+  private static String hosts(List<Attachment> attachments) {
+    return attachments.stream()
+        .map(each -> each.host().hostname())
+        .collect(Collectors.joining(", "));
+  }
+}
