@@ -23,14 +23,17 @@ import io.skep.audit.history.EventSight;
 import io.skep.audit.history.NamedObject;
 import io.skep.diagnosis.verdict.ConstraintMatches;
 import io.skep.diagnosis.verdict.ServiceHealth;
+import io.skep.diagnosis.verdict.VolumeState;
 import io.skep.entity.task.Task;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.VolumeId;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.orchestrator.volume.VolumeWaits;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -57,6 +60,7 @@ public final class AuditRoutes {
           "network",
           "secret",
           "config",
+          "volume",
           "subscription",
           "event");
 
@@ -180,8 +184,19 @@ public final class AuditRoutes {
             it ->
                 DeploymentStory.addTo(
                     json, now, new DeploymentId(it.id()), time, gate.manager().limits()));
+    object
+        .filter(it -> it.kind() == EntityKind.VOLUME)
+        .ifPresent(it -> addVolume(json, now, new VolumeId(it.id())));
     TasksConcerned.addTo(json, now, chain, before, sight.sight().rights());
     return json;
+  }
+
+  private static void addVolume(ObjectNode story, SwarmView now, VolumeId id) {
+    VolumeState state =
+        now.shared().volumes().get(id).map(VolumeState::of).orElse(VolumeState.REMOVED);
+    story
+        .put("state", state.toString())
+        .put("reason", String.join("; ", VolumeWaits.problems(now, id)));
   }
 
   /** Names the constraints that keep a task, or a global service, from all nodes. */

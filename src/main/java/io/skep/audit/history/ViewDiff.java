@@ -5,6 +5,7 @@ import io.skep.audit.difference.Differences;
 import io.skep.entity.node.Node;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.task.Task;
+import io.skep.entity.volume.Volume;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.display.Masking;
@@ -96,6 +97,11 @@ public final class ViewDiff {
         view -> view.shared().networks(),
         (view, id) -> Objects.requireNonNull(view.shared().networks().get(id)).value().name(),
         (old, now) -> diff.specs.between(old.spec(), now.spec()));
+    diff.objects(
+        "volume",
+        view -> view.shared().volumes().all(),
+        (view, id) -> view.shared().volumes().get(id).orElseThrow().name(),
+        ViewDiff::volume);
     return List.copyOf(diff.changes);
   }
 
@@ -168,6 +174,21 @@ public final class ViewDiff {
                     Difference.of("manager", part(old), part(now)))
                 .filter(each -> !Objects.equals(each.from(), each.to())))
         .toList();
+  }
+
+  /** Nothing else of a volume's spec can change. */
+  private static List<Difference> volume(Volume old, Volume now) {
+    return Stream.of(
+            Difference.of("availability", old.availability(), now.availability()),
+            Difference.of("nodes", hosts(old), hosts(now)))
+        .filter(each -> !Objects.equals(each.from(), each.to()))
+        .toList();
+  }
+
+  private static String hosts(Volume volume) {
+    List<String> names =
+        volume.attached().stream().map(each -> each.host().hostname()).sorted().toList();
+    return names.isEmpty() ? "none" : String.join(" ", names);
   }
 
   private static String part(Node node) {

@@ -76,7 +76,8 @@ public final class LogCommand implements Callable<Integer> {
   @Option(
       names = "--object",
       paramLabel = "NAME",
-      description = "only the service, task, node, network, secret or config with this name or ID")
+      description =
+          "only the service, task, node, network, secret, config or volume with this name or ID")
   @Nullable String object;
 
   @Option(

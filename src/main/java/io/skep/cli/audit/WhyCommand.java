@@ -50,7 +50,7 @@ public final class WhyCommand implements Callable<Integer> {
       names = "--kind",
       paramLabel = "KIND",
       description =
-          "task, service, node, container, network, secret, config or event (default: the kind with an exact name match,"
+          "task, service, node, container, network, secret, config, volume or event (default: the kind with an exact name match,"
               + " else the first with a matching ID)")
   @Nullable String kind;
 

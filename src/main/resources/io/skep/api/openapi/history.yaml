@@ -13,10 +13,10 @@ paths:
             type: string
             enum:
               [any, task, service, node, container, swarm, refusal, network, secret, config,
-               subscription, event]
+               volume, subscription, event]
           description: >-
             one of `any`, `task`, `service`, `node`, `container`, `swarm`, `refusal`, `network`,
-            `secret`, `config`, `subscription`, `deployment`, `event`
+            `secret`, `config`, `volume`, `subscription`, `deployment`, `event`
         - { name: id, in: path, required: true, schema: { type: string } }
         - name: told
           in: query
@@ -44,9 +44,10 @@ paths:
           required: true
           schema:
             type: string
-            enum: [service, task, node, network, secret, config, subscription, deployment, swarm]
+            enum:
+              [service, task, node, network, secret, config, volume, subscription, deployment, swarm]
           description: >-
-            one of `service`, `task`, `node`, `network`, `secret`, `config`, `subscription`,
+            one of `service`, `task`, `node`, `network`, `secret`, `config`, `volume`, `subscription`,
             `deployment`, `swarm`
         - name: id
           in: path

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.Status;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.api.access.EventsOfRoutes;
 import io.skep.api.http.FakeEngine;
@@ -13,6 +14,8 @@ import io.skep.api.http.RawClient;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.JsonServer;
 import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.csi.Rpc;
+import io.skep.testbed.csi.TestDriver;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +25,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,14 +58,16 @@ final class AnswersTest {
   @Test
   @Timeout(900)
   void everyOperationAnswersAsDescribed() throws IOException, GeneralSecurityException {
-    try (FakeEngine engine = FakeEngine.start(folder)) {
+    try (FakeEngine engine = FakeEngine.start(folder);
+        TestDriver driver = TestDriver.start()) {
       engine.does(AnswersTest::asEngine);
       String key;
       try (LocalDaemon first =
           new LocalDaemon(
               folder.resolve("manager"),
               engine.address(),
-              own -> containers = (InMemoryEngine) own)) {
+              own -> containers = (InMemoryEngine) own,
+              "skep.volumes.drivers = [\"csi=" + driver.socket("a") + "\"]")) {
         manager = first;
         api = new CheckedClient(contract, manager);
         theRoutesAreTheDaemons();
@@ -77,6 +83,7 @@ final class AnswersTest {
         run();
         nodes(address);
         canaries();
+        volumes(driver);
         subscriptions();
         operations();
         deployments();
@@ -115,6 +122,41 @@ final class AnswersTest {
       api.post(SKEP + object + "/promote");
     }
     api.delete("/services/tried");
+  }
+
+  private void volumes(TestDriver driver) {
+    String spec =
+        "{'Name':'%s','Driver':'csi','ClusterVolumeSpec':{'Group':'g','AccessMode':{'MountVolume':{}}}}";
+    String all = SKEP + "/volumes";
+    Stream.of(Rpc.ATTACH, Rpc.DETACH)
+        .forEach(rpc -> driver.when(rpc).fail(Status.Code.INTERNAL, "no cable"));
+    api.with("Idempotency-Key", "v").post("/volumes/create", spec.formatted("disk"));
+    api.post(
+        "/services/create",
+        "{'Name':'db','TaskTemplate':{'ContainerSpec':{'Image':'a:1','Mounts':[{'Type':'cluster','Source':'group:g','Target':'/d'}]}}}");
+    until(
+        () ->
+            !api.get(all).at("/volumes/0/nodes").isEmpty()
+                && !api.get(all).at("/volumes/0/problems").isEmpty());
+    api.get("/volumes");
+    api.refused(409, "POST", all + "/disk/release", "{}");
+    String node = api.get("/volumes/disk").at("/ClusterVolume/PublishStatus/0/NodeID").asText();
+    api.delete("/services/db");
+    until(
+        () ->
+            api.send(
+                        "POST",
+                        all + "/disk/release",
+                        "{'node':'%s','withoutDriver':true}".formatted(node))
+                    .status()
+                == 200);
+    String update =
+        "/volumes/disk?version=" + api.get("/volumes/disk").at("/ClusterVolume/Version/Index");
+    assertThat(api.send("PUT", update, "{'Spec':{'Availability':'drain'}}").status())
+        .isEqualTo(200);
+    api.get(SKEP + "/why/volume/disk?told=true");
+    api.get(SKEP + "/history/volume/disk");
+    api.delete("/volumes/disk?force=true");
   }
 
   private void theRoutesAreTheDaemons() {
@@ -477,6 +519,8 @@ final class AnswersTest {
       asked.rest();
     } else if (path.endsWith("/networks")) {
       asked.answer(200, "[]");
+    } else if (path.endsWith("/volumes")) {
+      asked.answer(200, "{\"Volumes\":[],\"Warnings\":null}");
     } else if (path.endsWith("/info")) {
       asked.answer(200, "{\"ServerVersion\":\"28.0.0\",\"DockerRootDir\":\"/\"}");
     } else {
