@@ -37,6 +37,7 @@ import io.skep.cli.service.RollbackCommand;
 import io.skep.cli.subscription.SubscriptionCommand;
 import io.skep.cli.swarm.TokenCommand;
 import io.skep.cli.swarm.UpgradeCommand;
+import io.skep.cli.volume.VolumeCommands;
 import io.skep.cli.whatif.WhatIfCommand;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
@@ -83,6 +84,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       PromoteCommand.class,
       RebalanceCommand.class,
       DrainCommand.class,
+      VolumeCommands.class,
       AccessCommand.class,
       TokenCommand.class,
       ContextCommand.class,

@@ -1,0 +1,90 @@
+package io.skep.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
+import io.skep.cli.client.ApiClientOptions;
+import io.skep.cli.client.Paths;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code skep volume}: what Docker's commands lack for cluster volumes. */
+@Command(
+    name = "volume",
+    description = "List cluster volumes with their problems, and release them from lost nodes.",
+    subcommands = {VolumeCommands.Ls.class, VolumeCommands.Release.class})
+public final class VolumeCommands {
+  private static final String PATH = "/skep/v1/volumes";
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "show this help")
+  boolean help;
+
+  /** {@code skep volume ls}. */
+  @Command(
+      name = "ls",
+      description = "List the cluster volumes with their nodes, tasks and problems.")
+  static final class Ls implements Callable<Integer> {
+    @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+      try (ApiClient apiClient =
+          ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+        JsonNode answer = apiClient.get(PATH);
+        apiClientOptions.print(spec, answer, out -> VolumeText.list(out, answer.path("volumes")));
+        return 0;
+      }
+    }
+  }
+
+  /** {@code skep volume release}. */
+  @Command(
+      name = "release",
+      description = {
+        "Take a cluster volume from a node that cannot give it up, so that another node can have it.",
+        "Make sure first that the node is off: if it still writes, the data may be damaged."
+      })
+  static final class Release implements Callable<Integer> {
+    @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
+
+    @Parameters(index = "0", paramLabel = "VOLUME", description = "the volume's name or ID")
+    String volume = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "NODE",
+        description =
+            "the host name or ID of the node, also of a removed one (default: all of the volume's nodes that are down or removed)")
+    String node = "";
+
+    @Option(
+        names = "--without-driver",
+        description =
+            "count it as detached without asking its driver, after you have detached it at the storage")
+    boolean withoutDriver;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+      ObjectNode body =
+          ApiClient.JSON.createObjectNode().put("node", node).put("withoutDriver", withoutDriver);
+      try (ApiClient apiClient =
+          ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
+        JsonNode answer = apiClient.post(PATH + "/" + Paths.part(volume) + "/release", body);
+        apiClientOptions.print(spec, answer, out -> VolumeText.released(out, answer));
+        return 0;
+      }
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.skep.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.output.Table;
+import io.skep.model.display.PlainText;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Prints the answers about cluster volumes. */
+final class VolumeText {
+  private VolumeText() {}
+
+  /** The problems follow the table, as they are whole sentences. */
+  static void list(PrintWriter out, JsonNode volumes) {
+    Table table = new Table("NAME", "GROUP", "DRIVER", "ACCESS", "AVAILABILITY", "STATE", "NODES");
+    List<String> problems = new ArrayList<>();
+    for (JsonNode volume : volumes) {
+      String name = volume.path("name").asText();
+      table.add(
+          name,
+          PlainText.line(volume.path("group").asText()),
+          PlainText.line(volume.path("driver").asText()),
+          volume.path("scope").asText() + "/" + volume.path("sharing").asText(),
+          volume.path("availability").asText(),
+          volume.path("state").asText(),
+          volume
+              .path("nodes")
+              .valueStream()
+              .map(VolumeText::node)
+              .collect(Collectors.joining(", ")));
+      volume
+          .path("problems")
+          .forEach(each -> problems.add(name + ": " + PlainText.line(each.asText())));
+    }
+    table.print(out);
+    if (!problems.isEmpty()) {
+      out.println();
+      problems.forEach(out::println);
+    }
+  }
+
+  private static String node(JsonNode node) {
+    String tasks = String.join(" ", node.path("tasks").findValuesAsText("name"));
+    return "%s (%s%s)"
+        .formatted(
+            PlainText.line(node.path("name").asText()),
+            node.path("phase").asText(),
+            tasks.isEmpty() ? "" : ": " + tasks);
+  }
+
+  static void released(PrintWriter out, JsonNode answer) {
+    out.println(
+        "Released volume "
+            + answer.path("name").asText()
+            + " from "
+            + PlainText.line(String.join(", ", answer.path("nodes").findValuesAsText("name")))
+            + ".");
+  }
+}
