@@ -22,6 +22,15 @@ public interface VolumeDrivers {
   List<String> names();
 
   /**
+   * Returns the places of those that are enabled plugins of the engine, without calling them.
+   *
+   * @throws DriverException if the engine does not tell
+   */
+  default List<DriverPlace> pluginPlaces() {
+    return List.of();
+  }
+
+  /**
    * Connects to a driver.
    *
    * @param deadline by {@link System#nanoTime}; nothing is sent after it

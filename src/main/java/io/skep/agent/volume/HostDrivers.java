@@ -28,6 +28,14 @@ public record HostDrivers(Engine engine, VolumeSettings settings) implements Vol
         .toList();
   }
 
+  @Override
+  public List<DriverPlace> pluginPlaces() {
+    return plugins().stream()
+        .filter(plugin -> plugin.enabled() && plugin.types().contains(NODE))
+        .map(plugin -> ofPlugin(plugin.name()))
+        .toList();
+  }
+
   private List<EnginePlugin> plugins() {
     try {
       return engine.plugins();
