@@ -6,8 +6,10 @@ import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.http.ApiRequest;
 import io.skep.diagnosis.verdict.HealthVerdict;
+import io.skep.diagnosis.verdict.VolumeTroubles;
 import io.skep.model.Principal;
 import io.skep.state.SwarmView;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -16,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What the client of a health check may learn about services.
+ * What the client of a health check may learn about services and volumes.
  *
  * @param view empty unless this node is a manager
  */
@@ -30,6 +32,20 @@ public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal
     return view.get()
         .map(now -> Verdicts.troubled(now, rights.apply(request.principal()), request.receivedAt()))
         .orElseGet(TreeMap::new);
+  }
+
+  /** They are no fault of this node, so they leave its status ok. */
+  List<String> volumeWarnings(ApiRequest request) {
+    Rights own = rights.apply(request.principal());
+    return view.get()
+        .map(
+            now ->
+                VolumeTroubles.of(
+                    now,
+                    volume ->
+                        own.allow(
+                            new Action(Verb.READ, Kind.CLUSTER_VOLUME, volume.spec().labels()))))
+        .orElse(List.of());
   }
 
   boolean seesAllServices(ApiRequest request) {

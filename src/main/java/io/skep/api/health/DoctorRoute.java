@@ -62,6 +62,9 @@ public record DoctorRoute(
                 each.check(), each.status(), sight.shown(request, each.check(), each.detail())));
       }
       checks.addAll(services(sight.troubled(request)));
+      sight
+          .volumeWarnings(request)
+          .forEach(words -> checks.add(new Check("volumes", "warning", words)));
       return ApiResponse.json(
           200,
           new Report(

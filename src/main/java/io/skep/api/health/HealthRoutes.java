@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** {@code GET /skep/v1/health} and {@code GET /skep/v1/metrics}. */
 public final class HealthRoutes {
@@ -72,7 +73,8 @@ public final class HealthRoutes {
               }
               ObjectNode each = json.putObject("parts");
               parts.forEach(each::put);
-              warnings.get().forEach(warning -> json.withArrayProperty("warnings").add(warning));
+              Stream.concat(warnings.get().stream(), sight.volumeWarnings(request).stream())
+                  .forEach(warning -> json.withArrayProperty("warnings").add(warning));
               duties
                   .get()
                   .forEach(duty -> json.withArrayProperty("duties").addPOJO(shown(request, duty)));

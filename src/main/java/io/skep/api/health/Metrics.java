@@ -12,6 +12,8 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
+import io.skep.diagnosis.verdict.VolumeState;
+import io.skep.diagnosis.verdict.VolumeTroubles;
 import io.skep.entity.node.NodeState;
 import io.skep.model.json.ApiString;
 import io.skep.model.spec.TaskState;
@@ -91,6 +93,7 @@ public final class Metrics {
     replay();
     nodes();
     tasks();
+    volumes();
     managers();
     clocks();
     certificates();
@@ -175,6 +178,31 @@ public final class Metrics {
         .values()
         .forEach(task -> counts.merge(task.value().state(), 1, Integer::sum));
     for (TaskState state : TaskState.values()) {
+      sample.call(counts.getOrDefault(state, 0), state.toString());
+    }
+  }
+
+  private void volumes() {
+    GaugeWithCallback.builder()
+        .name("skep_volumes")
+        .help("Cluster volumes by state")
+        .labelNames("state")
+        .callback(sample -> measured.managing().ifPresent(it -> volumes(it.view(), sample)))
+        .register(registry);
+    gauge(
+        "skep_volumes_with_problems",
+        "Cluster volumes whose driver fails, that are held by a lost node, or that are suspended",
+        it -> VolumeTroubles.count(it.view()));
+  }
+
+  private static void volumes(SwarmView view, GaugeWithCallback.Callback sample) {
+    Map<VolumeState, Integer> counts = new EnumMap<>(VolumeState.class);
+    view.shared()
+        .volumes()
+        .all()
+        .values()
+        .forEach(each -> counts.merge(VolumeState.of(each.value()), 1, Integer::sum));
+    for (VolumeState state : VolumeState.values()) {
       sample.call(counts.getOrDefault(state, 0), state.toString());
     }
   }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Check the components that this node needs, and show how to fix unhealthy ones.",
       "On the leader, it also lists the duties of the leader.",
-      "On a manager, it also lists the services that are failing or degraded.",
+      "On a manager, it also lists the services that are failing or degraded, and the problems of cluster volumes.",
       "The exit code is 1 if a component is unhealthy. With SERVICE or --services, it shows only services, and the exit code is 1 if one is failing or degraded."
     })
 public final class HealthCommand implements Callable<Integer> {

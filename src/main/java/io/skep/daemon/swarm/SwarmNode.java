@@ -22,6 +22,7 @@ import io.skep.ca.Credentials;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlException;
 import io.skep.ca.control.ManagerAddress;
+import io.skep.csi.DriverPlace;
 import io.skep.daemon.manager.JournalOpening;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmManager;
@@ -381,6 +382,16 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
   @Override
   public Optional<String> networkTrouble() {
     return networks.trouble();
+  }
+
+  @Override
+  public List<String> driverTroubles() {
+    return volumes.troubles();
+  }
+
+  @Override
+  public List<DriverPlace> driverPlugins() {
+    return surroundings.options().drivers().pluginPlaces();
   }
 
   @Override

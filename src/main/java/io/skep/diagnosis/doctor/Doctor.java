@@ -68,6 +68,7 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
     List<Check> checks = new ArrayList<>();
     checks.add(HostChecks.ports(node, threads));
     checks.addAll(NetworkChecks.ofWorker(node));
+    checks.addAll(PluginChecks.of(node));
     node.asManager()
         .ifPresent(
             manager -> {

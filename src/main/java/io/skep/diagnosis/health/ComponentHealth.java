@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -41,6 +42,12 @@ public final class ComponentHealth {
         swarmNode -> {
           parts.put("certificate", certificate(swarmNode.credentials(), now));
           parts.put("clock", clock(swarmNode));
+          List<String> drivers = swarmNode.driverTroubles();
+          if (!drivers.isEmpty()) {
+            parts.put(
+                "drivers",
+                "A CSI driver of this node does not answer: " + String.join("; ", drivers));
+          }
           swarmNode
               .asManager()
               .ifPresent(

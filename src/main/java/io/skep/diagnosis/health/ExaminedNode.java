@@ -1,6 +1,7 @@
 package io.skep.diagnosis.health;
 
 import io.skep.ca.Credentials;
+import io.skep.csi.DriverPlace;
 import io.skep.model.NodeId;
 import io.skep.node.SwarmState;
 import io.skep.protocol.AgentAnswer;
@@ -24,6 +25,12 @@ public interface ExaminedNode {
 
   /** What this host lacks to connect its containers to others; empty if nothing. */
   Optional<String> networkTrouble();
+
+  /** What is wrong with the CSI drivers of this host that did not answer the last time. */
+  List<String> driverTroubles();
+
+  /** Where the CSI plugins of this host's engine are expected; blocks. */
+  List<DriverPlace> driverPlugins();
 
   /** What on this host is in the way of the swarm's networks; may take some seconds. */
   AgentAnswer examineHost() throws InterruptedException;

@@ -1,0 +1,54 @@
+package io.skep.diagnosis.doctor;
+
+import com.datastax.oss.driver.api.core.DriverException;
+import io.skep.csi.DriverPlace;
+import io.skep.diagnosis.health.ExaminedNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Checks that the engine lays out its CSI plugins as expected, which it does not promise. */
+final class PluginChecks {
+  private static final String NAME = "plugins";
+
+  private PluginChecks() {}
+
+  /** Returns a check for each plugin; blocks. */
+  static List<Check> of(ExaminedNode node) {
+    try {
+      return node.driverPlugins().stream().map(PluginChecks::of).toList();
+    } catch (DriverException e) {
+      return List.of(Check.warning(NAME, "CSI plugins were not checked: " + e.getMessage()));
+    }
+  }
+
+  static Check of(DriverPlace place) {
+    if (!Files.exists(place.socket())) {
+      return Check.error(
+          NAME,
+          "The socket of plugin %s is not at %s: the daemon needs root, and the /run/docker of its engine."
+              .formatted(place.name(), place.socket()));
+    }
+    Path mounts = propagatedMount(place.onHost());
+    // The engine resolves that folder, so a daemon in a container need not see it.
+    if (!Files.isDirectory(mounts.resolve("../..").normalize())) {
+      return Check.ok(NAME, place.name() + "; the engine's data root is not visible from here");
+    }
+    return Files.isDirectory(mounts)
+        ? Check.ok(NAME, place.name())
+        : Check.error(
+            NAME,
+            "Plugin %s has no folder %s, so containers cannot get its volumes: its config.json needs a propagatedMount."
+                .formatted(place.name(), mounts));
+  }
+
+  /** The driver makes what is below it only when it mounts a volume. */
+  private static Path propagatedMount(Path published) {
+    for (Path each = published; each != null; each = each.getParent()) {
+      if (each.endsWith("propagated-mount")) {
+        return each;
+      }
+    }
+    return published;
+  }
+}
