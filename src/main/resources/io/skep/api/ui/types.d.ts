@@ -162,6 +162,24 @@ export interface Resource {
   users: Named[];
   others?: number;
   nodes?: Named[];
+  volume?: ClusterVolume;
+}
+
+export interface ClusterVolume {
+  id: string;
+  name: string;
+  driver: string;
+  group?: string;
+  scope: string;
+  sharing: string;
+  type: string;
+  availability: string;
+  state: string;
+  createdAt: string;
+  nodes: (Named & { phase: string; since: string; tasks: (Named & { writes: boolean })[] })[];
+  slots: string[];
+  services: Named[];
+  problems: string[];
 }
 
 export type Resources = Record<string, Resource[]>;

@@ -115,6 +115,36 @@ final class DashboardTest {
   }
 
   @Test
+  void aClusterVolumeShowsItsProblemAndItsHistory() {
+    swarm
+        .root()
+        .post(
+            "/volumes/create",
+            "{'Name':'vault','Driver':'<b>nas</b>','ClusterVolumeSpec':{'Group':'<i>g</i>','AccessMode':{'MountVolume':{}}}}");
+    swarm.service(
+        "zoo_db",
+        "postgres:17",
+        ",'Mounts':[{'Type':'cluster','Source':'group:<i>g</i>','Target':'/d'}]",
+        "",
+        ShopSwarm.replicas(1));
+    browser.go("services/zoo_db?tab=configuration");
+    browser.see("#configuration", "group:<i>g</i>: vault → /d");
+    browser.click("#configuration a[href*=vault]");
+    browser.see(
+        "aside",
+        "creating",
+        "<i>g</i>",
+        "driver <b>nas</b> is not installed",
+        "zoo_db",
+        "History",
+        "failed to create");
+    browser.see("#resources", "Cluster volumes", "used by zoo_db");
+    swarm.root().skep("api", "DELETE", "/services/zoo_db").orThrow();
+    swarm.root().skep("api", "DELETE", "/volumes/vault").orThrow();
+    browser.miss("#resources a[href*=vault]");
+  }
+
+  @Test
   void canariesAreShownTakenBackAndPromoted() throws IOException {
     swarm.service("trial_web", "postgres:17", ",'Env':['V=1']", "", ShopSwarm.replicas(3));
     browser.go("services/trial_web?tab=tasks");

@@ -9,6 +9,7 @@ import { html } from "../libraries.js";
 import { facts, pending, sign } from "../parts/controls.js";
 import { allResources } from "./resources.js";
 import { reportOf } from "./service.js";
+import { mountSource } from "./volumes.js";
 
 const inspections = resource((path) => call(path));
 
@@ -109,9 +110,15 @@ function used(kind, idOrName) {
   return found ? html`<a href=${resourceLink(kind, found.name)}>${found.name}</a>` : idOrName;
 }
 
+/** @type {(type: string, name?: string) => unknown} */
+function source(type, name) {
+  if (type === "cluster") return mountSource(name ?? "");
+  return type === "volume" && name ? used("volumes", name) : name;
+}
+
 /** @param {any} mount */
 const mount = ({ Type = "bind", Source, Target, ReadOnly }) =>
-  html`${Type === "volume" && Source ? used("volumes", Source) : Source} → ${Target}
+  html`${source(Type, Source)} → ${Target}
     <span class="dim">(${Type}${ReadOnly ? ", read-only" : ""})</span>`;
 
 /** @param {any} attachment */

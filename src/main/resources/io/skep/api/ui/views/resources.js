@@ -10,10 +10,18 @@ import { moment, swarm } from "../core/state.js";
 import { html } from "../libraries.js";
 import { facts, heading, search, sign } from "../parts/controls.js";
 import { list, step } from "../parts/list.js";
+import {
+  CLUSTER_VOLUMES,
+  clusterVolumes,
+  titleOf,
+  volumeFacts,
+  volumeHistory,
+  volumeState,
+} from "./volumes.js";
 
 /** @typedef {{ kind: string, resource?: Resource }} Item a resource, or the head of its kind */
 
-const KINDS = ["networks", "volumes", "secrets", "configs"];
+const KINDS = ["networks", CLUSTER_VOLUMES, "volumes", "secrets", "configs"];
 const load = resource((path) => /** @type {Promise<Resources>} */ (call(path)), 3000);
 
 export const allResources = () => load(`/skep/v1/resources${query(moment())}`, swarm().index);
@@ -28,11 +36,24 @@ const usersOf = ({ users, others }) => [
   ...(others ? [count(others, "other service")] : []),
 ];
 
+/** @type {(kind: string) => Resource[]} */
+const ofKind = (kind) =>
+  kind === CLUSTER_VOLUMES
+    ? clusterVolumes().map((volume) => ({
+        id: volume.id,
+        name: titleOf(volume),
+        driver: volume.driver,
+        created: Date.parse(volume.createdAt),
+        users: volume.services,
+        volume,
+      }))
+    : (allResources().value?.[kind] ?? []);
+
 /** @returns {Rows<Item>} */
 const rows = () => ({
   id: "resources",
   items: KINDS.flatMap((kind) => {
-    const own = (allResources().value?.[kind] ?? [])
+    const own = ofKind(kind)
       .filter((each) => matches(kind, each.name, ...usersOf(each)))
       .map((resource) => ({ kind, resource }));
     return own.length ? [{ kind }, ...own] : [];
@@ -71,6 +92,7 @@ function row(item) {
   >
     <div class="line">
       <b class="grow">${resource.name}</b>
+      ${resource.volume && html`<span>${volumeState(resource.volume)}</span>`}
       <span class="dim">${resource.subnets?.join(", ") || resource.driver}</span>
     </div>
     <div class="dim">${users ? `used by ${users}` : "used by no service"}</div>
@@ -82,9 +104,13 @@ const nodeName = ({ id, name }) =>
   may("read", "node", "some") ? html`<a href=${nodeLink(id)}>${name}</a>` : name;
 
 /** @type {(kind: string, resource: Resource) => unknown} */
-const details = (kind, { id, name, driver, stack, created, subnets, nodes, users, others }) =>
+const details = (
+  kind,
+  { id, name, driver, stack, created, subnets, nodes, users, others, volume },
+) =>
   html`<aside>
     ${heading(name, linkWith({ kind: null, name: null }), kind.slice(0, -1))}
+    ${volume && volumeFacts(volume)}
     ${facts([
       ["Stack", stack && html`<a href=${linkTo("services", "", { stack })}>${stack}</a>`],
       ["Driver", driver],
@@ -104,4 +130,5 @@ const details = (kind, { id, name, driver, stack, created, subnets, nodes, users
     })}
     ${others ? html`<p class="dim">${count(others, "service")} that you may not read</p>` : ""}
     ${users.length || others ? "" : html`<p class="dim">No service.</p>`}
+    ${volume && volumeHistory(volume)}
   </aside>`;

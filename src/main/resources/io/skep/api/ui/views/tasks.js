@@ -8,6 +8,7 @@ import { age, badge, sign } from "../parts/controls.js";
 import { isCanary } from "./canaries.js";
 import { allows } from "./service.js";
 import { keptOutputs, lastLines } from "./story.js";
+import { volumesOfTask } from "./volumes.js";
 
 const PAGE = 50;
 
@@ -50,6 +51,7 @@ export function tasks(service) {
             : ""
         }
       </div>
+      ${volumesOfTask(task.id)}
       ${task.error && html`<div class=${look(task)}>${task.error}</div>`}
       ${
         output &&
