@@ -185,6 +185,7 @@ final class RoomsTest {
             "api.service.DryRun",
             "audit.difference.Differences",
             "api.undo.StepRequest",
+            "api.volume.VolumeJson",
             "audit.undo.SpecMerge",
             "audit.undo.Specs",
             "cli.migration.SwarmImport");

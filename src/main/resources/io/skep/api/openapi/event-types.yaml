@@ -72,6 +72,24 @@ components:
     ConfigCreatedData: { description: A config was created. }
     ConfigUpdatedData: { description: The labels of a config were changed. }
     ConfigRemovedData: { description: A config was removed. }
+    VolumeCreatedData: { description: A user has asked for a cluster volume. }
+    VolumeProvisionedData: { description: The driver has created a volume. }
+    VolumeUpdatedData:
+      description: The availability of a volume was set. That also ends a suspension.
+    VolumeGrantedData: { description: A task may use a volume on its node. }
+    VolumeAttachedData: { description: The driver has attached a volume to a node. }
+    VolumeMountedData: { description: The driver has mounted a volume on a node. }
+    VolumeReturnedData: { description: Some tasks of a node use a volume no more. }
+    VolumeVacatedData: { description: No task of a node needs a volume any more. }
+    VolumeUnmountedData: { description: A node has confirmed that a volume is not mounted. }
+    VolumeReleasedData: { description: A volume leaves a node that has not confirmed that. }
+    VolumeDetachedData: { description: The driver has detached a volume from a node. }
+    VolumeNodeGoneData: { description: A node with a dead mount of a volume was removed. }
+    VolumeFailedData: { description: A call of the driver has failed with a new error. }
+    VolumeSuspendedData: { description: No driver is called for a volume since a restore. }
+    VolumeDeletingData: { description: A user has asked for the data of a volume to be destroyed. }
+    VolumeForgottenData: { description: A volume was removed by force while it was attached. }
+    VolumeRemovedData: { description: A volume is gone. }
     NetworkCreatedData: { description: A network was created. }
     ContainerAttachedData: { description: A plain container was connected to a network. }
     ContainerObservedData:
