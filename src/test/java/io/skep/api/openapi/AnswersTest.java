@@ -126,11 +126,11 @@ final class AnswersTest {
 
   private void volumes(TestDriver driver) {
     String spec =
-        "{'Name':'%s','Driver':'csi','ClusterVolumeSpec':{'Group':'g','AccessMode':{'MountVolume':{}}}}";
+        "{'Name':'disk','Driver':'csi','ClusterVolumeSpec':{'Group':'g','AccessMode':{'MountVolume':{}}}}";
     String all = SKEP + "/volumes";
     Stream.of(Rpc.ATTACH, Rpc.DETACH)
         .forEach(rpc -> driver.when(rpc).fail(Status.Code.INTERNAL, "no cable"));
-    api.with("Idempotency-Key", "v").post("/volumes/create", spec.formatted("disk"));
+    api.with("Idempotency-Key", "v").post("/volumes/create", spec);
     api.post(
         "/services/create",
         "{'Name':'db','TaskTemplate':{'ContainerSpec':{'Image':'a:1','Mounts':[{'Type':'cluster','Source':'group:g','Target':'/d'}]}}}");
