@@ -59,7 +59,8 @@ public sealed interface VolumeRelease {
             .toList();
     return open.isEmpty()
         ? new Refused(
-            ("volume %s is already being detached from %s; if its driver cannot do that, detach it at the storage and add --without-driver")
+            ("volume %s is already being detached from %s; if its driver cannot do that, detach it"
+                    + " at the storage and add --without-driver")
                 .formatted(volume.name(), hosts(meant)))
         : new Planned(open);
   }
