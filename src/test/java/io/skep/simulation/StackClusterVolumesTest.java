@@ -15,12 +15,14 @@ import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.stack.StackSpec;
+import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
 import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.DraftNeeds;
 import io.skep.orchestrator.runtime.PlannedCommands;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +60,9 @@ final class StackClusterVolumesTest extends InstantDriverBench {
     Map<String, String> labels = Map.of(StackSpec.NAMESPACE, "s");
     assertThat(DraftNeeds.of(draft, new Unlabelled()))
         .containsKeys(
-            new Action(Verb.CREATE, Kind.VOLUME, labels),
+            new Action(Verb.CREATE, Kind.CLUSTER_VOLUME, labels),
+            new Action(Verb.PRIVILEGED, Kind.CLUSTER_VOLUME, labels),
+            new Action(Verb.USE, Kind.VOLUME, Map.of(VolumeNames.LABEL, "s_data")),
             new Action(Verb.USE, Kind.SECRET, labels));
     deploy(draft);
     VolumeSpec spec = swarm.view().shared().volumes().get(volume("s_data")).orElseThrow().spec();
@@ -197,7 +201,7 @@ final class StackClusterVolumesTest extends InstantDriverBench {
         .detail();
   }
 
-  private record Unlabelled() implements io.skep.access.References {
+  private record Unlabelled() implements References {
     @Override
     public NetworkSpec network(String target) {
       return new NetworkRequest(
@@ -208,7 +212,12 @@ final class StackClusterVolumesTest extends InstantDriverBench {
 
     @Override
     public PayloadSpec secret(String id) {
-      throw new AssertionError("the service has no secret");
+      return new PayloadSpec(id, Map.of(StackSpec.NAMESPACE, "s"), null, null);
+    }
+
+    @Override
+    public List<VolumeSpec> volumes(ClusterMount mount) {
+      return List.of();
     }
 
     @Override

@@ -7,19 +7,21 @@ import io.skep.access.Kind;
 import io.skep.access.Needs;
 import io.skep.access.References;
 import io.skep.access.Verb;
+import io.skep.access.VolumeNeeds;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.ServiceStep.Version;
 import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.deployment.StackChanges.SharedObject;
+import io.skep.entity.volume.Volume;
 import io.skep.model.EntityKind;
 import io.skep.model.Immutable;
 import io.skep.model.NetworkId;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
-import io.skep.model.volume.ClusterVolumeSpec;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.orchestrator.deploy.SharedSteps;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,7 @@ public final class DraftNeeds {
     draft.compared().forEach(object -> all.existing(Verb.USE, object));
     changes.networks().forEach(each -> all.network(Verb.CREATE, each.spec(), each.object()));
     changes.payloads().forEach(all::payload);
-    changes.volumes().forEach(each -> all.volume(each.spec()));
+    changes.volumes().forEach(each -> all.volume(each.spec(), references));
     changes.services().forEach(step -> all.service(step, references));
     changes.removals().forEach(object -> all.existing(Verb.DELETE, object));
     return all.needs;
@@ -86,14 +88,18 @@ public final class DraftNeeds {
         object.name());
   }
 
-  private void volume(VolumeSpec spec) {
-    add(Verb.CREATE, Kind.VOLUME, spec.labels(), spec.name());
-    for (ClusterVolumeSpec.Credential each : spec.clusterVolumeSpec().secrets()) {
-      view.shared()
-          .nameOf(EntityKind.SECRET, each.secret())
-          .ifPresent(
-              name -> existing(Verb.USE, new SharedObject(EntityKind.SECRET, each.secret(), name)));
-    }
+  private void volume(VolumeSpec spec, References references) {
+    add(Verb.CREATE, Kind.CLUSTER_VOLUME, spec.labels(), spec.name());
+    add(VolumeNeeds.toCreate(spec, references), spec.name());
+    add(
+        VolumeNeeds.toCreateAmong(
+            spec,
+            view.services().values().stream().map(each -> each.value().spec()),
+            view.shared().volumes().all().values().stream()
+                .map(Versioned::value)
+                .filter(Volume::listed)
+                .map(Volume::spec)),
+        spec.name());
   }
 
   private void service(ServiceStep step, References references) {
