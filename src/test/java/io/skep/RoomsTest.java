@@ -136,7 +136,7 @@ final class RoomsTest {
   @Test
   void onlyTheClientOfCsiDriversUsesGrpc() {
     Pattern grpc = Pattern.compile("(io\\.grpc|com\\.google\\.protobuf)\\..*");
-    assertThat(using(grpc, in("csi.grpc").negate())).isEmpty();
+    assertThat(using(grpc, in("agent.csi.grpc").negate())).isEmpty();
   }
 
   @Test

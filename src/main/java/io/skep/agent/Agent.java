@@ -2,12 +2,12 @@ package io.skep.agent;
 
 import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Word;
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
-import io.skep.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AgentAnswer;

@@ -1,5 +1,6 @@
 package io.skep.leader;
 
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.output.LastOutput;
@@ -15,7 +16,6 @@ import io.skep.automation.runtime.DigestSource;
 import io.skep.automation.runtime.ImageTrackerActor;
 import io.skep.automation.runtime.LoadSource;
 import io.skep.command.RefusalLimit;
-import io.skep.csi.VolumeDrivers;
 import io.skep.dispatcher.Dispatcher;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;

@@ -1,7 +1,6 @@
 package io.skep.leader;
 
-import io.skep.csi.VolumeDrivers;
-import io.skep.csi.VolumeRequest;
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.entity.CommandResult;
 import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.Cause;
@@ -135,7 +134,7 @@ final class VolumeCaller {
   }
 
   private VolumeLoop.Result make(SwarmView view, VolumeCall call, long deadline) {
-    VolumeRequest request = VolumeRequest.of(view, call, term.decrypter());
+    DriverRequest request = DriverRequest.of(view, call, term.decrypter());
     NodeId node = call.asked();
     Optional<VolumeEvent> outcome =
         node != null

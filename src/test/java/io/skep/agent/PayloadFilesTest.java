@@ -3,11 +3,11 @@ package io.skep.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.agent.volume.NodeVolumes;
-import io.skep.csi.VolumeDrivers;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.template.TemplateException;

@@ -1,11 +1,11 @@
 package io.skep.agent;
 
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.volume.NodeVolumes;
-import io.skep.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;

@@ -1,11 +1,11 @@
 package io.skep.simulation;
 
 import io.skep.agent.SteppedAgent;
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.memory.Call;
 import io.skep.agent.memory.Fault;
 import io.skep.agent.memory.InMemoryEngine;
-import io.skep.csi.VolumeDrivers;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;

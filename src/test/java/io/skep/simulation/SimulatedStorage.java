@@ -2,18 +2,18 @@ package io.skep.simulation;
 
 import static io.skep.simulation.Laws.hold;
 
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.VolumeDriver;
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerView;
-import io.skep.csi.DriverException;
-import io.skep.csi.VolumeDriver;
-import io.skep.csi.VolumeDrivers;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.entity.volume.Attachment;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.volume.AccessMode;
-import io.skep.model.volume.CsiInfo;
 import io.skep.model.volume.TaskVolume;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.model.volume.VolumeSpec;

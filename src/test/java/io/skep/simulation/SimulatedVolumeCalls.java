@@ -1,8 +1,8 @@
 package io.skep.simulation;
 
-import io.skep.csi.VolumeRequest;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeEvent;
+import io.skep.leader.DriverRequest;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
@@ -48,7 +48,7 @@ final class SimulatedVolumeCalls {
   }
 
   private void make(VolumeCall call) {
-    VolumeRequest request = VolumeRequest.of(swarm.view(), call, _ -> "");
+    DriverRequest request = DriverRequest.of(swarm.view(), call, _ -> "");
     Chance chance = swarm.chance();
     boolean slow = swarm.weather().slowest > 5 && chance.below(4) == 0;
     Duration way = chance.millis(slow ? (int) VolumeLoop.LEASE.toMillis() - 1 : 50);
@@ -57,11 +57,11 @@ final class SimulatedVolumeCalls {
         .after(way, () -> end(call, call.asked() != null ? ask(request) : control(request)));
   }
 
-  private Optional<VolumeEvent> control(VolumeRequest request) {
+  private Optional<VolumeEvent> control(DriverRequest request) {
     return Optional.of(request.control(storage.drivers(null), 0));
   }
 
-  private Optional<VolumeEvent> ask(VolumeRequest request) {
+  private Optional<VolumeEvent> ask(DriverRequest request) {
     return swarm.nodes().stream()
         .filter(node -> node.id().equals(request.call().asked()) && node.isReachable())
         // A node reads nothing more from a session that it has replaced.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.access.Action;
 import io.skep.access.Kind;
+import io.skep.access.References;
 import io.skep.access.Verb;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.volume.VolumeCommand;
@@ -62,7 +63,7 @@ final class StackClusterVolumesTest extends InstantDriverBench {
         .containsKeys(
             new Action(Verb.CREATE, Kind.CLUSTER_VOLUME, labels),
             new Action(Verb.PRIVILEGED, Kind.CLUSTER_VOLUME, labels),
-            new Action(Verb.USE, Kind.VOLUME, Map.of(VolumeNames.LABEL, "s_data")),
+            new Action(Verb.USE, Kind.VOLUME, Map.of("name", "s_data")),
             new Action(Verb.USE, Kind.SECRET, labels));
     deploy(draft);
     VolumeSpec spec = swarm.view().shared().volumes().get(volume("s_data")).orElseThrow().spec();

@@ -64,8 +64,8 @@ public final class TaskLabels {
   /** On a container in overlay networks: the name servers that its user asked for. */
   public static final String NAME_SERVERS = "io.skep.dns";
 
-  /** With the id of a cluster volume after it: the container mounts that. The value is empty. */
-  public static final String VOLUME = "io.skep.cluster-volume.";
+  /** The ids of the cluster volumes that the container mounts, separated by commas. */
+  public static final String VOLUMES = "io.skep.cluster-volumes";
 
   private TaskLabels() {}
 
@@ -76,8 +76,10 @@ public final class TaskLabels {
     if (own != null) {
       labels.putAll(own);
     }
-    labels.keySet().removeIf(key -> key.startsWith(VOLUME));
-    task.met().volumes().forEach(volume -> labels.put(VOLUME + volume.id(), ""));
+    labels.remove(VOLUMES);
+    task.met()
+        .volumes()
+        .forEach(it -> labels.merge(VOLUMES, it.id().value(), (a, b) -> a + "," + b));
     labels.put(NODE_ID, task.nodeId().value());
     labels.put(SERVICE_ID, task.serviceId().value());
     labels.put(SERVICE_NAME, task.serviceName());

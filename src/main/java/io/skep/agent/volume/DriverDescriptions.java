@@ -1,9 +1,9 @@
 package io.skep.agent.volume;
 
-import io.skep.csi.DriverException;
-import io.skep.csi.VolumeDriver;
-import io.skep.csi.VolumeDrivers;
-import io.skep.model.volume.CsiInfo;
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.VolumeDriver;
+import io.skep.agent.csi.VolumeDrivers;
+import io.skep.model.spec.node.CsiInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

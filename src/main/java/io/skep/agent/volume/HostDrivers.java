@@ -1,14 +1,14 @@
 package io.skep.agent.volume;
 
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.VolumeDriver;
+import io.skep.agent.csi.VolumeDrivers;
+import io.skep.agent.csi.grpc.GrpcDriver;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EnginePlugin;
-import io.skep.csi.DriverException;
-import io.skep.csi.DriverPlace;
-import io.skep.csi.VolumeDriver;
-import io.skep.csi.VolumeDrivers;
-import io.skep.csi.grpc.GrpcDriver;
-import io.skep.model.volume.CsiInfo;
+import io.skep.model.spec.node.CsiInfo;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,13 +1,13 @@
 package io.skep.agent.volume;
 
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.VolumeDriver;
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
-import io.skep.csi.DriverException;
-import io.skep.csi.VolumeDriver;
-import io.skep.csi.VolumeDrivers;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.node.NodeDescription;
@@ -19,6 +19,7 @@ import io.skep.protocol.VolumeHandle;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -199,8 +200,9 @@ public final class NodeVolumes {
   /** Removes containers that were never started, as the engine may yet get to a lost request. */
   private boolean runs(VolumeId volume, Predicate<TaskId> concerned) {
     boolean runs = false;
-    for (ContainerSummary each : engine.list(Map.of(TaskLabels.VOLUME + volume, ""))) {
-      if (concerned.test(new TaskId(each.labels().getOrDefault(TaskLabels.TASK_ID, "none")))) {
+    for (ContainerSummary each : engine.list(Collections.singletonMap(TaskLabels.VOLUMES, null))) {
+      if (each.labels().getOrDefault(TaskLabels.VOLUMES, "").contains(volume.value())
+          && concerned.test(new TaskId(each.labels().getOrDefault(TaskLabels.TASK_ID, "none")))) {
         Optional<ContainerView> container = engine.inspect(each.id());
         if (container.filter(it -> !it.started()).isPresent()) {
           engine.remove(each.id());

@@ -9,7 +9,7 @@ import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.volume.Volume;
 import io.skep.model.EntityKind;
 import io.skep.model.VolumeId;
-import io.skep.model.volume.CsiInfo;
+import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;

@@ -2,12 +2,12 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.network.NodeNetworks;
 import io.skep.agent.usage.UsageSampler;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.api.http.ApiException;
-import io.skep.csi.VolumeDrivers;
 import io.skep.daemon.peers.NodeSystem;
 import io.skep.daemon.settings.Settings;
 import io.skep.model.spec.node.NodeRole;

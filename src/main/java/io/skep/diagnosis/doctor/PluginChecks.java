@@ -1,7 +1,7 @@
 package io.skep.diagnosis.doctor;
 
 import com.datastax.oss.driver.api.core.DriverException;
-import io.skep.csi.DriverPlace;
+import io.skep.agent.csi.DriverPlace;
 import io.skep.diagnosis.health.ExaminedNode;
 import java.nio.file.Files;
 import java.nio.file.Path;

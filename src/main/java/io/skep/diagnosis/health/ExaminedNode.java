@@ -1,7 +1,7 @@
 package io.skep.diagnosis.health;
 
+import io.skep.agent.csi.DriverPlace;
 import io.skep.ca.Credentials;
-import io.skep.csi.DriverPlace;
 import io.skep.model.NodeId;
 import io.skep.node.SwarmState;
 import io.skep.protocol.AgentAnswer;

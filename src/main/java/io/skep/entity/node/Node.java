@@ -1,9 +1,9 @@
 package io.skep.entity.node;
 
 import io.skep.model.spec.node.Availability;
+import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
-import io.skep.model.volume.CsiInfo;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;

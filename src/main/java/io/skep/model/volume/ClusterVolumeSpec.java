@@ -1,6 +1,7 @@
 package io.skep.model.volume;
 
 import io.skep.model.json.DockerJson;
+import io.skep.model.spec.node.Topology;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Immutable;
 import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
+import io.skep.model.spec.node.Topology;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

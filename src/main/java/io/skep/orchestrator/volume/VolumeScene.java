@@ -10,7 +10,7 @@ import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.TaskState;
-import io.skep.model.volume.CsiInfo;
+import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.volume.DetachPolicy;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.state.SwarmView;

@@ -2,7 +2,7 @@ package io.skep.diagnosis.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.csi.DriverPlace;
+import io.skep.agent.csi.DriverPlace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.skep.migration.compose.read;
 
 import io.skep.model.display.PlainText;
+import io.skep.model.spec.node.Topology;
 import io.skep.model.volume.AccessMode;
 import io.skep.model.volume.ClusterVolumeSpec;
-import io.skep.model.volume.Topology;
 import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 import java.util.Map;

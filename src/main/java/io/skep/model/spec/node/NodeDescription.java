@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.Release;
 import io.skep.model.json.DockerJson;
-import io.skep.model.volume.CsiInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

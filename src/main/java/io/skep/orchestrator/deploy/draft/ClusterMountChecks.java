@@ -34,7 +34,8 @@ record ClusterMountChecks(
       for (ClusterMount mount : VolumeHandover.mounts(step.to()).toList()) {
         if (view.shared().volumes().selectedBy(mount).isEmpty()) {
           problems.add(
-              "%s: %s; %s".formatted(step.name(), view.shared().volumes().missing(mount), remedy));
+              "%s: %s; %s"
+                  .formatted(step.name(), view.shared().volumes().missing(view, mount), remedy));
         } else if (mount.group().isPresent()) {
           strangers(stack, step, mount);
         }

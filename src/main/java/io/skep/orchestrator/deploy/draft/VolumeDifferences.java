@@ -1,7 +1,7 @@
 package io.skep.orchestrator.deploy.draft;
 
+import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.volume.ClusterVolumeSpec;
-import io.skep.model.volume.CsiInfo;
 import io.skep.model.volume.VolumeSpec;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skep.model.spec.node.Topology;
 import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.AccessMode;
 import io.skep.model.volume.ClusterVolumeSpec;
-import io.skep.model.volume.Topology;
 import io.skep.model.volume.VolumeSpec;
 import java.io.IOException;
 import java.util.List;

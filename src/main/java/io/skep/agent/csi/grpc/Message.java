@@ -1,9 +1,9 @@
-package io.skep.csi.grpc;
+package io.skep.agent.csi.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import io.skep.csi.DriverException;
+import io.skep.agent.csi.DriverException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

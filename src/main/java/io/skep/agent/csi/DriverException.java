@@ -1,4 +1,4 @@
-package io.skep.csi;
+package io.skep.agent.csi;
 
 import java.util.Collection;
 import java.util.Comparator;

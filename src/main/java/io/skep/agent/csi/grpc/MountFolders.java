@@ -1,8 +1,8 @@
-package io.skep.csi.grpc;
+package io.skep.agent.csi.grpc;
 
-import io.skep.csi.DriverException;
-import io.skep.csi.DriverPlace;
-import io.skep.csi.VolumeDriver;
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.VolumeDriver;
 import io.skep.model.VolumeId;
 import java.io.IOException;
 import java.nio.file.Files;

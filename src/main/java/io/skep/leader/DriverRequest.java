@@ -1,5 +1,8 @@
-package io.skep.csi;
+package io.skep.leader;
 
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.VolumeDriver;
+import io.skep.agent.csi.VolumeDrivers;
 import io.skep.entity.volume.Attachment;
 import io.skep.entity.volume.Grant;
 import io.skep.entity.volume.Volume;
@@ -30,7 +33,7 @@ import java.util.TreeMap;
  *
  * @param version the volume's last event in that view
  */
-public record VolumeRequest(VolumeCall call, Volume volume, long version, Secrets secrets) {
+public record DriverRequest(VolumeCall call, Volume volume, long version, Secrets secrets) {
 
   /** The values of the volume's secrets, which must not be printed. */
   public record Secrets(Map<String, String> values, List<String> lost) {
@@ -41,7 +44,7 @@ public record VolumeRequest(VolumeCall call, Volume volume, long version, Secret
   }
 
   /** Prepares a call that is due in this view. */
-  public static VolumeRequest of(SwarmView view, VolumeCall call, Decrypter decrypter) {
+  public static DriverRequest of(SwarmView view, VolumeCall call, Decrypter decrypter) {
     Versioned<Volume> entry =
         Objects.requireNonNull(view.shared().volumes().all().get(call.volume()));
     Map<String, String> values = new TreeMap<>();
@@ -56,7 +59,7 @@ public record VolumeRequest(VolumeCall call, Volume volume, long version, Secret
               bytes -> values.put(each.key(), new String(bytes, StandardCharsets.UTF_8)),
               () -> lost.add(each.secret()));
     }
-    return new VolumeRequest(call, entry.value(), entry.index(), new Secrets(values, lost));
+    return new DriverRequest(call, entry.value(), entry.index(), new Secrets(values, lost));
   }
 
   private NodeId node() {

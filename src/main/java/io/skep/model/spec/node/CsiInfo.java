@@ -1,4 +1,4 @@
-package io.skep.model.volume;
+package io.skep.model.spec.node;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.json.DockerJson;

@@ -1,6 +1,6 @@
-package io.skep.csi;
+package io.skep.agent.csi;
 
-import io.skep.model.volume.CsiInfo;
+import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.protocol.VolumeHandle;

@@ -1,8 +1,8 @@
-package io.skep.csi.grpc;
+package io.skep.agent.csi.grpc;
 
+import io.skep.model.spec.node.Topology;
 import io.skep.model.volume.AccessMode;
 import io.skep.model.volume.ClusterVolumeSpec;
-import io.skep.model.volume.Topology;
 import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
-package io.skep.csi.grpc;
+package io.skep.agent.csi.grpc;
 
-import static io.skep.csi.grpc.Message.EMPTY;
+import static io.skep.agent.csi.grpc.Message.EMPTY;
 
 import io.grpc.Status;
-import io.skep.csi.DriverException;
-import io.skep.csi.DriverPlace;
-import io.skep.csi.VolumeDriver;
-import io.skep.model.volume.CsiInfo;
-import io.skep.model.volume.Topology;
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.VolumeDriver;
+import io.skep.model.spec.node.CsiInfo;
+import io.skep.model.spec.node.Topology;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.protocol.VolumeHandle;
@@ -31,7 +31,7 @@ public final class GrpcDriver implements VolumeDriver {
     this.channel = new DriverChannel(place, deadline);
   }
 
-  /** Connects with the first call; see {@link io.skep.csi.VolumeDrivers#open}. */
+  /** Connects with the first call; see {@link io.skep.agent.csi.VolumeDrivers#open}. */
   public static VolumeDriver at(DriverPlace place, long deadline) {
     return new GrpcDriver(place, deadline);
   }

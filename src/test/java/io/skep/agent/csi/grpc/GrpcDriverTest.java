@@ -1,16 +1,16 @@
-package io.skep.csi.grpc;
+package io.skep.agent.csi.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.Status;
-import io.skep.csi.DriverException;
-import io.skep.csi.DriverPlace;
-import io.skep.csi.VolumeDriver;
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.csi.VolumeDriver;
 import io.skep.model.VolumeId;
-import io.skep.model.volume.CsiInfo;
-import io.skep.model.volume.Topology;
+import io.skep.model.spec.node.CsiInfo;
+import io.skep.model.spec.node.Topology;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.protocol.VolumeHandle;

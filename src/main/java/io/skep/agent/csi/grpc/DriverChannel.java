@@ -1,4 +1,4 @@
-package io.skep.csi.grpc;
+package io.skep.agent.csi.grpc;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -14,8 +14,8 @@ import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.grpc.stub.ClientCalls;
-import io.skep.csi.DriverException;
-import io.skep.csi.DriverPlace;
+import io.skep.agent.csi.DriverException;
+import io.skep.agent.csi.DriverPlace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
