@@ -1,6 +1,5 @@
 package io.skep.multijvm;
 
-import java.time.Duration;
 import static io.skep.multijvm.VolumeSwarm.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.skep.testbed.csi.Fault;
 import io.skep.testbed.csi.Rpc;
 import io.skep.testbed.csi.TestDriver;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -43,12 +43,17 @@ final class VolumeFailoverTest {
           .forEach(each -> ExampleStack.prepare(each, Path.of("target/example")));
       swarm.volume("rows", "--label=io.skep.volume.detach-after=10s");
       // This image does not start as root, so it cannot take a new volume over by itself.
-      soon(() -> Ran.of(Duration.ofMinutes(1), List.of("chown", "999:999", driver.folder("rows").toString())).orThrow());
+      soon(
+          () ->
+              Ran.of(
+                      Duration.ofMinutes(1),
+                      List.of("chown", "999:999", driver.folder("rows").toString()))
+                  .orThrow());
       swarm.ok("secret create password deploy/example/notes/db-password");
       swarm.ok(
           "service create -d --name=db --no-resolve-image --constraint=node.role==worker"
               + " -e POSTGRES_USER=notes -e POSTGRES_DB=notes --stop-signal=INT --secret=password"
- + " -e POSTGRES_PASSWORD_FILE=/run/secrets/password"
+              + " -e POSTGRES_PASSWORD_FILE=/run/secrets/password"
               + " --mount=type=cluster,src=rows,dst=/var/lib/postgresql/data postgres:15");
       soon(() -> sql(host(), "create table if not exists numbers (n int primary key)").orThrow());
       List<Thread> writers =

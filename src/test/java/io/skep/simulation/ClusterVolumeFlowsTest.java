@@ -135,7 +135,10 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     int from = swarm.commands().size();
     ServiceSpec spec = Specs.replicated("db", 1).mounting(cluster("data", false));
     ServiceId id = started(spec);
-    started(Specs.replicated("web", 1).constraints("node.id==" + running(id).getFirst().nodeId()).build());
+    started(
+        Specs.replicated("web", 1)
+            .constraints("node.id==" + running(id).getFirst().nodeId())
+            .build());
     swarm.update(id, spec.withImage("db:2"));
     pass(20);
     RecordedTime time = WhatIfTest.after(swarm.commands().log(), from, swarm.clock().instant());
