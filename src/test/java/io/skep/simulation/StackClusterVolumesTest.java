@@ -6,6 +6,7 @@ import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.References;
 import io.skep.access.Verb;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.DeploymentId;
@@ -18,7 +19,10 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.VolumeSpec;
+import io.skep.orchestrator.Effort;
+import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.DeploymentPlanner;
+import io.skep.orchestrator.deploy.Progress;
 import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.DraftNeeds;
@@ -195,9 +199,30 @@ final class StackClusterVolumesTest extends InstantDriverBench {
     assertThat(running(service("s_pg"))).hasSize(2);
   }
 
+  @Test
+  void aJobThatOthersAwaitIsNotSkippedWhileTheyHoldItsVolume() {
+    deploy(draft(DATABASE));
+    String model =
+        DATABASE.replace(
+            "  db: {image: 'db:1',",
+            """
+              own: {image: 'job:1', deploy: {mode: replicated-job},
+                volumes: [{type: cluster, source: data, target: /d}]}
+              db: {image: 'db:2', depends_on: {own: {condition: service_completed_successfully}},
+            """);
+    DeploymentStarted started = draft(model).started();
+    DeploymentStarted lenient =
+        new DeploymentStarted(
+            started.spec().allowingPending(), started.labels(), started.changes());
+
+    assertThat(DeploymentForecast.of(swarm.view(), lenient, swarm.user(), Effort.FULL).refusals())
+        .singleElement()
+        .asString()
+        .contains("s_own", "volume s_data is in use by s_db.1");
+  }
+
   private String progress(DeploymentId id) {
-    return io.skep.orchestrator.deploy.Progress.of(
-            swarm.view(), id, deployment(id), swarm.clock().instant(), Limits.DEFAULT)
+    return Progress.of(swarm.view(), id, deployment(id), swarm.clock().instant(), Limits.DEFAULT)
         .getFirst()
         .detail();
   }

@@ -83,7 +83,7 @@ public record Rollout(
     return step.changes() || isAwaited(step);
   }
 
-  private boolean isAwaited(ServiceStep step) {
+  boolean isAwaited(ServiceStep step) {
     return changes.services().stream()
         .filter(ServiceStep::changes)
         .flatMap(other -> other.dependencies().stream())

@@ -51,6 +51,7 @@ final class ServiceWatch {
   private final Deployments.Applied change;
   private final Instant now;
   private final Limits limits;
+  private final boolean allowsPending;
   private final List<Versioned<Task>> tasks;
 
   /** Looks at a service that exists, and has had this change. */
@@ -62,6 +63,12 @@ final class ServiceWatch {
     this.id = id;
     this.change = change;
     this.service = view.service(id).orElseThrow().value();
+    // What waits for a job relies on its work, such as a migration.
+    this.allowsPending =
+        deployment.spec().allowPending()
+            && !(service.spec().runsToCompletion()
+                && rollout.changes().services().stream()
+                    .anyMatch(step -> step.id().equals(id) && rollout.isAwaited(step)));
     this.tasks =
         view.tasksOf(id).stream()
             .flatMap(task -> view.task(task).stream())
@@ -149,9 +156,7 @@ final class ServiceWatch {
             .isEmpty();
     List<Task> awaited =
         newest().stream()
-            .filter(
-                task ->
-                    !hasDoneItsWork(task) && !(deployment.spec().allowPending() && lacksNode(task)))
+            .filter(task -> !hasDoneItsWork(task) && !(allowsPending && lacksNode(task)))
             .toList();
     boolean isUpdating = !service.hasSettled() && !service.hasPaused() && !mayLeavePending();
     if (isPlanned
@@ -231,7 +236,7 @@ final class ServiceWatch {
   private Stream<Task> starting() {
     return wanted()
         .filter(task -> task.state() != TaskState.RUNNING && !hasDoneItsWork(task))
-        .filter(task -> !(deployment.spec().allowPending() && lacksNode(task)));
+        .filter(task -> !(allowsPending && lacksNode(task)));
   }
 
   private Instant timeout(Task task) {
@@ -244,7 +249,7 @@ final class ServiceWatch {
   }
 
   private boolean mayLeavePending() {
-    return deployment.spec().allowPending()
+    return allowsPending
         && !service.awaitsPromotion()
         && wanted().anyMatch(ServiceWatch::lacksNode);
   }

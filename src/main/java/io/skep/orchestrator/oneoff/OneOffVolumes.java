@@ -36,7 +36,7 @@ record OneOffVolumes(SwarmView view, TaskSpec template) {
     Volumes volumes = view.shared().volumes();
     VolumeId id = volumes.named(mount.source()).orElse(null);
     if (id == null) {
-      return Optional.of(volumes.missing(view, mount));
+      return Optional.of(Volumes.missing(view, mount));
     }
     AccessMode mode = volumes.get(id).orElseThrow().mode();
     return volumes.usersOf(id).stream()

@@ -33,9 +33,7 @@ record ClusterMountChecks(
     for (ServiceStep step : steps) {
       for (ClusterMount mount : VolumeHandover.mounts(step.to()).toList()) {
         if (view.shared().volumes().selectedBy(mount).isEmpty()) {
-          problems.add(
-              "%s: %s; %s"
-                  .formatted(step.name(), view.shared().volumes().missing(view, mount), remedy));
+          problems.add("%s: %s; %s".formatted(step.name(), Volumes.missing(view, mount), remedy));
         } else if (mount.group().isPresent()) {
           strangers(stack, step, mount);
         }
