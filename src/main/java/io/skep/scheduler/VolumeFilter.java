@@ -43,7 +43,11 @@ record VolumeFilter(
   /** Returns the filter of a task. It never runs beside the one that it replaces. */
   static VolumeFilter of(VolumeUses uses, Task task) {
     return new VolumeFilter(
-        uses, task, ClusterMount.of(task.spec()), use -> use.id().equals(task.replaces()));
+        uses,
+        task,
+        ClusterMount.of(task.spec()),
+        use ->
+            use.id().equals(task.replaces()) || (use.precedes(task) && !use.task().isRunnable()));
   }
 
   /** Returns the filter as it would be if the other tasks of the slot had stopped. */

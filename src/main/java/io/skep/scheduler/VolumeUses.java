@@ -4,6 +4,8 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.TaskVolume;
 import io.skep.state.SwarmView;
@@ -16,11 +18,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
  * Which tasks need which cluster volume on which node, during one round. Tasks that were told to
- * stop do not count: a task that takes their place waits on its node until the volume is free.
+ * stop do not count: a task that takes their place waits on its node until the volume is free. Only
+ * their own successors have the first choice, so that no waiting task takes a volume at a restart.
  */
 final class VolumeUses {
   private final SwarmView view;
@@ -49,20 +53,37 @@ final class VolumeUses {
   List<Use> of(VolumeId volume) {
     return byVolume.computeIfAbsent(
         volume,
-        _ ->
-            view.shared().volumes().usersOf(volume).stream()
-                .sorted()
-                .flatMap(id -> use(id, volume).stream())
-                .collect(Collectors.toCollection(ArrayList::new)));
+        _ -> {
+          Set<TaskId> tasks = new TreeSet<>(view.shared().volumes().usersOf(volume));
+          view.shared().volumes().get(volume).stream()
+              .flatMap(each -> each.attachments().stream())
+              .flatMap(each -> each.grants().stream())
+              .forEach(grant -> tasks.add(grant.task()));
+          return tasks.stream()
+              .flatMap(id -> use(id, volume).stream())
+              .collect(Collectors.toCollection(ArrayList::new));
+        });
   }
 
   private Optional<Use> use(TaskId id, VolumeId volume) {
     return view.task(id)
         .map(Versioned::value)
-        .filter(Task::isRunnable)
+        .filter(task -> task.isRunnable() || isBeingReplaced(task))
         .map(
             task ->
                 new Use(id, task, Objects.requireNonNull(task.nodeId()), task.writesTo(volume)));
+  }
+
+  /** Whether the task's successor is still to be created, or to be tried for the first time. */
+  private boolean isBeingReplaced(Task task) {
+    return task.desired() == TaskState.RUNNING
+        || (task.desired() == TaskState.SHUTDOWN
+            && view.tasksOf(task.serviceId()).stream()
+                .map(id -> view.task(id).orElseThrow().value())
+                .filter(next -> next.isRunnable() && next.state() == TaskState.PENDING)
+                .filter(next -> next.slot() == task.slot() && task.slot() > 0)
+                .map(next -> next.status().err())
+                .anyMatch(error -> error == null || error.equals(TaskStatus.NEEDS_ROOM)));
   }
 
   /** Returns the volumes that are needed on a node. */

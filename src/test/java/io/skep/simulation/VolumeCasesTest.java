@@ -109,16 +109,25 @@ final class VolumeCasesTest {
   }
 
   @Test
-  void anUpdateKeepsTheVolumeOnItsNode() {
+  void updatesAndRestartsKeepTheVolumeAttachedAndFromOthers() {
     SimulatedNode first = startDb(true, "single/none", Map.of());
     bench.deploy(
         Specs.replicated("ballast", 3)
             .image("web:1")
             .constraints("node.id==" + first.id())
             .build());
-    bench.deploy(DB.image("web:2").mounting(mount("data", false)));
-    run(30);
-    assertThat(host("db")).isSameAs(first);
+    bench.deploy(Specs.replicated("rival", 1).image("web:1").mounting(mount("data", false)));
+    run(5);
+    for (int round = 0; round < 6; round++) {
+      Specs next = round < 3 ? DB : DB.update(START_FIRST);
+      bench.deploy(next.image("web:" + (2 + round % 2)).mounting(mount("data", false)));
+      run(30);
+      assertThat(host("db")).isSameAs(first);
+      first.running().forEach(_ -> first.crashOne());
+      run(30);
+      assertThat(host("db")).isSameAs(first);
+    }
+    assertThat(events()).doesNotContain("Vacated");
   }
 
   @Test

@@ -59,8 +59,12 @@ public final class VolumeCalls {
     if (first || unstarted.stream().anyMatch(user -> user.waits() && hasAll(scene, user))) {
       return call(scene, attachment, VolumeStep.MOUNT, unstarted.stream().map(User::id).toList());
     }
+    // Until another task needs the volume, the grant tells whose successor to wait for.
     List<TaskId> ended =
-        attachment.grants().stream().filter(scene::hasEnded).map(Grant::task).toList();
+        attachment.grants().stream()
+            .filter(grant -> scene.hasEnded(grant) && !scene.users().isEmpty())
+            .map(Grant::task)
+            .toList();
     return ended.isEmpty() ? Optional.empty() : call(scene, attachment, VolumeStep.UNMOUNT, ended);
   }
 

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumePlanner implements Planner<VolumeId> {
 
-  /** A move that goes well is over before a task says that it waits. */
+  /** Time enough to place a successor, and for a move that goes well. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   /** As in Swarm. Then the task's restart policy decides, and another node comes first. */
@@ -109,7 +109,9 @@ public final class VolumePlanner implements Planner<VolumeId> {
     private void tend(VolumeScene scene, Attachment attachment) {
       NodeId node = attachment.node();
       long cause = scene.entry().index();
-      if (attachment.takesTasks() && !isNeeded(scene, node)) {
+      if (attachment.takesTasks()
+          && !isNeeded(scene, node)
+          && !awaitsSuccessor(scene, attachment)) {
         long last =
             attachment.grants().stream()
                 .flatMap(grant -> scene.view().task(grant.task()).stream())
@@ -140,6 +142,20 @@ public final class VolumePlanner implements Planner<VolumeId> {
                   && scene.users().stream().anyMatch(User::isDue));
       return scene.users().stream()
           .anyMatch(user -> user.node().equals(node) && (user.isDue() || !contested));
+    }
+
+    /** A restart or an update would otherwise detach the volume and attach it again. */
+    private boolean awaitsSuccessor(VolumeScene scene, Attachment attachment) {
+      return scene.users().isEmpty()
+          && scene.volume().usable()
+          && scene.volume().faultOn(attachment.node()).isEmpty()
+          && scene.node(attachment.node()).filter(it -> it.isReady() && it.isActive()).isPresent()
+          && attachment.grants().stream()
+              .flatMap(grant -> scene.view().task(grant.task()).stream())
+              .map(Versioned::value)
+              .filter(
+                  task -> task.desired() != TaskState.REMOVE && task.state() != TaskState.COMPLETE)
+              .anyMatch(task -> !hasCome(task.updatedAt().plus(PATIENCE)));
     }
 
     private void grant(VolumeScene scene) {
