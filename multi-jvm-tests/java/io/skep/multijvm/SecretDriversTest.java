@@ -144,6 +144,7 @@ final class SecretDriversTest {
 
       Stream.of("denied", "empty", "broken")
           .forEach(name -> create(docker, name, "--secret " + name));
+      awaitError(docker, "hangs", "waiting for the leader to get its secrets");
       awaitError(docker, "hangs", "secret hangs: driver vault did not answer in 8 s");
       awaitError(docker, "denied", "secret denied: driver vault failed: the vault is sealed");
       awaitError(docker, "empty", "secret empty: driver vault sent no value");

@@ -151,6 +151,12 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         }
         return word == Word.RUNS ? this : again();
       }
+      case SLOW_DRIVERS -> {
+        if (!busy && !dropped && DriverValues.areAwaited(record.task())) {
+          tellWhy("waiting for the leader to get its secrets from their drivers");
+        }
+        return this;
+      }
       case DROP -> {
         dropped = true;
         dismiss();
@@ -228,6 +234,9 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   private void prepare(AssignedTask task) {
     if (pulled && DriverValues.areAwaited(task)) {
+      if (record.status().err() == null && !timers.isTimerActive(Word.SLOW_DRIVERS)) {
+        timers.startSingleTimer(Word.SLOW_DRIVERS, Duration.ofSeconds(3));
+      }
       return;
     }
     if (pulled || DriverValues.failure(task).isPresent()) {

@@ -26,6 +26,8 @@ sealed interface TaskMessage {
     DROP,
     /** The pause after a failed step is over. */
     RETRY,
+    /** The drivers of its secrets may still not have answered. */
+    SLOW_DRIVERS,
     /** Everything that belonged to a dropped task has been removed. */
     REMOVED
   }
