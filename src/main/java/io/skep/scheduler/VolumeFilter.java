@@ -7,6 +7,7 @@ import io.skep.model.NodeId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.spec.node.Topology;
+import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.AccessMode;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.TaskVolume;
@@ -134,6 +135,9 @@ record VolumeFilter(
     Volumes volumes = uses.view().shared().volumes();
     return volumes.selectedBy(mount).isEmpty()
         ? Volumes.missing(uses.view(), mount)
+            + (task.serviceLabels().containsKey(StackSpec.NAMESPACE)
+                ? " (docker stack deploy creates none)"
+                : "")
         : "all volumes of group " + mount.group().orElse("") + " belong to other slots";
   }
 

@@ -51,7 +51,7 @@ public final class Drafts {
       Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
       List<String> warnings = new ArrayList<>(stack.warnings());
       for (ServiceStep step : draft.changes().services()) {
-        failure(view, step, meta.time()).ifPresent(warnings::add);
+        failure(view, draft.changes(), step, meta.time()).ifPresent(warnings::add);
         Optional.ofNullable(step.to())
             .ifPresent(
                 to ->
@@ -82,9 +82,13 @@ public final class Drafts {
   }
 
   /** A success must not pass for a sign that the services which it leaves alone are well. */
-  private static Optional<String> failure(SwarmView view, ServiceStep step, Instant now) {
+  private static Optional<String> failure(
+      SwarmView view, StackChanges changes, ServiceStep step, Instant now) {
     return Optional.of(step)
-        .filter(it -> !it.changes())
+        .filter(
+            it ->
+                !it.changes()
+                    && !changes.providesFor(view.service(it.id()).orElseThrow().value().spec()))
         .map(it -> ServiceHealth.of(view, it.id(), now).verdict())
         .filter(verdict -> verdict.state() == HealthVerdict.State.FAILING)
         .map(verdict -> step.name() + " stays as it is, and is failing: " + verdict.reason());

@@ -6,6 +6,8 @@ import io.skep.model.SealedBytes;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.VolumeSpec;
 import java.util.List;
 import java.util.Optional;
@@ -104,5 +106,11 @@ public record StackChanges(
         services.stream().map(ServiceStep::outline).toList(),
         List.of(),
         volumes);
+  }
+
+  /** Whether these create a cluster volume that a service mounts. */
+  public boolean providesFor(ServiceSpec service) {
+    return ClusterMount.of(service.taskTemplate()).stream()
+        .anyMatch(mount -> volumes.stream().anyMatch(each -> mount.selects(each.spec())));
   }
 }
