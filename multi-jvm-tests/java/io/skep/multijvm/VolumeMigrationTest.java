@@ -76,7 +76,7 @@ final class VolumeMigrationTest {
         docker.ok(
             "secret", "create", "key", Files.writeString(folder.resolve("key"), "hush").toString());
     docker.ok(
-        ("volume create -d store:latest --type=mount --required-bytes=1M -o tier=ssd --label=a=b --secret=token=%s data")
+        "volume create -d store:latest --type=mount --required-bytes=1M -o tier=ssd --label=a=b --secret=token=%s data"
             .formatted(key)
             .split(" "));
     docker.ok(

@@ -116,7 +116,7 @@ public record ImportPlan(
     }
     List<String> awaited = volumes().awaitedBy(service.spec());
     // Its tasks would start at once with a volume of that name.
-    if (awaited.stream().anyMatch(target.volumes()::containsKey)) {
+    if (awaited.stream().anyMatch(each -> target.volumes().containsKey(each))) {
       return ImportStep.idle(
           Action.WAIT, SERVICE, name, "needs volume " + String.join(", ", awaited));
     }

@@ -24,8 +24,9 @@ final class ClusterVolumesTest {
           services: {db: {image: db, volumes: [{type: %s, source: data, target: /d}]}}
           volumes: {data: {driver: store, %s}}
           secrets: {key: {content: hush}}
-        """;
-    return ComposeStack.of("s", new YAMLMapper().readTree(model.formatted(type, volume))).spec();
+        """
+            .formatted(type, volume);
+    return ComposeStack.of("s", new YAMLMapper().readTree(model)).spec();
   }
 
   @Test
