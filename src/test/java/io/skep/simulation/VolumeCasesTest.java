@@ -12,6 +12,7 @@ import io.skep.entity.volume.VolumeCommand;
 import io.skep.entity.volume.VolumeStep;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.node.NodeDescription;
@@ -19,6 +20,7 @@ import io.skep.model.volume.DetachPolicy;
 import io.skep.model.volume.TaskVolume;
 import io.skep.orchestrator.volume.VolumeCall;
 import io.skep.orchestrator.volume.VolumeCalls;
+import io.skep.orchestrator.volume.VolumeWaits;
 import io.skep.state.Volumes;
 import java.time.Duration;
 import java.util.HashMap;
@@ -173,6 +175,9 @@ final class VolumeCasesTest {
     first.powerOff();
     run(600);
     assertThat(error("db")).contains(why, "run: skep volume release data n");
+    ServiceId db = bench.swarm.view().serviceNamed("db").orElseThrow();
+    assertThat(VolumeWaits.ofSuccessor(bench.swarm.view(), first.id(), db, 1).orElseThrow())
+        .contains(why);
     bench.release(bench.id("data"), first.id());
     run(20);
     assertThat(host("db")).isNotSameAs(first);

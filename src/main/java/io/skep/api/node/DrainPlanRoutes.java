@@ -20,6 +20,7 @@ import io.skep.model.spec.DrainDeadline;
 import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.deploy.DrainConflict;
+import io.skep.orchestrator.volume.VolumeWaits;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.util.Optional;
@@ -76,6 +77,11 @@ public record DrainPlanRoutes(Gate gate) {
                   effects
                       .withObject("/moves/" + i)
                       .put("warning", "stays until the deadline stops it");
+                }
+                if (move.kind() == Forecast.Move.Kind.START) {
+                  ObjectNode start = effects.withObject("/moves/" + i);
+                  VolumeWaits.ofSuccessor(view, node, id, move.slot())
+                      .ifPresent(why -> start.put("warning", why));
                 }
               }
               services.add(effects);

@@ -5,6 +5,8 @@ import io.skep.entity.volume.Attachment.Phase;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeFault;
 import io.skep.entity.volume.VolumeRejection;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
 import io.skep.model.VolumeId;
 import io.skep.model.volume.DetachPolicy;
 import io.skep.model.volume.TaskVolume;
@@ -35,6 +37,24 @@ public final class VolumeWaits {
     scene.twin().ifPresent(twin -> all.add(twin(twin)));
     volume.attachments().forEach(each -> trouble(scene, each).ifPresent(all::add));
     return all;
+  }
+
+  /** Returns what a task of a service would wait for, as a node that is down has its volume. */
+  public static Optional<String> ofSuccessor(
+      SwarmView view, NodeId node, ServiceId service, long slot) {
+    return view.tasksOn(node).stream()
+        .sorted()
+        .map(id -> view.task(id).orElseThrow().value())
+        .filter(task -> task.serviceId().equals(service) && task.slot() == slot)
+        .flatMap(task -> task.volumes().stream())
+        .flatMap(each -> VolumeScene.of(view, each.id()).stream())
+        .filter(scene -> scene.isLost(node) && scene.volume().mode().needsFencing())
+        .flatMap(
+            scene ->
+                scene.volume().on(node).filter(Attachment::counts).stream()
+                    .map(
+                        it -> "waits for volume " + scene.volume().name() + ": " + lost(scene, it)))
+        .findFirst();
   }
 
   /** Returns why a task cannot start, if this is the first of its volumes that it waits for. */
