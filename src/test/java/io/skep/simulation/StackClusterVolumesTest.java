@@ -221,6 +221,22 @@ final class StackClusterVolumesTest extends InstantDriverBench {
         .contains("s_own", "volume s_data is in use by s_db.1");
   }
 
+  @Test
+  void otherLabelsOfASecretWithADriverAreRolledOut() {
+    String model =
+        """
+        services: {web: {image: 'web:1', secrets: [{source: key}]}}
+        secrets: {key: {driver: vault, labels: {path: one}}}
+        """;
+    deploy(draft(model));
+    assertThat(draft(model).changes().payloads()).isEmpty();
+    Draft changed = draft(model.replace("one", "two"));
+    assertThat(changed.changes().payloads())
+        .extracting(it -> it.object().name())
+        .containsExactly("s_key.v2");
+    assertThat(changed.changes().services()).allMatch(step -> step.changes());
+  }
+
   private String progress(DeploymentId id) {
     return Progress.of(swarm.view(), id, deployment(id), swarm.clock().instant(), Limits.DEFAULT)
         .getFirst()

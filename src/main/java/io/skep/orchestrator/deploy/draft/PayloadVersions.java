@@ -133,10 +133,18 @@ final class PayloadVersions {
   private boolean has(Version version, PayloadSpec spec, byte[] content) {
     return Objects.equals(version.held().spec().templating(), spec.templating())
         && Objects.equals(version.held().spec().driver(), spec.driver())
-        && ((version.object().kind() == EntityKind.SECRET && spec.hasDriver())
-            || box.payload(version.object().persistenceId(), version.held().sealed())
+        && (version.object().kind() == EntityKind.SECRET && spec.hasDriver()
+            ? asked(version.held().spec()).equals(asked(spec))
+            : box.payload(version.object().persistenceId(), version.held().sealed())
                 .filter(held -> MessageDigest.isEqual(held, content))
                 .isPresent());
+  }
+
+  /** The labels by which a driver chooses a value, so that others are like another content. */
+  private static Map<String, String> asked(PayloadSpec spec) {
+    Map<String, String> labels = new TreeMap<>(labels(spec));
+    labels.remove(PayloadSpec.VERSION_OF);
+    return labels;
   }
 
   private static boolean isUnused(SwarmView view, SharedObject object) {
