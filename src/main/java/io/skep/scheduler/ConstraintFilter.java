@@ -31,7 +31,10 @@ record ConstraintFilter(List<Constraint> constraints) implements Filter {
 
   @Override
   public boolean check(NodeInfo node) {
-    ConstrainedNode facts = node.facts();
+    return matches(node.facts());
+  }
+
+  boolean matches(ConstrainedNode facts) {
     for (Constraint constraint : constraints) {
       if (!constraint.matches(facts)) {
         return false;

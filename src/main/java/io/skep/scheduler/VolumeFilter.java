@@ -196,7 +196,10 @@ record VolumeFilter(
     }
     for (VolumeUses.Use use : uses.of(id)) {
       boolean clashes = !mode.allows(mount.writes(), use.writes());
-      boolean elsewhere = mode.onOneNode() && !use.node().equals(node) && !isLeaving(use.node());
+      boolean elsewhere =
+          mode.onOneNode()
+              && !use.node().equals(node)
+              && !VolumeMoves.isLeaving(uses.view(), use.task(), use.node());
       if ((clashes || elsewhere) && !ignored.test(use)) {
         return Optional.of(
             "is in use by %s on %s (%s)"
@@ -207,14 +210,6 @@ record VolumeFilter(
       }
     }
     return Optional.empty();
-  }
-
-  /** The tasks of such a node follow the first that is placed elsewhere. */
-  private boolean isLeaving(NodeId node) {
-    return uses.view()
-        .node(node)
-        .map(each -> each.value().isDown() || each.value().isDrained())
-        .orElse(true);
   }
 
   private String hostname(NodeId node) {

@@ -148,6 +148,26 @@ final class VolumeCasesTest {
   }
 
   @Test
+  void soTheyDoWhenUpdatesRuleTheirNodeOut() {
+    SimulatedNode first = startDb(true, "single/all", Map.of());
+    Specs web = Specs.replicated("web", 3).image("web:1").update(START_FIRST);
+    bench.deploy(web.mounting(mount("data", true)));
+    run(20);
+    String elsewhere = "node.id!=" + first.id();
+    bench.deploy(web.constraints(elsewhere).mounting(mount("data", true)));
+    run(20);
+    assertThat(bench.running("web")).as("db has no reason to leave").hasSize(3);
+    bench.deploy(DB.constraints(elsewhere).mounting(mount("data", false)));
+    run(60);
+    assertThat(host("db")).isNotSameAs(first);
+    assertThat(bench.running("web"))
+        .extracting(Task::nodeId)
+        .containsOnly(host("db").id())
+        .hasSize(3);
+    assertThat(bench.service("web").updateStatus().state()).isEqualTo("completed");
+  }
+
+  @Test
   void itIsDetachedFromADeadNodeAfterTwoMinutesAndCleanedUpOnItsReturn() {
     SimulatedNode first = startDb(true, "single/none", Map.of());
     first.reachable(false);

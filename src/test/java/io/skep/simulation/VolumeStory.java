@@ -267,6 +267,6 @@ public final class VolumeStory {
     specs
         .keySet()
         .forEach(name -> bench.give(bench.id(name), new VolumeCommand.RemoveVolume(false)));
-    await(FREED, () -> bench.volumes().all().values().stream().<Object>map(it -> it).findFirst());
+    await(FREED, () -> bench.volumes().names().keySet().stream().<Object>map(it -> it).findFirst());
   }
 }

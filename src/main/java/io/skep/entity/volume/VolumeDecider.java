@@ -66,7 +66,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
 
   private static Decision<VolumeEvent> remove(Volume state, boolean force) {
     boolean attached = !state.attached().isEmpty();
-    if (force && attached) {
+    if (force && !state.attachments().isEmpty()) {
       return when(state.stage() != Stage.FORGOTTEN, new VolumeEvent.VolumeForgotten());
     }
     if (force || state.info() == null) {
@@ -159,7 +159,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
     if (decision instanceof Decision.Accepted<VolumeEvent>(List<VolumeEvent> events)
         && events.size() == 1) {
       Volume after = VolumeFold.apply(state, events.getFirst(), state.updatedAt());
-      if (after.attached().isEmpty()) {
+      if (after.attachments().isEmpty()) {
         return new Decision.Accepted<>(
             List.of(events.getFirst(), new VolumeEvent.VolumeRemoved(false)));
       }

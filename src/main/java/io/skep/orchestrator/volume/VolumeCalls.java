@@ -27,7 +27,7 @@ public final class VolumeCalls {
     if (volume.info() == null) {
       return List.of(new VolumeCall(id, VolumeStep.CREATE, null, null, 0, List.of()));
     }
-    if (volume.stage() == Volume.Stage.DELETING && scene.twin().isEmpty()) {
+    if (volume.stage() == Volume.Stage.DELETING && scene.twin(null).isEmpty()) {
       return List.of(new VolumeCall(id, VolumeStep.DELETE, null, null, 0, List.of()));
     }
     return volume.attachments().stream().flatMap(each -> due(scene, each).stream()).toList();

@@ -26,6 +26,7 @@ import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.Planner;
 import io.skep.orchestrator.volume.VolumeScene.User;
+import io.skep.scheduler.VolumeMoves;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -167,7 +168,7 @@ public final class VolumePlanner implements Planner<VolumeId> {
       if (due.isEmpty() || !scene.volume().usable()) {
         return;
       }
-      VolumeScene twin = scene.twin().orElse(null);
+      VolumeScene twin = scene.twin(null).orElse(null);
       if (twin != null) {
         due.forEach(user -> makeWay(twin, user, user.task().writesTo(scene.id())));
         return;
@@ -177,7 +178,7 @@ public final class VolumePlanner implements Planner<VolumeId> {
       Volume volume = scene.volume();
       for (User user : due) {
         VolumeEvent.VolumeGranted granted = granted(scene, user).orElse(null);
-        if (granted == null) {
+        if (granted == null || scene.twin(user.node()).isPresent()) {
           continue;
         }
         Optional<Attachment> obstacle = volume.inTheWay(granted.host(), granted.grant().writes());
@@ -225,8 +226,8 @@ public final class VolumePlanner implements Planner<VolumeId> {
     }
 
     /**
-     * Ends a wait for tasks that nothing else would stop. Those on a drained node make way, as the
-     * drain waits for this task. Otherwise this task is placed again.
+     * Ends a wait for tasks that nothing else would stop. Those that have to leave their node make
+     * way, as their drain or update waits for this task. Otherwise this task is placed again.
      */
     private void resolve(VolumeScene scene, User user, Attachment held) {
       AccessMode mode = scene.volume().mode();
@@ -242,7 +243,9 @@ public final class VolumePlanner implements Planner<VolumeId> {
         return;
       }
       String name = scene.volume().name();
-      if (node.isDrained() && elsewhere) {
+      if (elsewhere
+          && holders.stream()
+              .allMatch(it -> VolumeMoves.isLeaving(scene.view(), it.task(), it.node()))) {
         holders.forEach(
             holder ->
                 interrupt(
@@ -275,7 +278,9 @@ public final class VolumePlanner implements Planner<VolumeId> {
 
     /** Such an end does not count against the restart policy. */
     void interrupt(User user, String error, long cause) {
-      reject(user, TaskStatus.INTERRUPTED, error, cause);
+      if (ended.add(user.id())) {
+        settle(user, TaskState.SHUTDOWN, TaskStatus.INTERRUPTED, error, cause);
+      }
     }
 
     private void reject(User user, String message, String error, long cause) {

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A volume with its tasks and nodes, as a view has them.
@@ -121,12 +122,20 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
         .map(since::plus);
   }
 
-  /** Returns a volume that was removed by force, has the same data and is still attached. */
-  Optional<VolumeScene> twin() {
+  /**
+   * Returns a volume that was removed by force, has the same data and is still attached.
+   *
+   * @param node one on which a dead mount counts too; null for none
+   */
+  Optional<VolumeScene> twin(@Nullable NodeId node) {
     return view.shared().volumes().forgotten().stream()
         .sorted()
         .flatMap(other -> of(view, other).stream())
         .filter(other -> other.entry.createdIndex() < entry.createdIndex() && hasSameData(other))
+        .filter(
+            other ->
+                other.volume().attachments().stream()
+                    .anyMatch(each -> each.counts() || each.node().equals(node)))
         .findFirst();
   }
 

@@ -34,12 +34,12 @@ public final class VolumeWaits {
     }
     List<String> all = new ArrayList<>();
     volume.faultOn(null).ifPresent(fault -> all.add(failure(fault, "")));
-    scene.twin().ifPresent(twin -> all.add(twin(twin)));
+    scene.twin(null).ifPresent(twin -> all.add(twin(twin)));
     volume.attachments().forEach(each -> trouble(scene, each).ifPresent(all::add));
     return all;
   }
 
-  /** Returns what a task of a service would wait for, as a node that is down has its volume. */
+  /** Returns what a task of a service would wait for, if it had to leave this node. */
   public static Optional<String> ofSuccessor(
       SwarmView view, NodeId node, ServiceId service, long slot) {
     return view.tasksOn(node).stream()
@@ -48,13 +48,21 @@ public final class VolumeWaits {
         .filter(task -> task.serviceId().equals(service) && task.slot() == slot)
         .flatMap(task -> task.volumes().stream())
         .flatMap(each -> VolumeScene.of(view, each.id()).stream())
-        .filter(scene -> scene.isLost(node) && scene.volume().mode().needsFencing())
         .flatMap(
             scene ->
-                scene.volume().on(node).filter(Attachment::counts).stream()
-                    .map(
-                        it -> "waits for volume " + scene.volume().name() + ": " + lost(scene, it)))
+                onLeaving(scene, node).stream()
+                    .map(why -> "waits for volume " + scene.volume().name() + ": " + why))
         .findFirst();
+  }
+
+  private static Optional<String> onLeaving(VolumeScene scene, NodeId node) {
+    Volume volume = scene.volume();
+    if (scene.isLost(node) && volume.mode().needsFencing()) {
+      return volume.on(node).filter(Attachment::counts).map(it -> lost(scene, it));
+    }
+    return volume.mode().onOneNode() && scene.users().size() > 1
+        ? Optional.of("it is on one node at a time, so all its tasks stop together")
+        : Optional.empty();
   }
 
   /** Returns why a task cannot start, if this is the first of its volumes that it waits for. */
@@ -85,7 +93,7 @@ public final class VolumeWaits {
       return Optional.of("its node has lost driver " + volume.spec().driver());
     }
     return scene
-        .twin()
+        .twin(user.node())
         .map(VolumeWaits::twin)
         .or(
             () ->
@@ -105,7 +113,7 @@ public final class VolumeWaits {
 
   private static String twin(VolumeScene twin) {
     return "the volume of this name that was removed by force is still attached to "
-        + twin.volume().attached().stream()
+        + twin.volume().attachments().stream()
             .map(each -> each.host().hostname())
             .collect(Collectors.joining(", "));
   }
