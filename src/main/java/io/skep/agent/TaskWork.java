@@ -9,12 +9,10 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.volume.NodeVolumes;
-import io.skep.agent.volume.VolumeMounts;
 import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
-import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
@@ -49,7 +47,7 @@ final class TaskWork {
   private final TaskStatuses taskStatuses;
   private final PayloadFiles files;
   private final TaskSockets sockets;
-  private final NodeVolumes volumes;
+  private final VolumeContainers volumes;
   private final Set<TaskId> withoutRegistry = ConcurrentHashMap.newKeySet();
 
   TaskWork(
@@ -59,7 +57,7 @@ final class TaskWork {
       PayloadFiles files,
       TaskSockets sockets,
       NodeVolumes volumes) {
-    this.volumes = volumes;
+    this.volumes = new VolumeContainers(engine, volumes);
     this.engine = engine;
     this.networks = networks;
     this.files = files;
@@ -102,28 +100,13 @@ final class TaskWork {
       return create(task, UnaryOperator.identity());
     }
     if (OneOff.is(task.serviceId())) {
-      return createOneOff(task);
+      // Its client attaches before the start, so it waits for its volumes here.
+      return volumes.create(task, completion -> create(task, completion), created -> created);
     }
     return StepResult.of(
         engine.hasImage(image(task))
             ? taskStatuses.prepared("", remarks(task))
             : taskStatuses.rejected("preparing", "No such image: " + image(task)));
-  }
-
-  /** Its client attaches before the start, so it waits for its volumes here. */
-  private StepResult createOneOff(AssignedTask task) {
-    VolumeMounts mounts =
-        volumes.starting(task).map(all -> new VolumeMounts(task.met().volumes(), all)).orElse(null);
-    if (mounts == null) {
-      return StepResult.NOTHING;
-    }
-    try {
-      engine.inspect(task.name()).ifPresent(old -> engine.remove(old.id()));
-      StepResult created = create(task, mounts::addTo);
-      return mounts.areIntact() ? created : StepResult.NOTHING;
-    } finally {
-      volumes.started(task.id());
-    }
   }
 
   private StepResult create(AssignedTask task, UnaryOperator<ContainerRequest> completion) {
@@ -191,32 +174,20 @@ final class TaskWork {
             || created
             || found.filter(ContainerView::started).isPresent()
         ? start(task, found)
-        : startWithVolumes(task, found);
+        : startWithVolumes(task);
   }
 
-  /** Does nothing until the leader has had the volumes mounted for this task. */
-  private StepResult startWithVolumes(AssignedTask task, Optional<ContainerView> unstarted) {
+  private StepResult startWithVolumes(AssignedTask task) {
     if (DriverValues.failure(task).isPresent()) {
       return create(task);
     }
     if (DriverValues.areAwaited(task)) {
       return StepResult.NOTHING;
     }
-    VolumeMounts mounts =
-        volumes.starting(task).map(all -> new VolumeMounts(task.met().volumes(), all)).orElse(null);
-    if (mounts == null) {
-      return StepResult.NOTHING;
-    }
-    try {
-      unstarted.ifPresent(old -> engine.remove(old.id())); // Its paths may be outdated.
-      StepResult created = create(task, mounts::addTo);
-      if (created.statuses().getLast().state() != TaskState.READY) {
-        return created;
-      }
-      return mounts.areIntact() ? start(task, engine.inspect(task.name())) : StepResult.NOTHING;
-    } finally {
-      volumes.started(task.id());
-    }
+    return volumes.create(
+        task,
+        completion -> create(task, completion),
+        _ -> start(task, engine.inspect(task.name())));
   }
 
   private StepResult start(AssignedTask task, Optional<ContainerView> inspected) {

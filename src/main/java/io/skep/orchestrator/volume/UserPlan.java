@@ -1,0 +1,47 @@
+package io.skep.orchestrator.volume;
+
+import io.skep.entity.volume.Volume;
+import io.skep.model.spec.TaskStatus;
+import io.skep.orchestrator.volume.VolumeScene.User;
+import java.time.Duration;
+
+/** Sets the status of the tasks that wait for a volume, or cannot have it. */
+record UserPlan(VolumeScene scene, VolumeDraft draft) {
+  /** As in Swarm. Then the task's restart policy decides, and another node comes first. */
+  private static final Duration GIVE_UP = Duration.ofMinutes(5);
+
+  /** Ends a task that has lost the volume, or will never get it. */
+  void enforce(User user) {
+    Volume volume = scene.volume();
+    long cause = scene.entry().index();
+    if (volume.availability().equals("drain")) {
+      draft.reject(
+          user,
+          "task rejected by volume enforcer",
+          "attached to volume which is being drained",
+          scene.entry().desiredIndex());
+    } else if (!scene.hasGrant(user) && volume.stage() != Volume.Stage.PRESENT) {
+      draft.interrupt(user, "volume " + volume.name() + " was removed", cause);
+    } else if (!scene.hasGrant(user) && user.hasContainer()) {
+      draft.interrupt(user, "volume " + volume.name() + " was released from its node", cause);
+    }
+  }
+
+  void explain(User user) {
+    TaskStatus status = user.task().status();
+    String why = user.waits() ? VolumeWaits.of(scene, user).orElse(null) : null;
+    if (why != null
+        && why.equals(status.err())
+        && VolumeWaits.failsOnItsNode(scene, user)
+        && draft.hasCome(user.task().updatedAt().plus(GIVE_UP))) {
+      draft.reject(
+          user, TaskStatus.NO_VOLUME, why.replaceFirst("^waiting for ", ""), scene.entry().index());
+    } else if (why != null
+        && !why.equals(status.err())
+        && !draft.ends(user.id())
+        && (status.err() != null
+            || draft.hasCome(user.task().updatedAt().plus(VolumeDraft.PATIENCE)))) {
+      draft.settle(user, user.task().state(), status.message(), why, scene.entry().index());
+    }
+  }
+}
