@@ -131,9 +131,10 @@ final class PayloadVersions {
   }
 
   private boolean has(Version version, PayloadSpec spec, byte[] content) {
+    boolean hasDriver = version.object().kind() == EntityKind.SECRET && spec.hasDriver();
     return Objects.equals(version.held().spec().templating(), spec.templating())
         && Objects.equals(version.held().spec().driver(), spec.driver())
-        && (version.object().kind() == EntityKind.SECRET && spec.hasDriver()
+        && (hasDriver
             ? asked(version.held().spec()).equals(asked(spec))
             : box.payload(version.object().persistenceId(), version.held().sealed())
                 .filter(held -> MessageDigest.isEqual(held, content))
