@@ -166,6 +166,8 @@ final class SettingsTest {
                 "trail.keyspace",
                 "trail.ttl",
                 "trail.wide-tables",
+                "volumes.drivers",
+                "volumes.folder",
                 "agent.heartbeat",
                 "agent.resend",
                 "agent.batch",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ClusterVolumesTest {
+final class ClusterSpecTest {
   private static StackSpec read(String type, String volume) throws IOException {
     String model =
         """
