@@ -406,7 +406,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           case AgentQuestion.ReadOutput wanted -> tasks.output(wanted);
           case AgentQuestion.PullImage wanted -> tasks.pullAhead(wanted);
           case AgentQuestion.MountVolume asked -> mount(asked);
-          case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked));
+          case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked, node));
           case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
           case null, default -> calls.free(() -> networks.answer(ask.question()));
         };

@@ -90,7 +90,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
     return call.step() == VolumeStep.MOUNT
         ? new AgentQuestion.MountVolume(handle(secrets.values()), version, call.tasks(), writers)
         : new AgentQuestion.UnmountVolume(
-            handle(Map.of()), version, call.tasks(), !writers.isEmpty());
+            handle(Map.of()), version, call.tasks(), !writers.isEmpty(), node());
   }
 
   /** Returns what the node's answer means; empty if it has not tried. */

@@ -3,6 +3,7 @@ package io.skep.protocol;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.protocol.NetworkUpdate.Peer;
 import java.util.List;
@@ -63,8 +64,10 @@ public sealed interface AgentQuestion {
    * @param version as in {@link MountVolume}
    * @param tasks empty for all; then the volume is unmounted too
    * @param writer whether one of the tasks has written
+   * @param holder the node that has had the volume: the asked one, or an earlier one of its host
    */
-  record UnmountVolume(VolumeHandle volume, long version, List<TaskId> tasks, boolean writer)
+  record UnmountVolume(
+      VolumeHandle volume, long version, List<TaskId> tasks, boolean writer, NodeId holder)
       implements AgentQuestion {
     /** Copies the list. */
     public UnmountVolume {

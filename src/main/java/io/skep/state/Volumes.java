@@ -15,6 +15,7 @@ import io.skep.model.VolumeId;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.TaskVolume;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -86,6 +87,19 @@ public record Volumes(
         Optional.ofNullable(node.description()).map(NodeDescription::hostname).orElse(id.value());
     return node.driver(volume.spec().driver())
         .map(driver -> new Attachment.Host(id, hostname, driver.nodeId()));
+  }
+
+  /** Returns who can unmount a volume: its node, or one as which that machine has joined again. */
+  public static Optional<NodeId> speaker(SwarmView view, Volume volume, Attachment attachment) {
+    if (view.node(attachment.node()).filter(it -> !it.value().isDown()).isPresent()) {
+      return Optional.of(attachment.node());
+    }
+    return view.nodes().entrySet().stream()
+        .filter(node -> !node.getValue().value().isDown())
+        .flatMap(node -> host(node.getKey(), node.getValue().value(), volume).stream())
+        .filter(attachment.host()::sameMachine)
+        .map(Attachment.Host::node)
+        .min(Comparator.naturalOrder());
   }
 
   /** Returns the nodes that may have had a volume after this view, if that matters. */

@@ -100,7 +100,7 @@ public final class SteppedAgent {
     due.addAll(records.keySet());
     return question instanceof AgentQuestion.MountVolume mount
         ? volumes.mount(mount)
-        : volumes.unmount((AgentQuestion.UnmountVolume) question);
+        : volumes.unmount((AgentQuestion.UnmountVolume) question, node);
   }
 
   private DispatcherSession freshLink() {

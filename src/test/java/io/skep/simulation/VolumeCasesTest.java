@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.skep.command.admission.VolumeAdvice;
+import io.skep.command.admission.VolumeRelease;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.task.Task;
 import io.skep.entity.volume.Attachment;
@@ -223,6 +224,9 @@ final class VolumeCasesTest {
     assertThat(VolumeCalls.due(bench.swarm.view(), bench.id("data")))
         .extracting(VolumeCall::step, VolumeCall::node, VolumeCall::asked)
         .containsExactly(tuple(VolumeStep.UNMOUNT, first.id(), again));
+    assertThat(VolumeRelease.of(bench.swarm.view(), bench.volume("data"), "", false))
+        .as("the host is on, so only its name releases it")
+        .isInstanceOf(VolumeRelease.Refused.class);
     Attachment.Host heir = new Attachment.Host(again, machine.hostname(), first.id().value());
     assertThat(bench.volume("data").inTheWay(heir, true))
         .map(Attachment::node)

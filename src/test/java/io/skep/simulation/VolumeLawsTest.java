@@ -38,8 +38,8 @@ final class VolumeLawsTest {
               Mutation.of(
                   "a node confirms a return while the container runs",
                   "agent/volume/NodeVolumes",
-                  "|| runs(handle.id(), concerned)",
-                  "|| (asked.tasks().isEmpty() && runs(handle.id(), concerned))")),
+                  "if (obstacle != null) {",
+                  "if (obstacle != null && asked.tasks().isEmpty()) {")),
           new Defect(
               SimulatedStorage.ONE_NODE,
               Mutation.of(

@@ -3,11 +3,9 @@ package io.skep.agent.volume;
 import io.skep.agent.csi.DriverException;
 import io.skep.agent.csi.VolumeDriver;
 import io.skep.agent.csi.VolumeDrivers;
-import io.skep.agent.engine.ContainerSummary;
-import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
-import io.skep.agent.engine.TaskLabels;
+import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.node.NodeDescription;
@@ -19,7 +17,6 @@ import io.skep.protocol.VolumeHandle;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +51,7 @@ public final class NodeVolumes {
 
   private final VolumeDrivers drivers;
   private final Engine engine;
+  private final VolumeUsers users;
   private final InstantSource clock;
   private final DriverDescriptions descriptions;
   private final Map<VolumeId, Local> volumes = new LinkedHashMap<>();
@@ -73,6 +71,7 @@ public final class NodeVolumes {
   public NodeVolumes(VolumeDrivers drivers, Engine engine, InstantSource clock) {
     this.drivers = drivers;
     this.engine = engine;
+    this.users = new VolumeUsers(engine);
     this.clock = clock;
     this.descriptions = new DriverDescriptions(drivers);
   }
@@ -125,8 +124,12 @@ public final class NodeVolumes {
     return mounts;
   }
 
-  /** Confirms that tasks cannot use a volume any more, and unmounts it after the last. */
-  public AgentAnswer unmount(AgentQuestion.UnmountVolume asked) {
+  /**
+   * Confirms that tasks cannot use a volume any more, and unmounts it after the last.
+   *
+   * @param self the id of this node
+   */
+  public AgentAnswer unmount(AgentQuestion.UnmountVolume asked, NodeId self) {
     VolumeHandle handle = asked.volume();
     Predicate<TaskId> concerned = task -> asked.tasks().isEmpty() || asked.tasks().contains(task);
     return alone(
@@ -136,8 +139,12 @@ public final class NodeVolumes {
             Optional.ofNullable(local.permit)
                 .ifPresent(it -> it.mounts().keySet().removeIf(concerned)),
         local -> {
-          if (isStarting(handle.id(), concerned) || runs(handle.id(), concerned)) {
-            return new AgentAnswer.Unable("a container still uses the volume");
+          if (isStarting(handle.id(), concerned)) {
+            return new AgentAnswer.Unable("a container is starting with the volume");
+          }
+          AgentAnswer obstacle = users.obstacle(asked, self, concerned).orElse(null);
+          if (obstacle != null) {
+            return obstacle;
           }
           if (asked.tasks().isEmpty()) {
             try (VolumeDriver driver = open(handle, LIMIT)) {
@@ -195,23 +202,6 @@ public final class NodeVolumes {
   private synchronized boolean isStarting(VolumeId volume, Predicate<TaskId> concerned) {
     return starting.entrySet().stream()
         .anyMatch(each -> concerned.test(each.getKey()) && each.getValue().contains(volume));
-  }
-
-  /** Removes containers that were never started, as the engine may yet get to a lost request. */
-  private boolean runs(VolumeId volume, Predicate<TaskId> concerned) {
-    boolean runs = false;
-    for (ContainerSummary each : engine.list(Collections.singletonMap(TaskLabels.VOLUMES, null))) {
-      if (each.labels().getOrDefault(TaskLabels.VOLUMES, "").contains(volume.value())
-          && concerned.test(new TaskId(each.labels().getOrDefault(TaskLabels.TASK_ID, "none")))) {
-        Optional<ContainerView> container = engine.inspect(each.id());
-        if (container.filter(it -> !it.started()).isPresent()) {
-          engine.remove(each.id());
-        } else {
-          runs |= container.filter(it -> it.phase() == ContainerView.Phase.RUNNING).isPresent();
-        }
-      }
-    }
-    return runs;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.skep.entity.volume.Attachment;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeRejection;
 import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -21,7 +22,8 @@ public sealed interface VolumeRelease {
   /**
    * Chooses the attachments.
    *
-   * @param node a host name, an id or its start; empty for all nodes that are down or removed
+   * @param node a host name, an id or its start; empty for all nodes that are down or removed,
+   *     unless their hosts have joined again
    * @param withoutDriver whether they are to count as detached, by the word of the user
    */
   static VolumeRelease of(SwarmView view, Volume volume, String node, boolean withoutDriver) {
@@ -34,7 +36,10 @@ public sealed interface VolumeRelease {
             .filter(each -> view.node(each.node()).map(it -> it.value().isDown()).orElse(true))
             .toList();
     // A host that has joined again has the name of its earlier self.
-    List<Attachment> meant = node.isEmpty() || !lost.isEmpty() ? lost : named;
+    List<Attachment> meant =
+        node.isEmpty()
+            ? lost.stream().filter(each -> Volumes.speaker(view, volume, each).isEmpty()).toList()
+            : lost.isEmpty() ? named : lost;
     if (meant.isEmpty()) {
       return new Refused(
           "volume %s is %s (it is attached to %s)"

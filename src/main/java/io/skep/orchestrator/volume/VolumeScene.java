@@ -88,14 +88,8 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
     return node(id).flatMap(node -> Volumes.host(id, node, volume()));
   }
 
-  /** Returns who can unmount it: its node, or one as which that machine has joined again. */
   Optional<NodeId> speaker(Attachment attachment) {
-    return isLost(attachment.node())
-        ? view.nodes().keySet().stream()
-            .filter(other -> !isLost(other))
-            .filter(other -> host(other).filter(attachment.host()::sameMachine).isPresent())
-            .min(Comparator.naturalOrder())
-        : Optional.of(attachment.node());
+    return Volumes.speaker(view, volume(), attachment);
   }
 
   boolean hasGrant(User user) {
