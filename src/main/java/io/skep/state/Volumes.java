@@ -15,6 +15,7 @@ import io.skep.model.VolumeId;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.TaskVolume;
+import io.skep.model.volume.VolumeInfo;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -104,13 +105,19 @@ public record Volumes(
 
   /** Returns the nodes that may have had a volume after this view, if that matters. */
   public static List<Attachment.Host> suspects(SwarmView view, Volume volume) {
-    if (volume.stage() == Volume.Stage.DELETING
-        || volume.info() == null
-        || !volume.mode().needsFencing()) {
+    VolumeInfo info = volume.info();
+    if (volume.stage() == Volume.Stage.DELETING || info == null || !volume.mode().needsFencing()) {
       return List.of();
     }
     return new TreeMap<>(view.nodes())
         .entrySet().stream()
+            .filter(
+                node ->
+                    node.getValue()
+                        .value()
+                        .driver(volume.spec().driver())
+                        .filter(it -> info.reaches(it.accessibleTopology()))
+                        .isPresent())
             .flatMap(node -> host(node.getKey(), node.getValue().value(), volume).stream())
             .toList();
   }

@@ -117,7 +117,8 @@ public record VolumeOverview(Gate gate) {
             .put("id", attachment.node().value())
             .put("name", attachment.host().hostname())
             .put("phase", attachment.phase().name().toLowerCase(Locale.ROOT).replace('_', '-'))
-            .put("since", attachment.since().toString());
+            .put("since", attachment.since().toString())
+            .put("presumed", attachment.presumed());
     ArrayNode tasks = json.putArray("tasks");
     for (Grant grant : attachment.grants()) {
       tasks

@@ -46,7 +46,7 @@ final class VolumeText {
     return "%s (%s%s)"
         .formatted(
             PlainText.line(node.path("name").asText()),
-            node.path("phase").asText(),
+            node.path("presumed").asBoolean() ? "presumed" : node.path("phase").asText(),
             tasks.isEmpty() ? "" : ": " + tasks);
   }
 

@@ -13,6 +13,7 @@ import java.util.Map;
  * @param epoch tells it from earlier and later attachments of the volume
  * @param since when its phase began
  * @param context what the driver has answered when it attached the volume
+ * @param presumed whether it only stands for one of which the log may have lost the events
  */
 public record Attachment(
     Host host,
@@ -20,7 +21,8 @@ public record Attachment(
     Phase phase,
     Instant since,
     Map<String, String> context,
-    List<Grant> grants) {
+    List<Grant> grants,
+    boolean presumed) {
 
   /**
    * A node, with what must be known of it after its removal.
@@ -77,10 +79,10 @@ public record Attachment(
 
   Attachment in(Phase next, Instant now) {
     return new Attachment(
-        host, epoch, next, now, context, next == Phase.LEFT_OVER ? List.of() : grants);
+        host, epoch, next, now, context, next == Phase.LEFT_OVER ? List.of() : grants, presumed);
   }
 
   Attachment with(List<Grant> others) {
-    return new Attachment(host, epoch, phase, since, context, others);
+    return new Attachment(host, epoch, phase, since, context, others, presumed);
   }
 }

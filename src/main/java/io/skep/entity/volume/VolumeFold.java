@@ -79,7 +79,13 @@ final class VolumeFold {
               it.node(),
               was ->
                   new Attachment(
-                      was.host(), was.epoch(), Phase.ATTACHED, now, it.context(), was.grants()));
+                      was.host(),
+                      was.epoch(),
+                      Phase.ATTACHED,
+                      now,
+                      it.context(),
+                      was.grants(),
+                      false));
       case VolumeEvent.VolumeMounted it -> advance(it.node(), was -> was.in(Phase.MOUNTED, now));
       case VolumeEvent.VolumeReturned it ->
           advance(
@@ -137,7 +143,8 @@ final class VolumeFold {
   }
 
   private void begin(Attachment.Host host, Phase phase) {
-    attachments.add(new Attachment(host, ++epochs, phase, now, Map.of(), List.of()));
+    attachments.add(
+        new Attachment(host, ++epochs, phase, now, Map.of(), List.of(), phase == Phase.UNMOUNTING));
   }
 
   private void advance(NodeId node, Function<Attachment, @Nullable Attachment> step) {

@@ -4,7 +4,6 @@ import io.skep.entity.volume.Attachment;
 import io.skep.entity.volume.Attachment.Phase;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeFault;
-import io.skep.entity.volume.VolumeRejection;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.VolumeId;
@@ -30,7 +29,7 @@ public final class VolumeWaits {
     }
     Volume volume = scene.volume();
     if (volume.suspended()) {
-      return List.of(new VolumeRejection.Suspended(volume.name()).message());
+      return volume.whyUnavailable().map(why -> "it " + why).stream().toList();
     }
     List<String> all = new ArrayList<>();
     volume.faultOn(null).ifPresent(fault -> all.add(failure(fault, "")));
@@ -143,8 +142,9 @@ public final class VolumeWaits {
                 host,
                 volume.listed() ? volume.name() : scene.id(),
                 host);
-    return "it is attached to %s (%s), and %s"
+    return "it %s attached to %s (%s), and %s"
         .formatted(
+            attachment.presumed() ? "may be" : "is",
             host,
             state,
             scene
@@ -160,7 +160,8 @@ public final class VolumeWaits {
           case ATTACHING -> "it is being attached to " + host;
           case ATTACHED -> "it is being mounted on " + host;
           case MOUNTED -> null;
-          case UNMOUNTING -> "it is still in use on " + host;
+          case UNMOUNTING ->
+              (attachment.presumed() ? "it may still be" : "it is still") + " in use on " + host;
           case DETACHING, FENCING -> "it is being detached from " + host;
           case LEFT_OVER -> "its old mount is being removed on " + host;
         });

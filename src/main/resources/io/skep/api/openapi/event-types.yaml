@@ -87,6 +87,7 @@ components:
     VolumeNodeGoneData: { description: A node with a dead mount of a volume was removed. }
     VolumeFailedData: { description: A call of the driver has failed with a new error. }
     VolumeSuspendedData: { description: No driver is called for a volume since a restore. }
+    VolumeDoubtedData: { description: Events that a recovery has lost may have attached a volume. }
     VolumeDeletingData: { description: A user has asked for the data of a volume to be destroyed. }
     VolumeForgottenData: { description: A volume was removed by force while it was attached. }
     VolumeRemovedData: { description: A volume is gone. }

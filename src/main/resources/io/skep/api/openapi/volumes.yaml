@@ -72,7 +72,7 @@ components:
         problems: { type: array, items: { type: string } }
     VolumeNode:
       type: object
-      required: [id, name, phase, since, tasks]
+      required: [id, name, phase, since, presumed, tasks]
       properties:
         id: { type: string }
         name: { type: string }
@@ -80,6 +80,9 @@ components:
           type: string
           enum: [attaching, attached, mounted, unmounting, detaching, fencing, left-over]
         since: { type: string, format: date-time, description: when the phase began }
+        presumed:
+          type: boolean
+          description: only events that a recovery has lost can have attached it there
         tasks: { type: array, items: { $ref: "#/components/schemas/VolumeUser" } }
     VolumeUser:
       type: object

@@ -176,7 +176,7 @@ export interface ClusterVolume {
   availability: string;
   state: string;
   createdAt: string;
-  nodes: (Named & { phase: string; since: string; tasks: (Named & { writes: boolean })[] })[];
+  nodes: (Named & { phase: string; since: string; presumed: boolean; tasks: (Named & { writes: boolean })[] })[];
   slots: string[];
   services: Named[];
   problems: string[];

@@ -27,7 +27,8 @@ final class VolumeReleaseTest {
         phase,
         Instant.EPOCH,
         Map.of(),
-        List.of());
+        List.of(),
+        false);
   }
 
   private static Volume volume(boolean suspended) {

@@ -71,9 +71,9 @@ function look({ state, problems }) {
 export const volumeState = (volume) => html`${sign({ state: look(volume) })} ${volume.state}`;
 
 /** @param {ClusterVolume["nodes"][number]} node */
-const attachment = ({ id, name, phase, since, tasks }) =>
+const attachment = ({ id, name, phase, since, presumed, tasks }) =>
   html`${may("read", "node", "some") ? html`<a href=${nodeLink(id)}>${name}</a>` : name}
-    ${phase} ${age(since)}
+    ${presumed ? "presumed" : phase} ${age(since)}
     <span class="dim">
       ${tasks.map((task) => `${task.name}${task.writes ? "" : " (read-only)"}`).join(", ")}
     </span>`;
