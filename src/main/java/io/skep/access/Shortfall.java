@@ -32,12 +32,19 @@ public final class Shortfall {
         name.isEmpty() ? " for this " + action.kind() : " for the " + action.kind() + " " + name;
     return right
         + object
+        + cause(action)
         + (near.isEmpty()
             ? ""
             : near.stream()
                 .map(Shortfall::labels)
                 .distinct()
                 .collect(Collectors.joining(" or ", ": it needs ", "")));
+  }
+
+  private static String cause(Action action) {
+    return action.verb() == Verb.PRIVILEGED && action.kind() == Kind.CLUSTER_VOLUME
+        ? ", as it has driver options or mount flags, or lacks --type mount"
+        : "";
   }
 
   /** All of the rule's, as those that it lacks would tell which ones a foreign object has. */

@@ -99,7 +99,8 @@ final class CommandLineTest {
   void anUnknownIdEndsWithOneAndOneLine() {
     Said said = run("why", "abc");
     assertThat(said.exit()).isEqualTo(1);
-    assertThat(said.err()).isEqualTo("skep: no task, service, node or container is called abc\n");
+    assertThat(said.err())
+        .isEqualTo("skep: no task, service, node, volume or container is called abc\n");
   }
 
   @Test

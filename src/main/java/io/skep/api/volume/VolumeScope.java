@@ -85,11 +85,15 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
 
   private boolean reaches(IncomingRequest request, Verb verb, Rights rights) {
     ActiveSwarm swarm = lifecycle.manager().orElse(null);
-    if (swarm == null || !rights.allowSome(new Action(verb, Kind.CLUSTER_VOLUME))) {
+    boolean mayCluster = rights.allowSome(new Action(verb, Kind.CLUSTER_VOLUME));
+    boolean mayLocal = rights.allow(new Action(verb, Kind.VOLUME));
+    // One who may do neither is told which right is missing, if the volume is no secret.
+    boolean isTold = !mayLocal && rights.allow(new Action(Verb.READ, Kind.CLUSTER_VOLUME));
+    if (swarm == null || !(mayCluster || isTold)) {
       return false;
     }
     List<String> path = request.target().segments();
-    if (path.size() == 1 || !rights.allow(new Action(verb, Kind.VOLUME))) {
+    if (mayCluster && (path.size() == 1 || !mayLocal)) {
       return true;
     }
     String asked = path.getLast();

@@ -113,7 +113,7 @@ public final class WhyCommand implements Callable<Integer> {
       String hint =
           id.matches("[0-9a-z]{8}-[0-9]+") ? "; for a request, use 'skep log --request'" : "";
       throw new CommandFailed(
-          "no task, service, node or container is called " + id + lost + hint, NOT_FOUND);
+          "no task, service, node, volume or container is called " + id + lost + hint, NOT_FOUND);
     }
   }
 }

@@ -159,7 +159,8 @@ final class TeamVolumesTest {
     String options =
         volume("a_nfs", "a", "").replace("'Driver'", "'DriverOpts':{'share':'/'},'Driver'");
     denied(
-        swarm.send("alice", "POST", "/volumes/create", options), "lacks privileged:cluster-volume");
+        swarm.send("alice", "POST", "/volumes/create", options),
+        "lacks privileged:cluster-volume for the cluster-volume a_nfs, as it has driver options");
     denied(
         swarm.send(
             "alice",
@@ -182,6 +183,13 @@ final class TeamVolumesTest {
     swarm.send("jan", "DELETE", "/volumes/junk", "").ok();
     assertThat(LOCAL.names()).doesNotContain("junk");
     swarm.get("bob", "/volumes/b_data").ok();
+  }
+
+  @Test
+  void aDenialNamesTheRightForTheKindOfVolume() {
+    swarm.user("vera", "viewer");
+    denied(swarm.send("vera", "DELETE", "/volumes/b_data", ""), "lacks delete:cluster-volume");
+    denied(swarm.send("vera", "DELETE", "/volumes/other", ""), "lacks delete:volume");
   }
 
   @Test
