@@ -110,10 +110,12 @@ record RouteRule(
   /** Whether the whole response may have objects or join tokens that these rights do not cover. */
   boolean mayShowMoreThan(Rights rights) {
     if (scope == Scope.HISTORY) {
-      // The answer of why also says whether the client can read the last output.
+      // The answer of why also says whether the client can read the last output, and that of undo
+      // whether it can bring a secret with a driver back.
       return !rights.allow(Sight.WHOLE_HISTORY)
-          || (path.segments().contains("why")
-              && !rights.allow(new Action(Verb.LOGS, Kind.SERVICE)));
+          || (path.segments().contains("why") && !rights.allow(new Action(Verb.LOGS, Kind.SERVICE)))
+          || (path.segments().contains("undo")
+              && !rights.allow(new Action(Verb.PRIVILEGED, Kind.SECRET)));
     }
     if (scope == Scope.LIST && kind == Kind.CLUSTER_VOLUME) {
       // Docker's list also has local volumes, and Skep's has services.

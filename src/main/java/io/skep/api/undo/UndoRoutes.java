@@ -106,7 +106,8 @@ public final class UndoRoutes {
             now,
             readable,
             Masking.unless(request.query().flag("reveal")));
-    UndoPlan plan = UndoneWriters.checked(reverse, readable);
+    UndoPlan plan =
+        UndoneSecrets.checked(UndoneWriters.checked(reverse, readable), request.shown());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode steps = json.putArray("steps");
     plan.steps().forEach(step -> steps.add(json(step)));

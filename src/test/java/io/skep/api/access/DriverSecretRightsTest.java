@@ -7,6 +7,7 @@ import io.skep.api.access.TeamSwarm.Answer;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,16 @@ final class DriverSecretRightsTest {
       assertDenied(swarm.send("alice", "POST", DEPLOY, stack("foreign")));
       swarm.update("alice", "/secrets/shop_pw", labelled("own")).ok();
       swarm.send("alice", "POST", DEPLOY, stack("own")).ok();
+
+      swarm.send("alice", "DELETE", "/services/shop_web", "").ok();
+      swarm.send("alice", "DELETE", "/secrets/shop_pw", "").ok();
+      swarm.user("olga", "operator");
+      String undo = "/skep/v1/undo?stack=shop";
+      for (String who : List.of("alice", "olga")) {
+        assertThat(swarm.get(who, undo).ok().json().path("conflicts").toString())
+            .contains("secret shop_pw has a driver, and you lack privileged:secret");
+      }
+      assertThat(swarm.get("adam", undo).ok().json().path("conflicts")).isEmpty();
     }
   }
 }
