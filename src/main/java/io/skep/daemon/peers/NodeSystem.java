@@ -75,6 +75,19 @@ public final class NodeSystem implements AutoCloseable {
     return actors;
   }
 
+  /**
+   * Waits after {@link #close} until the journal can be opened again. Connections to a manager that
+   * has just gone silent can keep it open for longer than a stop may take.
+   */
+  public void awaitEnd() {
+    actors
+        .getWhenTerminated()
+        .toCompletableFuture()
+        .handle((_, _) -> true)
+        .completeOnTimeout(false, 1, TimeUnit.MINUTES)
+        .join();
+  }
+
   /** Terminates the actor system, which closes the journal. Containers keep running. */
   @Override
   public void close() {

@@ -284,6 +284,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     try {
       old.vanish();
       old.close();
+      old.node().awaitEnd();
       enter(next.open());
       changing = null;
     } catch (IOException | RuntimeException e) {
