@@ -194,6 +194,7 @@ record VolumeFilter(
     if (!mode.onOneNode() && mode.allows(mount.writes(), true)) {
       return Optional.empty();
     }
+    String why = null;
     for (VolumeUses.Use use : uses.of(id)) {
       boolean clashes = !mode.allows(mount.writes(), use.writes());
       boolean elsewhere =
@@ -201,15 +202,19 @@ record VolumeFilter(
               && !use.node().equals(node)
               && !VolumeMoves.isLeaving(uses.view(), use.task(), use.node());
       if ((clashes || elsewhere) && !ignored.test(use)) {
-        return Optional.of(
+        why =
             "is in use by %s on %s (%s)"
                 .formatted(
                     use.task().slotName(),
                     hostname(use.node()),
-                    clashes ? "sharing " + mode.sharing() : "scope single"));
+                    clashes ? "sharing " + mode.sharing() : "scope single");
+        // The task's own predecessor is named only if no other one is in the way.
+        if (!use.precedes(task)) {
+          break;
+        }
       }
     }
-    return Optional.empty();
+    return Optional.ofNullable(why);
   }
 
   private String hostname(NodeId node) {

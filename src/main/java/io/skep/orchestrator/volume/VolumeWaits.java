@@ -60,7 +60,8 @@ public final class VolumeWaits {
       return volume.on(node).filter(Attachment::counts).map(it -> lost(scene, it));
     }
     return volume.mode().onOneNode() && scene.users().size() > 1
-        ? Optional.of("it is on one node at a time, so all its tasks stop together")
+        ? Optional.of(
+            "it is on one node at a time, so all its tasks stop together, and none starts before that")
         : Optional.empty();
   }
 
