@@ -200,7 +200,7 @@ record VolumeFilter(
       boolean elsewhere =
           mode.onOneNode()
               && !use.node().equals(node)
-              && !VolumeMoves.isLeaving(uses.view(), use.task(), use.node());
+              && !VolumeMoves.makesWay(uses.view(), use.task(), use.node(), task);
       if ((clashes || elsewhere) && !ignored.test(use)) {
         why =
             "is in use by %s on %s (%s)"

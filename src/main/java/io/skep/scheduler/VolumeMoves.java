@@ -13,12 +13,21 @@ public final class VolumeMoves {
   /**
    * Whether a task has to leave its node anyway: that is down or drained, or an update under way
    * rules it out. Such tasks follow the first one, which could not start before all have stopped.
+   *
+   * @param first the task that needs the volume elsewhere. A job or a command stops nothing: the
+   *     others may have nowhere to go, and it would have the volume only for a while.
    */
-  public static boolean isLeaving(SwarmView view, Task task, NodeId id) {
+  public static boolean makesWay(SwarmView view, Task task, NodeId id, Task first) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
-    return node == null
-        || node.isDown()
-        || node.isDrained()
+    if (node == null || node.isDown()) {
+      return true;
+    }
+    if (view.service(first.serviceId())
+        .map(it -> it.value().spec().runsToCompletion())
+        .orElse(true)) {
+      return false;
+    }
+    return node.isDrained()
         || view.service(task.serviceId())
             .map(Versioned::value)
             .filter(service -> !service.hasPaused())

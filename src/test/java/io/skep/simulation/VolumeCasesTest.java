@@ -169,6 +169,22 @@ final class VolumeCasesTest {
   }
 
   @Test
+  void aJobStopsNoTaskThatADrainLeavesRunning() {
+    start(true, "single/all", Map.of());
+    Specs web = Specs.replicated("web", 2).image("web:1").constraints("node.hostname==n1");
+    bench.deploy(web.mounting(mount("data", true)));
+    run(20);
+    drain(hosts.get(bench.running("web").getFirst().nodeId()));
+    run(20);
+    bench.deploy(Specs.job("backup", 1, 1).image("web:1").mounting(mount("data", true)));
+    run(60);
+    assertThat(bench.running("web")).hasSize(1);
+    assertThat(error("backup")).contains("volume data is in use by web.", "(scope single)");
+    run(900);
+    assertThat(bench.running("backup")).hasSize(1);
+  }
+
+  @Test
   void itIsDetachedFromADeadNodeAfterTwoMinutesAndCleanedUpOnItsReturn() {
     SimulatedNode first = startDb(true, "single/none", Map.of());
     first.reachable(false);

@@ -36,10 +36,10 @@ final class VolumeLawsTest {
           new Defect(
               SimulatedStorage.ONE_WRITER,
               Mutation.of(
-                  "a node confirms a return while the container runs",
-                  "agent/volume/NodeVolumes",
-                  "if (obstacle != null) {",
-                  "if (obstacle != null && asked.tasks().isEmpty()) {")),
+                  "a second writer is granted the volume on the node of the first",
+                  "entity/volume/Volume",
+                  "!mode().allows(writes, grant.writes())",
+                  "!mode().allows(writes, grant.writes()) && !each.node().equals(host.node())")),
           new Defect(
               SimulatedStorage.ONE_NODE,
               Mutation.of(
@@ -91,13 +91,17 @@ final class VolumeLawsTest {
   @Tag("exhaustive")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void everyPlantedDefectIsCaughtByItsLaw() throws ReflectiveOperationException {
+    List<String> missed = new ArrayList<>();
     for (Defect defect : DEFECTS) {
       Object caught =
           MutatedProduct.of(defect.mutation())
               .loadClass(VolumeStory.class.getName())
               .getMethod("breaks", String.class, long.class)
               .invoke(null, defect.law(), 400L);
-      assertThat(caught).as(defect.mutation().name()).isEqualTo(true);
+      if (!caught.equals(true)) {
+        missed.add(defect.mutation().name());
+      }
     }
+    assertThat(missed).isEmpty();
   }
 }

@@ -103,7 +103,8 @@ record GrantPlan(VolumeScene scene, VolumeDraft draft) {
     String name = scene.volume().name();
     if (elsewhere
         && holders.stream()
-            .allMatch(it -> VolumeMoves.isLeaving(scene.view(), it.task(), it.node()))) {
+            .allMatch(
+                it -> VolumeMoves.makesWay(scene.view(), it.task(), it.node(), user.task()))) {
       holders.forEach(
           holder ->
               draft.interrupt(
