@@ -178,7 +178,8 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     ServiceId id = started(inPool(Specs.replicated("db", 1)));
     TaskId first = run(id);
     assertThat(RunOutcome.of(swarm.view(), first).orElseThrow().error())
-        .contains("belong to other slots");
+        .contains("belong to other slots")
+        .doesNotContain("constraints");
     swarm.commands().task(first, new TaskCommand.RemoveTask(), swarm.user());
     VolumeId spare = createVolume("spare", "pool", "single", "none");
     run(id);

@@ -10,10 +10,12 @@ import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Eligibility;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -105,8 +107,15 @@ record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec temp
         && home.address().equals(node.status().address());
   }
 
-  /** Not beside a task that has devices, unless for its files: it may have all of that node's. */
+  /**
+   * Not beside a task that has devices, unless for its files: it may have all of that node's. With
+   * cluster volumes only beside one that has the same now, as they may be out of reach otherwise.
+   */
   private @Nullable NodeId neighbor(long slot) {
+    List<ClusterMount> mounts = ClusterMount.of(template);
+    if (mounts.stream().anyMatch(mount -> mount.group().isPresent())) {
+      return null;
+    }
     return view.tasksOf(id).stream()
         .sorted()
         .map(task -> view.task(task).orElseThrow().value())
@@ -114,6 +123,7 @@ record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec temp
         .filter(
             task ->
                 task.resources() == null || task.resources().isEmpty() || spec.writesToStorage())
+        .filter(task -> mounts.isEmpty() || task.isRunnable())
         .filter(task -> task.runningAt() != null || task.state() == TaskState.FAILED)
         .max(
             Comparator.comparing((Task task) -> task.slot() == slot)
