@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.skep.command.admission.VolumeAdvice;
 import io.skep.command.admission.VolumeRelease;
+import io.skep.entity.CommandResult;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.task.Task;
 import io.skep.entity.volume.Attachment;
@@ -19,6 +20,7 @@ import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.volume.DetachPolicy;
 import io.skep.model.volume.TaskVolume;
+import io.skep.model.volume.VolumeSpec;
 import io.skep.orchestrator.volume.VolumeCall;
 import io.skep.orchestrator.volume.VolumeCalls;
 import io.skep.orchestrator.volume.VolumeWaits;
@@ -264,6 +266,20 @@ final class VolumeCasesTest {
     run(45);
     assertThat(bench.running("db")).hasSize(1);
     assertThat(bench.volume("data").faults()).isEmpty();
+  }
+
+  @Test
+  void aNameIsTakenUntilTheDriverHasDeletedItsVolume() {
+    start(true, "single/none", Map.of());
+    run(5);
+    bench.storage.breakDisk("data");
+    bench.give(bench.id("data"), new VolumeCommand.RemoveVolume(false));
+    run(20);
+    VolumeSpec again = VolumeBench.spec("data", "single/none", null, Map.of());
+    assertThat(bench.create(again).toString()).contains("its driver has not deleted that volume");
+    bench.storage.mend();
+    run(45);
+    assertThat(bench.create(again)).isInstanceOf(CommandResult.Done.class);
   }
 
   @Test

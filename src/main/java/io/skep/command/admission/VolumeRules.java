@@ -78,9 +78,19 @@ public final class VolumeRules {
     if (view.cluster() != null && view.format() < VolumeEvent.FORMAT) {
       return Optional.of(new ClusterRejection.UpgradeUnfinished());
     }
-    if (view.shared().volumes().names().entrySet().stream()
-        .anyMatch(it -> it.getKey().equalsIgnoreCase(spec.name()) && !it.getValue().equals(id))) {
-      return Optional.of(SpecFault.unknown("name conflicts with an existing object"));
+    Volume namesake =
+        view.shared().volumes().names().entrySet().stream()
+            .filter(it -> it.getKey().equalsIgnoreCase(spec.name()) && !it.getValue().equals(id))
+            .findFirst()
+            .flatMap(it -> view.shared().volumes().get(it.getValue()))
+            .orElse(null);
+    if (namesake != null) {
+      return Optional.of(
+          SpecFault.unknown(
+              "name conflicts with an existing object"
+                  + (namesake.stage() == Volume.Stage.DELETING
+                      ? ": its driver has not deleted that volume yet"
+                      : "")));
     }
     for (ClusterVolumeSpec.Credential each : spec.clusterVolumeSpec().secrets()) {
       SealedPayload secret = secret(view, each.secret()).orElse(null);
