@@ -211,6 +211,7 @@ final class PlacementRound {
             .filter(node -> !(rebalanced && task.isMadeByUpdate()) && penalty.applyAsInt(node) == 0)
             .filter(node -> pipeline.fits(node) && volumes.savesAMove(node))
             .findFirst()
+            .or(() -> SpreadTree.of(forSharers(task), group, pipeline, penalty).take())
             .or(() -> SpreadTree.of(nodes.values(), group, pipeline, penalty).take());
     if (best.isPresent()) {
       reserve(id, ResourceDemand.of(group), best.get());
@@ -221,6 +222,16 @@ final class PlacementRound {
           (why.isEmpty() ? "no suitable node" : "no suitable node (" + why + ")")
               + volumes.reasons(nodes.values().stream().filter(others::fits)));
     }
+  }
+
+  /** Returns the nodes that suit all who share the task's volume; none if they do not care. */
+  private List<NodeInfo> forSharers(Task task) {
+    List<ConstraintFilter> wanted = VolumeSharers.constraints(homing.view(), task);
+    return wanted.isEmpty()
+        ? List.of()
+        : nodes.values().stream()
+            .filter(node -> wanted.stream().allMatch(filter -> filter.check(node)))
+            .toList();
   }
 
   private void reserve(TaskId id, ResourceDemand resourceDemand, NodeInfo node) {

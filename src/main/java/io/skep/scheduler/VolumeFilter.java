@@ -148,7 +148,7 @@ record VolumeFilter(
         .whyUnavailable()
         .or(() -> wrongWay(volume, mount))
         .or(() -> wrongNode(id, volume, node, taken))
-        .or(() -> inUse(id, volume, mount, node.id()))
+        .or(() -> inUse(id, volume, mount, node))
         .map(why -> "volume " + volume.name() + " " + why);
   }
 
@@ -189,7 +189,7 @@ record VolumeFilter(
         .count();
   }
 
-  private Optional<String> inUse(VolumeId id, Volume volume, ClusterMount mount, NodeId node) {
+  private Optional<String> inUse(VolumeId id, Volume volume, ClusterMount mount, NodeInfo node) {
     AccessMode mode = volume.mode();
     if (!mode.onOneNode() && mode.allows(mount.writes(), true)) {
       return Optional.empty();
@@ -197,10 +197,7 @@ record VolumeFilter(
     String why = null;
     for (VolumeUses.Use use : uses.of(id)) {
       boolean clashes = !mode.allows(mount.writes(), use.writes());
-      boolean elsewhere =
-          mode.onOneNode()
-              && !use.node().equals(node)
-              && !VolumeMoves.makesWay(uses.view(), use.task(), use.node(), task);
+      boolean elsewhere = mode.onOneNode() && !use.node().equals(node.id()) && !makesWay(use, node);
       if ((clashes || elsewhere) && !ignored.test(use)) {
         why =
             "is in use by %s on %s (%s)"
@@ -215,6 +212,12 @@ record VolumeFilter(
       }
     }
     return Optional.ofNullable(why);
+  }
+
+  private boolean makesWay(VolumeUses.Use use, NodeInfo to) {
+    return VolumeMoves.mustLeave(uses.view(), use.task(), task, use.node())
+        || (VolumeMoves.mayFollow(uses.view(), use.task(), task, use.node(), to.id())
+            && Pipeline.of(VolumeMoves.successor(uses.view(), use.task()).orElseThrow()).fits(to));
   }
 
   private String hostname(NodeId node) {

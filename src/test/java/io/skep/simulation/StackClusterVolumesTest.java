@@ -8,6 +8,7 @@ import io.skep.access.References;
 import io.skep.access.Verb;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.deployment.DeploymentState;
+import io.skep.entity.task.Task;
 import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
@@ -85,6 +86,31 @@ final class StackClusterVolumesTest extends InstantDriverBench {
                 .warnings())
         .containsExactly(
             "volume s_data exists with other settings (driver_opts.tier, sharing none instead of all), and stays as it is");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2", "n3"})
+  void readersStartWhereTheirWriterHasTo(String node) {
+    Draft draft =
+        draft(
+            """
+            services:
+              a: {image: 'db:1', scale: 2, volumes: [{type: cluster, source: v, target: /d, read_only: true}]}
+              z:
+                image: 'db:1'
+                depends_on: {a: {condition: service_started}}
+                volumes: [{type: cluster, source: v, target: /d}]
+                deploy: {placement: {constraints: [node.hostname==%s]}}
+            volumes:
+              v: {driver: store, x-cluster-spec: {access_mode: {sharing: onewriter}}}
+            """
+                .formatted(node));
+    assertThat(refusals(draft)).isEmpty();
+    deploy(draft);
+    assertThat(running(service("s_a")))
+        .hasSize(2)
+        .extracting(Task::nodeId)
+        .containsOnly(running(service("s_z")).getFirst().nodeId());
   }
 
   @Test

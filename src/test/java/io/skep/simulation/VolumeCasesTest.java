@@ -157,9 +157,12 @@ final class VolumeCasesTest {
     bench.deploy(web.mounting(mount("data", true)));
     run(20);
     String elsewhere = "node.id!=" + first.id();
+    bench.deploy(DB.constraints("node.id==" + first.id()).mounting(mount("data", false)));
+    run(20);
     bench.deploy(web.constraints(elsewhere).mounting(mount("data", true)));
     run(20);
-    assertThat(bench.running("web")).as("db has no reason to leave").hasSize(3);
+    assertThat(bench.running("web")).as("db cannot leave").hasSize(3);
+    assertThat(host("db")).isSameAs(first);
     bench.deploy(DB.constraints(elsewhere).mounting(mount("data", false)));
     run(60);
     assertThat(host("db")).isNotSameAs(first);
@@ -168,6 +171,41 @@ final class VolumeCasesTest {
         .containsOnly(host("db").id())
         .hasSize(3);
     assertThat(bench.service("web").updateStatus().state()).isEqualTo("completed");
+  }
+
+  @Test
+  void readersFollowAWriterThatCannotComeToThem() {
+    start(true, "single/onewriter", Map.of());
+    Specs web = Specs.replicated("web", 2).image("web:1");
+    bench.deploy(web.constraints("node.hostname==n3").mounting(mount("data", true)));
+    run(20);
+    // The tasks stay, with their old constraint.
+    bench.deploy(web.mounting(mount("data", true)));
+    for (String name : List.of("n1", "n2", "n1", "n3")) {
+      bench.deploy(DB.constraints("node.hostname==" + name).mounting(mount("data", false)));
+      run(60);
+      assertThat(bench.running("web"))
+          .extracting(Task::nodeId)
+          .containsOnly(host("db").id())
+          .hasSize(2);
+    }
+    int settled = events().size();
+    run(600);
+    assertThat(events()).hasSize(settled);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1", "n2", "n3"})
+  void theFirstTaskTakesAVolumeWhereTheOthersCanRun(String name) {
+    start(true, "single/onewriter", Map.of());
+    Specs db = DB.constraints("node.hostname==" + name);
+    bench.deploy(db.replicas(0).mounting(mount("data", false)));
+    bench.deploy(Specs.replicated("web", 1).image("web:1").mounting(mount("data", true)));
+    run(20);
+    bench.deploy(db.mounting(mount("data", false)));
+    run(20);
+    assertThat(host("db")).isSameAs(host("web"));
+    assertThat(events()).doesNotContain("Vacated");
   }
 
   @Test

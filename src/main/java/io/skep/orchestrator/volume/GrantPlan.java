@@ -84,8 +84,8 @@ record GrantPlan(VolumeScene scene, VolumeDraft draft) {
   }
 
   /**
-   * Ends a wait for tasks that nothing else would stop. Those that have to leave their node make
-   * way, as their drain or update waits for this task. Otherwise this task is placed again.
+   * Ends a wait for tasks that nothing else would stop. Those that have to leave their node, or can
+   * follow this task, make way. Otherwise this task is placed again.
    */
   private void resolve(User user, Attachment held) {
     AccessMode mode = scene.volume().mode();
@@ -104,7 +104,9 @@ record GrantPlan(VolumeScene scene, VolumeDraft draft) {
     if (elsewhere
         && holders.stream()
             .allMatch(
-                it -> VolumeMoves.makesWay(scene.view(), it.task(), it.node(), user.task()))) {
+                it ->
+                    VolumeMoves.makesWay(
+                        scene.view(), it.task(), user.task(), it.node(), user.node()))) {
       holders.forEach(
           holder ->
               draft.interrupt(

@@ -1,0 +1,53 @@
+package io.skep.scheduler;
+
+import io.skep.entity.task.Task;
+import io.skep.entity.volume.Volume;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.volume.ClusterMount;
+import io.skep.state.Deployments;
+import io.skep.state.SwarmView;
+import io.skep.state.Volumes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The other services that will have to run on a task's node, as they share its cluster volume. */
+final class VolumeSharers {
+  private VolumeSharers() {}
+
+  /** Returns their constraints, also of those that a deployment under way is about to bring. */
+  static List<ConstraintFilter> constraints(SwarmView view, Task task) {
+    Volumes volumes = view.shared().volumes();
+    Set<String> shared =
+        ClusterMount.of(task.spec()).stream()
+            .flatMap(mount -> volumes.named(mount.source()).flatMap(volumes::get).stream())
+            .filter(volume -> volume.mode().onOneNode() && volume.mode().allows(false, false))
+            .map(Volume::name)
+            .collect(Collectors.toSet());
+    if (shared.isEmpty()) {
+      return List.of();
+    }
+    Map<ServiceId, ServiceSpec> specs = new HashMap<>();
+    view.services().forEach((id, service) -> specs.put(id, service.value().spec()));
+    Deployments deployments = view.shared().deployments();
+    deployments.underWay().keySet().stream()
+        .flatMap(id -> deployments.get(id).stream())
+        .filter(deployment -> !deployment.goesBack())
+        .flatMap(deployment -> deployment.changes().services().stream())
+        .forEach(
+            step ->
+                Optional.ofNullable(step.to()).ifPresent(to -> specs.put(step.id(), to.spec())));
+    specs.remove(task.serviceId());
+    return specs.values().stream()
+        .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
+        .filter(spec -> ClusterMount.of(spec).stream().anyMatch(it -> shared.contains(it.source())))
+        .map(spec -> ConstraintFilter.of(spec.placement()))
+        .filter(Filter::applies)
+        .toList();
+  }
+}
