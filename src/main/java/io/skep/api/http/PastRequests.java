@@ -53,7 +53,7 @@ final class PastRequests {
     if (KNOWN.stream().noneMatch(route -> route.match(segments).isPresent())) {
       throw new ApiException(
           400,
-          "%s: %s is only known for the present (expected: services, tasks, nodes, networks,"
+          "%s: %s is only known for the present (expected: a list or an inspection of services, tasks, nodes, networks,"
                   .formatted(AsOf.PARAMETER, path)
               + " secrets, configs, cluster volumes or the swarm)");
     }
