@@ -18,6 +18,7 @@ import io.skep.model.volume.TaskVolume;
 import io.skep.model.volume.VolumeInfo;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -65,6 +66,19 @@ public record Volumes(
     return all.size() == names.size()
         ? List.of()
         : all.keySet().stream().filter(id -> !get(id).orElseThrow().listed()).toList();
+  }
+
+  /** Returns the earlier volumes with the same data, which were removed by force. */
+  public List<VolumeId> twins(VolumeId id) {
+    Versioned<Volume> own = all.get(id);
+    return own == null
+        ? List.of()
+        : forgotten().stream()
+            .sorted()
+            .filter(
+                other -> Objects.requireNonNull(all.get(other)).createdIndex() < own.createdIndex())
+            .filter(other -> get(other).orElseThrow().hasDataOf(own.value()))
+            .toList();
   }
 
   /** Returns the tasks that were assigned with a volume and have not ended, in no order. */

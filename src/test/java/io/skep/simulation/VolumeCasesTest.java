@@ -307,6 +307,16 @@ final class VolumeCasesTest {
   }
 
   @Test
+  void dataInUseIsNotDeletedUnderANewVolume() {
+    startDb(true, "single/none", Map.of());
+    bench.give(bench.id("data"), new VolumeCommand.RemoveVolume(true));
+    bench.create(VolumeBench.spec("data", "single/none", null, Map.of()));
+    run(5);
+    assertThat(bench.give(bench.id("data"), new VolumeCommand.RemoveVolume(false)).toString())
+        .contains("StillInUse");
+  }
+
+  @Test
   void aNameIsTakenUntilTheDriverHasDeletedItsVolume() {
     start(true, "single/none", Map.of());
     run(5);

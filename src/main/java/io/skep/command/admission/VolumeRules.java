@@ -18,6 +18,7 @@ import io.skep.model.volume.ClusterVolumeSpec;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import io.skep.state.Volumes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,8 +38,18 @@ public final class VolumeRules {
           new AdmissionRule(self, view -> outdated(view, id, update.version()));
       case VolumeCommand.ReleaseVolume release ->
           new AdmissionRule(self, view -> againstRelease(view, id, release.released().node()));
+      case VolumeCommand.RemoveVolume(boolean force) when !force ->
+          new AdmissionRule(self, view -> againstDeletion(view.shared().volumes(), id));
       default -> AdmissionRule.NONE;
     };
+  }
+
+  /** Its data may be in use under the volume of this name that was removed by force. */
+  private static Optional<Rejection> againstDeletion(Volumes volumes, VolumeId id) {
+    return volumes.twins(id).stream()
+            .anyMatch(twin -> !volumes.get(twin).orElseThrow().attached().isEmpty())
+        ? Optional.of(new VolumeRejection.StillInUse())
+        : Optional.empty();
   }
 
   private static Map<String, String> locks(VolumeId id, VolumeSpec spec) {

@@ -1,6 +1,7 @@
 package io.skep.entity.volume;
 
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.volume.AccessMode;
 import io.skep.model.volume.VolumeInfo;
 import io.skep.model.volume.VolumeSpec;
@@ -99,6 +100,14 @@ public record Volume(
     return availability().equals("active")
         ? Optional.empty()
         : Optional.of("has availability " + availability());
+  }
+
+  /** Whether one driver has given both the same id. */
+  public boolean hasDataOf(Volume other) {
+    return info != null
+        && other.info != null
+        && info.volumeId().equals(other.info.volumeId())
+        && CsiInfo.sameDriver(spec.driver(), other.spec.driver());
   }
 
   /** Returns the attachment that keeps one more task on this node from using the volume. */

@@ -10,9 +10,7 @@ import io.skep.model.OneOff;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.volume.DetachPolicy;
-import io.skep.model.volume.VolumeInfo;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.state.Volumes;
@@ -122,23 +120,12 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
    * @param node one on which a dead mount counts too; null for none
    */
   Optional<VolumeScene> twin(@Nullable NodeId node) {
-    return view.shared().volumes().forgotten().stream()
-        .sorted()
+    return view.shared().volumes().twins(id).stream()
         .flatMap(other -> of(view, other).stream())
-        .filter(other -> other.entry.createdIndex() < entry.createdIndex() && hasSameData(other))
         .filter(
             other ->
                 other.volume().attachments().stream()
                     .anyMatch(each -> each.counts() || each.node().equals(node)))
         .findFirst();
-  }
-
-  private boolean hasSameData(VolumeScene other) {
-    VolumeInfo own = volume().info();
-    VolumeInfo theirs = other.volume().info();
-    return own != null
-        && theirs != null
-        && own.volumeId().equals(theirs.volumeId())
-        && CsiInfo.sameDriver(other.volume().spec().driver(), volume().spec().driver());
   }
 }
