@@ -117,6 +117,18 @@ final class Hosts {
     any(node -> update(node.id(), spec -> Specs.node("drain", Map.of(DrainDeadline.LABEL, "2m"))));
   }
 
+  void resumePaused() {
+    swarm.nodes().stream()
+        .filter(
+            node ->
+                swarm
+                    .view()
+                    .node(node.id())
+                    .filter(it -> "pause".equals(it.value().spec().availability()))
+                    .isPresent())
+        .forEach(node -> available(node, "active"));
+  }
+
   void relabel() {
     any(
         node -> {

@@ -213,6 +213,7 @@ public final class VolumeStory {
 
   private void peace() {
     hosts.makePeace();
+    hosts.resumePaused(); // Tasks there keep a shared volume, and no further one can join them.
     bench.storage.forgetMounts();
     bench.storage.failing(0);
     swarm.join(Specs.node("active", Map.of()), Specs.description("spare", 8));
