@@ -2,12 +2,18 @@ package io.skep.scheduler;
 
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
+import io.skep.entity.volume.Volume;
 import io.skep.model.NodeId;
+import io.skep.model.VolumeId;
 import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.RestartCondition;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.volume.ClusterMount;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import io.skep.state.Volumes;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Which tasks give up a volume that is on one node at a time, when it is needed on another. */
@@ -47,7 +53,8 @@ public final class VolumeMoves {
 
   /**
    * Whether the constraints of the first task rule its node out, while its own admit the other.
-   * Neither can undo such a move. A task with further storage stays, as it might not find that.
+   * Neither can undo such a move. A task stays if it would not be replaced, or has further storage
+   * that it might not find.
    */
   static boolean mayFollow(SwarmView view, Task holder, Task first, NodeId from, NodeId to) {
     return !holder.serviceId().equals(first.serviceId())
@@ -56,8 +63,28 @@ public final class VolumeMoves {
         && lasts(view, first)
         && !admits(view, first.spec(), from)
         && successor(view, holder).filter(next -> admits(view, next.spec(), to)).isPresent()
+        && Optional.ofNullable(holder.spec().restartPolicy())
+            .filter(policy -> RestartCondition.NONE.is(policy.condition()))
+            .isEmpty()
         && ClusterMount.of(holder.spec()).size() == 1
         && LocalVolumes.of(holder.spec()).isEmpty();
+  }
+
+  /** Returns the node on which other services have a volume that this spec needs elsewhere. */
+  public static Optional<String> displaces(SwarmView view, ServiceSpec spec, VolumeId id) {
+    Volumes volumes = view.shared().volumes();
+    Volume volume = volumes.get(id).orElseThrow();
+    TaskSpec template = spec.taskTemplate();
+    if (template == null || !volume.mode().onOneNode() || !volume.mode().allows(false, false)) {
+      return Optional.empty();
+    }
+    return volumes.usersOf(id).stream()
+        .map(task -> view.task(task).orElseThrow().value())
+        .filter(task -> task.isRunnable() && !task.serviceName().equals(spec.name()))
+        .flatMap(task -> volume.on(Objects.requireNonNull(task.nodeId())).stream())
+        .filter(held -> !admits(view, template, held.node()))
+        .map(held -> held.host().hostname())
+        .findFirst();
   }
 
   /** A job or a command stops nothing, as it would have the volume only for a while. */

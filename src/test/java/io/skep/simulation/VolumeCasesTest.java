@@ -16,6 +16,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.VolumeId;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.volume.DetachPolicy;
@@ -192,6 +193,22 @@ final class VolumeCasesTest {
     int settled = events().size();
     run(600);
     assertThat(events()).hasSize(settled);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"any, 1", "on-failure, 1", "none, 0"})
+  void onlyTasksThatAreReplacedFollow(String condition, int writers) {
+    start(true, "single/onewriter", Map.of());
+    Specs web = Specs.replicated("web", 1).image("web:1");
+    bench.deploy(
+        web.restart(condition, Duration.ZERO, 1, Duration.ZERO).mounting(mount("data", true)));
+    run(20);
+    ServiceSpec db = DB.constraints("node.id!=" + host("web").id()).mounting(mount("data", false));
+    assertThat(VolumeAdvice.of(bench.swarm.view(), db).toString()).contains("stop and follow");
+    bench.deploy(db);
+    run(60);
+    assertThat(bench.running("web")).hasSize(1);
+    assertThat(bench.running("db")).hasSize(writers);
   }
 
   @ParameterizedTest
