@@ -2,18 +2,13 @@ package io.skep.scheduler;
 
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
-import io.skep.entity.volume.Volume;
 import io.skep.model.NodeId;
-import io.skep.model.VolumeId;
 import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.RestartCondition;
-import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.volume.ClusterMount;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
-import io.skep.state.Volumes;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Which tasks give up a volume that is on one node at a time, when it is needed on another. */
@@ -70,23 +65,6 @@ public final class VolumeMoves {
         && LocalVolumes.of(holder.spec()).isEmpty();
   }
 
-  /** Returns the node on which other services have a volume that this spec needs elsewhere. */
-  public static Optional<String> displaces(SwarmView view, ServiceSpec spec, VolumeId id) {
-    Volumes volumes = view.shared().volumes();
-    Volume volume = volumes.get(id).orElseThrow();
-    TaskSpec template = spec.taskTemplate();
-    if (template == null || !volume.mode().onOneNode() || !volume.mode().allows(false, false)) {
-      return Optional.empty();
-    }
-    return volumes.usersOf(id).stream()
-        .map(task -> view.task(task).orElseThrow().value())
-        .filter(task -> task.isRunnable() && !task.serviceName().equals(spec.name()))
-        .flatMap(task -> volume.on(Objects.requireNonNull(task.nodeId())).stream())
-        .filter(held -> !admits(view, template, held.node()))
-        .map(held -> held.host().hostname())
-        .findFirst();
-  }
-
   /** A job or a command stops nothing, as it would have the volume only for a while. */
   private static boolean lasts(SwarmView view, Task task) {
     return view.service(task.serviceId())
@@ -94,7 +72,7 @@ public final class VolumeMoves {
         .isPresent();
   }
 
-  private static boolean admits(SwarmView view, TaskSpec spec, NodeId id) {
+  static boolean admits(SwarmView view, TaskSpec spec, NodeId id) {
     return view.node(id)
         .filter(
             node -> ConstraintFilter.of(spec.placement()).matches(NodeFacts.of(id, node.value())))

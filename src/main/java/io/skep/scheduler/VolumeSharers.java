@@ -3,21 +3,25 @@ package io.skep.scheduler;
 import io.skep.entity.task.Task;
 import io.skep.entity.volume.Volume;
 import io.skep.model.ServiceId;
+import io.skep.model.VolumeId;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
 import io.skep.model.volume.ClusterMount;
 import io.skep.state.Deployments;
 import io.skep.state.SwarmView;
 import io.skep.state.Volumes;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The other services that will have to run on a task's node, as they share its cluster volume. */
-final class VolumeSharers {
+public final class VolumeSharers {
   private VolumeSharers() {}
 
   /** Returns their constraints, also of those that a deployment under way is about to bring. */
@@ -49,5 +53,43 @@ final class VolumeSharers {
         .map(spec -> ConstraintFilter.of(spec.placement()))
         .filter(Filter::applies)
         .toList();
+  }
+
+  /** Warns if the constraints of a spec rule out the node on which they have the volume now. */
+  public static List<String> warnings(SwarmView view, ServiceSpec spec) {
+    String outcome =
+        spec.runsToCompletion()
+            ? "the job waits until they have left"
+            : "their tasks stop and follow if they can";
+    List<String> warnings = new ArrayList<>();
+    for (ClusterMount mount : ClusterMount.of(spec.taskTemplate())) {
+      view.shared()
+          .volumes()
+          .named(mount.source())
+          .flatMap(id -> displaces(view, spec, id))
+          .ifPresent(
+              host ->
+                  warnings.add(
+                      "mount %s: other services use volume %s on %s, which the constraints rule out; %s"
+                          .formatted(mount.target(), mount.source(), host, outcome)));
+    }
+    return warnings;
+  }
+
+  /** Returns the node on which other services have a volume that this spec needs elsewhere. */
+  private static Optional<String> displaces(SwarmView view, ServiceSpec spec, VolumeId id) {
+    Volumes volumes = view.shared().volumes();
+    Volume volume = volumes.get(id).orElseThrow();
+    TaskSpec template = spec.taskTemplate();
+    if (template == null || !volume.mode().onOneNode() || !volume.mode().allows(false, false)) {
+      return Optional.empty();
+    }
+    return volumes.usersOf(id).stream()
+        .map(task -> view.task(task).orElseThrow().value())
+        .filter(task -> task.isRunnable() && !task.serviceName().equals(spec.name()))
+        .flatMap(task -> volume.on(Objects.requireNonNull(task.nodeId())).stream())
+        .filter(held -> !VolumeMoves.admits(view, template, held.node()))
+        .map(held -> held.host().hostname())
+        .findFirst();
   }
 }

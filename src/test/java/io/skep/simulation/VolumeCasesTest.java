@@ -25,6 +25,7 @@ import io.skep.model.volume.VolumeSpec;
 import io.skep.orchestrator.volume.VolumeCall;
 import io.skep.orchestrator.volume.VolumeCalls;
 import io.skep.orchestrator.volume.VolumeWaits;
+import io.skep.scheduler.VolumeSharers;
 import io.skep.state.Volumes;
 import java.time.Duration;
 import java.util.HashMap;
@@ -204,7 +205,8 @@ final class VolumeCasesTest {
         web.restart(condition, Duration.ZERO, 1, Duration.ZERO).mounting(mount("data", true)));
     run(20);
     ServiceSpec db = DB.constraints("node.id!=" + host("web").id()).mounting(mount("data", false));
-    assertThat(VolumeAdvice.of(bench.swarm.view(), db).toString()).contains("stop and follow");
+    assertThat(VolumeSharers.warnings(bench.swarm.view(), db).toString())
+        .contains("stop and follow");
     bench.deploy(db);
     run(60);
     assertThat(bench.running("web")).hasSize(1);

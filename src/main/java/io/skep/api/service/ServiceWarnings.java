@@ -18,6 +18,7 @@ import io.skep.model.spec.container.SecretReference;
 import io.skep.model.spec.validation.OwnLabels;
 import io.skep.model.spec.validation.Unsupported;
 import io.skep.model.template.Template;
+import io.skep.scheduler.VolumeSharers;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +49,7 @@ public final class ServiceWarnings {
     warnings.addAll(SocketLabels.warnings(spec));
     warnings.addAll(OwnLabels.warnings(spec));
     warnings.addAll(VolumeAdvice.of(view, spec));
+    warnings.addAll(VolumeSharers.warnings(view, spec));
     warnings.addAll(Schedule.warnings(spec));
 
     Optional<ContainerSpec> container =

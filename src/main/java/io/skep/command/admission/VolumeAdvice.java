@@ -6,7 +6,6 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.fault.SpecFaults;
 import io.skep.model.volume.ClusterMount;
-import io.skep.scheduler.VolumeMoves;
 import io.skep.state.SwarmView;
 import io.skep.state.Volumes;
 import java.util.ArrayList;
@@ -14,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Warns of mounts for which the tasks of a service would wait, or move others. They are accepted,
- * as the volumes may be created afterwards.
+ * Warns of mounts for which the tasks of a service would wait. They are accepted, as the volumes
+ * may be created afterwards.
  */
 public final class VolumeAdvice {
   private VolumeAdvice() {}
@@ -26,7 +25,6 @@ public final class VolumeAdvice {
     List<String> warnings = new ArrayList<>();
     for (ClusterMount mount : ClusterMount.of(spec.taskTemplate())) {
       against(view, mount, spec.replicas().orElse(1L))
-          .or(() -> move(view, mount, spec))
           .ifPresent(why -> warnings.add("mount " + mount.target() + ": " + why));
     }
     Optional.ofNullable(spec.taskTemplate())
@@ -43,22 +41,6 @@ public final class VolumeAdvice {
                             + " name (for that, use type cluster)")
                         .formatted(mount.target(), mount.source())));
     return warnings;
-  }
-
-  private static Optional<String> move(SwarmView view, ClusterMount mount, ServiceSpec spec) {
-    return view.shared()
-        .volumes()
-        .named(mount.source())
-        .flatMap(id -> VolumeMoves.displaces(view, spec, id))
-        .map(
-            host ->
-                "other services use volume %s on %s, which the constraints rule out; %s"
-                    .formatted(
-                        mount.source(),
-                        host,
-                        spec.runsToCompletion()
-                            ? "the job waits until they have left"
-                            : "their tasks stop and follow if they can"));
   }
 
   private static Optional<String> against(SwarmView view, ClusterMount mount, long replicas) {
