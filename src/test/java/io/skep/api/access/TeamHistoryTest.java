@@ -173,6 +173,18 @@ final class TeamHistoryTest {
   }
 
   @Test
+  void inspectPassesOverVolumesForARoleThatMayReadNone() {
+    String role = "{'role':'c','rules':['read:service:team=c']}";
+    swarm.send("adam", "POST", "/skep/v1/access/roles", role).ok();
+    swarm.user("cora", "c");
+    swarm.send("adam", "POST", "/services/create", spec("own", "c", "1", 0)).ok();
+    swarm.send("adam", "POST", "/services/create", spec("foreign", "d", "1", 0)).ok();
+    assertThat(swarm.get("cora", "/volumes/own").status()).isEqualTo(404);
+    assertThat(swarm.get("cora", "/volumes/foreign").status()).isEqualTo(403);
+    assertThat(swarm.get("cora", "/volumes/none").status()).isEqualTo(403);
+  }
+
+  @Test
   void aTeamAsksAboutItsOwnServiceAlsoWhenThatIsGone() {
     String who = user("a");
     swarm.send(who, "POST", "/services/create", spec("web", "a", "1", 1)).ok();
@@ -193,9 +205,16 @@ final class TeamHistoryTest {
     swarm.send(who, "POST", "/skep/v1/rebalance", "{}").ok();
     assertThat(swarm.send(user("b"), "POST", "/skep/v1/rebalance", "{'services':['web']}").body())
         .contains("lacks update:service for the service web: it needs the label team=b");
-    for (String tried : List.of("/containers/web/json", "/images/web/json", "/volumes/web")) {
+    for (String tried : List.of("/containers/web/json", "/images/web/json")) {
       assertThat(swarm.get(who, tried).status()).as("docker inspect goes on").isEqualTo(404);
       assertThat(swarm.get(user("b"), tried).status()).isEqualTo(403);
+    }
+    // Teams may read cluster volumes, so the name of a service is one more that they do not find.
+    for (String team : TEAMS) {
+      Answer volume = swarm.get(user(team), "/volumes/web");
+      assertThat(volume.status()).isEqualTo(404);
+      assertThat(volume.body().replace("web", "none"))
+          .isEqualTo(swarm.get(user(team), "/volumes/none").body());
     }
     String id = LocalDaemon.json(swarm.get(who, "/services/web").body()).path("ID").asText();
     assertThat(swarm.get(who, "/skep/v1/why/service/web?told=true").body())
