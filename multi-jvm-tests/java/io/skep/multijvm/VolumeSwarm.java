@@ -18,7 +18,9 @@ record VolumeSwarm(TestDriver driver, Swarm swarm) implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(150);
 
   static VolumeSwarm start(TestDriver driver, int managers, int workers) {
-    VolumeSwarm started = new VolumeSwarm(driver, Swarm.start(Member.Kind.SKEP, managers, workers));
+    Member.Kind kind =
+        Boolean.getBoolean("volumes.cassandra") ? Member.Kind.CASSANDRA : Member.Kind.SKEP;
+    VolumeSwarm started = new VolumeSwarm(driver, Swarm.start(kind, managers, workers));
     try {
       for (Member member : started.swarm.members()) {
         driver.install(member.host(), "store");
