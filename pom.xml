@@ -40,6 +40,8 @@
     <error.prone.off>-Xep:ArrayRecordComponent:OFF -Xep:SameNameButDifferent:OFF -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:CanonicalDuration:OFF</error.prone.off>
     <!-- Tags left out of a run, for example -DexcludedGroups=engine,exhaustive. -->
     <excludedGroups/>
+    <!-- How many JVMs run the tests of one host at a time. -->
+    <skep.test.jvms>2</skep.test.jvms>
     <!-- Set by the profile "coverage". -->
     <coverage.agent/>
     <!-- What the product's and the tests' JVMs are started with; the launcher uses the same. -->
@@ -513,8 +515,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <!-- Many of these wait for clocks and processes: two at a time take little more than half. -->
-              <forkCount>2</forkCount>
+              <forkCount>${skep.test.jvms}</forkCount>
               <excludes>
                 <exclude>io/skep/e2e/**</exclude>
                 <exclude>io/skep/multijvm/**</exclude>
@@ -530,7 +531,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <forkCount>2</forkCount>
+              <forkCount>${skep.test.jvms}</forkCount>
               <runOrder>alphabetical</runOrder>
               <includes>
                 <include>io/skep/e2e/**/*Test.java</include>
@@ -840,8 +841,9 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <forkCount>2</forkCount>
-                  <runOrder>alphabetical</runOrder>
+                  <forkCount>${skep.test.jvms}</forkCount>
+                  <!-- So the longest class does not start last. -->
+                  <runOrder>reversealphabetical</runOrder>
                   <reportNameSuffix>modern-engine</reportNameSuffix>
                   <environmentVariables>
                     <SKEP_TEST_ENGINE>${skep.modern.engine}</SKEP_TEST_ENGINE>

@@ -70,7 +70,8 @@ $linted"
   esac
   case $tier in
     fast) set -- "-Dgroups=!($heavy | exhaustive)" -Dskep.simulation.seeds=200 "$@" ;;
-    integration) set -- "-Dgroups=($heavy) & !exhaustive" -Dskep.crashes=6 "$@" ;;
+    # These wait for clocks and processes so much that two cores serve three JVMs.
+    integration) set -- "-Dgroups=($heavy) & !exhaustive" -Dskep.crashes=6 -Dskep.test.jvms=3 "$@" ;;
   esac
 
   status=0
