@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The init process ends when its pipe from this JVM is closed, so that nothing outlives the
  * tests. A process outside of the namespaces then removes the directory and the control groups.
  */
-public final class EngineHost implements AutoCloseable {
+public final class EngineHost implements Machine, AutoCloseable {
 
   private static final Duration START_LIMIT = Duration.ofSeconds(180);
   private static final Duration COMMAND_LIMIT = Duration.ofSeconds(120);
@@ -94,6 +94,7 @@ public final class EngineHost implements AutoCloseable {
   }
 
   /** Whether the host is off, between {@link #powerOff} and {@link #powerOn}. */
+  @Override
   public boolean isOff() {
     return off;
   }
@@ -143,6 +144,7 @@ public final class EngineHost implements AutoCloseable {
   }
 
   /** Returns the {@code docker} command for the engine. */
+  @Override
   public DockerCli docker() {
     return new DockerCli(engineUri(), COMMAND_LIMIT);
   }
@@ -150,11 +152,13 @@ public final class EngineHost implements AutoCloseable {
   /**
    * Returns a directory that both the tests and the host can access; it is deleted with the host.
    */
+  @Override
   public Path folder() {
     return folder;
   }
 
   /** Returns the name of the host and of its engine. */
+  @Override
   public String name() {
     return name;
   }
@@ -165,11 +169,13 @@ public final class EngineHost implements AutoCloseable {
   }
 
   /** Returns the host's root directory, as seen from outside. */
+  @Override
   public Path root() {
     return Path.of("/proc/" + init + "/root");
   }
 
   /** Prepares a command that runs inside the host's namespaces. */
+  @Override
   public ProcessBuilder inside(List<String> command) {
     List<String> entered = new ArrayList<>(List.of("nsenter", "-t", Long.toString(init)));
     entered.addAll(List.of("-n", "-m", "-p", "-u", "-i"));

@@ -2,6 +2,7 @@ package io.skep.testbed;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,19 +16,28 @@ import org.awaitility.core.ConditionTimeoutException;
  * A simulated machine on a {@link Lan} that boots a whole system with systemd and a Docker Engine.
  * Like an {@link EngineHost}, it ends with this JVM at the latest.
  */
-public final class SystemdHost implements AutoCloseable {
+public final class SystemdHost implements Machine, AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
+  private final String name;
+  private final Path folder;
   private final Process keeper;
   private final long init;
 
-  private SystemdHost(Process keeper, long init) {
+  private SystemdHost(String name, Path folder, Process keeper, long init) {
+    this.name = name;
+    this.folder = folder;
     this.keeper = keeper;
     this.init = init;
   }
 
   /** Boots a copy of the root directory {@code system}, and waits for its engine. */
   public static SystemdHost boot(String name, Lan lan, Path system) {
+    return boot(name, lan, system, "");
+  }
+
+  /** The same with a directory that the host sees under the same path, unless that is empty. */
+  public static SystemdHost boot(String name, Lan lan, Path system, String shared) {
     try {
       Path folder = Files.createTempDirectory("skep-" + name + "-");
       EngineHost.unpack("systemd-host.sh", folder);
@@ -42,7 +52,8 @@ public final class SystemdHost implements AutoCloseable {
                   folder.toString(),
                   name,
                   system.toAbsolutePath().toString(),
-                  Lan.OUTSIDE)
+                  Lan.OUTSIDE,
+                  shared)
               .redirectOutput(console.toFile())
               .redirectErrorStream(true)
               .start();
@@ -53,7 +64,7 @@ public final class SystemdHost implements AutoCloseable {
                 .until(() -> systemd(keeper), Optional::isPresent)
                 .orElseThrow()
                 .pid();
-        SystemdHost host = new SystemdHost(keeper, init);
+        SystemdHost host = new SystemdHost(name, folder, keeper, init);
         lan.plug(name, init);
         host.awaitEngine();
         return host;
@@ -82,16 +93,42 @@ public final class SystemdHost implements AutoCloseable {
     run("findmnt -nlt cgroup -o TARGET | xargs -rn1 mount -o remount,bind,rw").orThrow();
   }
 
-  /** Returns the host's root directory, as seen from outside. */
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public Path folder() {
+    return folder;
+  }
+
+  @Override
+  public DockerCli docker() {
+    return new DockerCli(URI.create("unix://" + root().resolve("run/docker.sock")), LIMIT);
+  }
+
+  @Override
+  public boolean isOff() {
+    return !keeper.isAlive();
+  }
+
+  @Override
   public Path root() {
     return Path.of("/proc/" + init + "/root");
   }
 
   /** Runs a shell script on the host, as root. */
   public Ran run(String script) {
-    List<String> command = new ArrayList<>(List.of("nsenter", "-t", "" + init, "-a", "env", "-i"));
-    command.addAll(List.of("HOME=/root", "PATH=/usr/sbin:/usr/bin", "sh", "-ec", script));
-    return Ran.of(LIMIT, command);
+    return Ran.of(LIMIT, inside(List.of("sh", "-ec", script)));
+  }
+
+  @Override
+  public ProcessBuilder inside(List<String> command) {
+    List<String> entered = new ArrayList<>(List.of("nsenter", "-t", "" + init, "-a", "env", "-i"));
+    entered.addAll(List.of("HOME=/root", "PATH=/usr/sbin:/usr/bin"));
+    entered.addAll(command);
+    return new ProcessBuilder(entered);
   }
 
   @Override

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Boots a copy of a system with systemd, and clears up behind it when standard input ends. Needs a
 # mount namespace of its own. $1: the host's folder; $2: its name; $3: the system, which stays as it is;
-# $4: the address of its name server.
+# $4: the address of its name server; $5, if not empty: a folder that it shares with this machine.
 folder=$1
 mkdir "$folder"/{root,upper,work,docker}
 mount -t overlay -o "lowerdir=$3,upperdir=$folder/upper,workdir=$folder/work" overlay "$folder/root" || exit
@@ -25,7 +25,7 @@ done </proc/self/cgroup
   SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=network SYSTEMD_NSPAWN_USE_CGNS=1 SYSTEMD_NSPAWN_LOCK=0 \
     exec systemd-nspawn --quiet --boot --directory "$folder/root" --machine "${folder##*/}" --hostname "$2" \
     --register=no --keep-unit --private-network --capability=all --console=read-only \
-    --bind "$folder/docker:/var/lib/docker"
+    --bind "$folder/docker:/var/lib/docker" ${5:+"--bind=$5"}
 ) &
 machine=$!
 trap '' INT TERM HUP

@@ -1,6 +1,6 @@
 package io.skep.testbed.csi;
 
-import io.skep.testbed.EngineHost;
+import io.skep.testbed.Machine;
 import io.skep.testbed.Ran;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,12 +16,12 @@ import org.awaitility.Awaitility;
  *
  * @param shell runs a script where the driver's paths apply: in the plugin, or on the host itself
  */
-record HostMounter(EngineHost host, Consumer<String> shell) implements Mounter {
+record HostMounter(Machine host, Consumer<String> shell) implements Mounter {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** Mounts in the host's own namespace. */
-  static HostMounter direct(EngineHost host) {
+  static HostMounter direct(Machine host) {
     return new HostMounter(
         host,
         script -> {
@@ -118,7 +118,7 @@ record HostMounter(EngineHost host, Consumer<String> shell) implements Mounter {
                 .endsWith("/propagated-mount" + path.substring(Plugin.PROPAGATED.length())));
   }
 
-  private static Ran run(EngineHost host, String... command) {
+  private static Ran run(Machine host, String... command) {
     return Ran.of(LIMIT, host.inside(List.of(command)));
   }
 

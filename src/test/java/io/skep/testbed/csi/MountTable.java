@@ -1,6 +1,6 @@
 package io.skep.testbed.csi;
 
-import io.skep.testbed.EngineHost;
+import io.skep.testbed.Machine;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -20,7 +20,7 @@ final class MountTable {
 
   private MountTable() {}
 
-  static List<Entry> of(EngineHost host, Path folder) {
+  static List<Entry> of(Machine host, Path folder) {
     List<Entry> entries = new ArrayList<>();
     if (host.isOff()) {
       return entries;
@@ -43,7 +43,7 @@ final class MountTable {
   }
 
   /** Whether a process has a file open on the mount, in a way that allows writing. */
-  static boolean hasOpenForWriting(EngineHost host, Entry entry) {
+  static boolean hasOpenForWriting(Machine host, Entry entry) {
     Path folder = host.root().resolve("proc").resolve(entry.pid()).resolve("fdinfo");
     try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(folder)) {
       for (Path descriptor : descriptors) {

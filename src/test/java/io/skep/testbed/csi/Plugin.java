@@ -2,7 +2,7 @@ package io.skep.testbed.csi;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skep.testbed.EngineHost;
+import io.skep.testbed.Machine;
 import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +27,7 @@ final class Plugin {
   private Plugin() {}
 
   /** Creates and enables the plugin; it sees the folder of {@code socket} under the same path. */
-  static Mounter install(EngineHost host, String name, Path socket) {
+  static Mounter install(Machine host, String name, Path socket) {
     Path shell = socket.resolveSibling(host.name() + ".shell");
     try {
       Path folder = Files.createTempDirectory(host.folder(), "plugin-");

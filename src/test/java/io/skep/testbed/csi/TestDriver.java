@@ -1,6 +1,6 @@
 package io.skep.testbed.csi;
 
-import io.skep.testbed.EngineHost;
+import io.skep.testbed.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,13 +45,13 @@ public final class TestDriver implements AutoCloseable {
   }
 
   /** Installs and enables the driver as a managed plugin of a host's engine. */
-  public void install(EngineHost host, String plugin) {
+  public void install(Machine host, String plugin) {
     Mounter mounter = Plugin.install(host, plugin, socket(host.name()));
     change(() -> storage.node(host.name()).mounter = mounter);
   }
 
   /** Returns a socket for a host without a plugin; the paths in calls are those of the host. */
-  public Path socket(EngineHost host) {
+  public Path socket(Machine host) {
     change(() -> storage.node(host.name()).mounter = HostMounter.direct(host));
     return sockets.open(host.name());
   }
