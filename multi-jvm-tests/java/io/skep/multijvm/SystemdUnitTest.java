@@ -3,20 +3,29 @@ package io.skep.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Lan;
 import io.skep.testbed.Ran;
 import io.skep.testbed.SystemdHost;
+import io.skep.testbed.csi.TestDriver;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The networks of two hosts whose daemons run within the limits of the packaged unit. */
+/** Daemons that run within the limits of the packaged unit, on the modules of the packaged Java. */
 @EngineTest
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("exhaustive")
@@ -34,7 +43,8 @@ final class SystemdUnitTest {
       mkdir -p "$home/deploy" "$1/etc/skep"
       cp -aL skep target/skep.jar target/lib "$home"
       cp -a deploy/launcher deploy/package/debian/prerm "$home/deploy"
-      cp -a "$2/." "$home/runtime"
+      eval "$(grep ^modules= deploy/package/package.sh)"
+      "$2/bin/jlink" --add-modules "$modules" --output "$home/runtime"
       cp deploy/skep.service "$1/etc/systemd/system"
       ln -s ../lib/skep/skep "$1/usr/bin/skep"
       : >"$1/etc/skep/skep.conf"
@@ -48,8 +58,7 @@ final class SystemdUnitTest {
 
   @Test
   void trafficAndNamesOutliveTheDaemonAndNothingOutlivesTheSwarm() {
-    Path debian = Path.of(System.getenv().getOrDefault("SKEP_DEBIAN", "target/debian"));
-    Ran.of(LIMIT, List.of("deploy/package/try-debian.sh", debian.toString())).orThrow();
+    Path debian = debian();
     try (Lan lan = Lan.start();
         SystemdHost manager = SystemdHost.boot("unit0", lan, debian);
         SystemdHost worker = SystemdHost.boot("unit1", lan, debian)) {
@@ -81,6 +90,75 @@ final class SystemdUnitTest {
       assertThat(manager.run("ls /run/skep-names*").out()).isEmpty();
       assertThat(manager.run("docker ps -qf name=far").orThrow()).isNotEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plugin", "socket"})
+  void aClusterVolumeOutlivesTheDaemonAndIsDeleted(String driverBy, @TempDir Path folder)
+      throws IOException {
+    Ran.of(LIMIT, List.of("sh", "src/test/resources/plugin/make.sh", folder + "/p", "secrets"))
+        .orThrow();
+    try (TestDriver driver = TestDriver.start();
+        Lan lan = Lan.start();
+        SystemdHost host =
+            SystemdHost.boot(
+                "unit0", lan, debian(), driver.socket("unit0").getParent().toString())) {
+      install(host);
+      host.docker().ok("plugin", "create", "vault", folder + "/p");
+      host.docker().ok("plugin", "enable", "vault");
+      if (driverBy.equals("plugin")) {
+        driver.install(host, "store");
+      } else {
+        // The unit has a /tmp of its own.
+        String mount = "touch /run/store.sock; mount --bind %s /run/store.sock";
+        host.run(mount.formatted(driver.socket(host))).orThrow();
+        Files.writeString(
+            host.root().resolve("etc/skep/skep.conf"),
+            "skep.volumes.drivers = [\"store=/run/store.sock\"]");
+        host.run("systemctl restart skep").orThrow();
+      }
+      // The host's own client is older than cluster volumes.
+      DockerCli docker =
+          new DockerCli(URI.create("unix://" + host.root().resolve("run/skep/skep.sock")), LIMIT);
+      docker.ok("swarm", "init", "--advertise-addr", lan.address("unit0"));
+      docker.ok("secret", "create", "--driver=vault", "password");
+      docker.ok("volume", "create", "--driver=store", "--type=mount", "data");
+      docker.ok(
+          "service",
+          "create",
+          "-d",
+          "--init",
+          "--name=db",
+          "--secret=password",
+          "--mount=type=cluster,src=data,dst=/data",
+          "busybox",
+          "sh",
+          "-c",
+          "echo $(cat /run/secrets/password) >>/data/seen; sleep 9999");
+      Callable<List<String>> starts =
+          () -> Files.readAllLines(driver.folder("data").resolve("seen"));
+      VolumeSwarm.soon(
+          () -> assertThat(starts.call()).singleElement().asString().startsWith("hush-"));
+
+      String container = host.docker().ok("ps", "-qf", "name=db");
+      host.run("systemctl restart skep").orThrow();
+      VolumeSwarm.soon(
+          () -> assertThat(host.run("skep volume ls").out()).contains("mounted: db.1"));
+      assertThat(host.docker().ok("ps", "-qf", "name=db")).isEqualTo(container);
+      docker.ok("service", "update", "-d", "--force", "db");
+      VolumeSwarm.soon(() -> assertThat(starts.call()).hasSize(2));
+
+      docker.ok("service", "rm", "db");
+      VolumeSwarm.soon(() -> docker.ok("volume", "rm", "data"));
+      VolumeSwarm.soon(() -> assertThat(driver.volumes()).isEmpty());
+      assertThat(driver.violations()).isEmpty();
+    }
+  }
+
+  private static Path debian() {
+    Path debian = Path.of(System.getenv().getOrDefault("SKEP_DEBIAN", "target/debian"));
+    Ran.of(LIMIT, List.of("deploy/package/try-debian.sh", debian.toString())).orThrow();
+    return debian;
   }
 
   private static void install(SystemdHost host) {
