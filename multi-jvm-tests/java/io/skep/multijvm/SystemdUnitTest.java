@@ -110,8 +110,8 @@ final class SystemdUnitTest {
         driver.install(host, "store");
       } else {
         // The unit has a /tmp of its own.
-        String mount = "touch /run/store.sock; mount --bind %s /run/store.sock";
-        host.run(mount.formatted(driver.socket(host))).orThrow();
+        host.run("touch /run/store.sock; mount --bind " + driver.socket(host) + " /run/store.sock")
+            .orThrow();
         Files.writeString(
             host.root().resolve("etc/skep/skep.conf"),
             "skep.volumes.drivers = [\"store=/run/store.sock\"]");
