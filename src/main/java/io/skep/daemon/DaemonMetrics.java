@@ -7,7 +7,7 @@ import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmNode;
-import io.skep.diagnosis.health.ComponentHealth;
+import io.skep.diagnosis.health.CertificateHealth;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,7 +61,7 @@ final class DaemonMetrics implements MetricsSource {
   public Map<String, Instant> certificates() {
     Optional<Credentials> mine = in.get().map(each -> each.context().credentials());
     return mine.<Map<String, Instant>>map(
-            own -> Map.of("node", own.notAfter(), "root", ComponentHealth.rootEnds(own)))
+            own -> Map.of("node", own.notAfter(), "root", CertificateHealth.rootEnds(own)))
         .orElse(Map.of());
   }
 }

@@ -1,18 +1,13 @@
 package io.skep.diagnosis.health;
 
 import io.skep.audit.history.DisplayNames;
-import io.skep.ca.Credentials;
-import io.skep.ca.Pem;
-import io.skep.ca.control.RenewalPlan;
 import io.skep.entity.node.Node;
 import io.skep.leader.DutyStatus;
 import io.skep.leader.WrongClocks;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.state.SwarmView;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,12 +19,6 @@ public final class ComponentHealth {
   /** The status of a healthy component. */
   public static final String OK = "ok";
 
-  /**
-   * How early to warn about the root's expiry. An operator must rotate the root, and all nodes must
-   * be online to learn about the new one.
-   */
-  private static final Duration ROOT_NOTICE = Duration.ofDays(90);
-
   /** How long a demotion may take before it is reported; it usually takes less than a second. */
   private static final Duration DEMOTION = Duration.ofSeconds(30);
 
@@ -40,7 +29,7 @@ public final class ComponentHealth {
     Map<String, String> parts = new TreeMap<>();
     in.ifPresent(
         swarmNode -> {
-          parts.put("certificate", certificate(swarmNode.credentials(), now));
+          parts.put("certificate", CertificateHealth.message(swarmNode, now).orElse(OK));
           parts.put("clock", clock(swarmNode));
           List<String> drivers = swarmNode.driverTroubles();
           if (!drivers.isEmpty()) {
@@ -119,46 +108,5 @@ public final class ComponentHealth {
     return node.managerStatus() != null
         && !NodeRole.MANAGER.is(node.spec().role())
         && now.isAfter(node.updatedAt().plus(DEMOTION));
-  }
-
-  private static String certificate(Credentials credentials, Instant now) {
-    return certificate(credentials.notBefore(), credentials.notAfter(), rootEnds(credentials), now);
-  }
-
-  /** The latest expiry of all roots that this node trusts. */
-  public static Instant rootEnds(Credentials credentials) {
-    return Pem.certificates(credentials.certified().trust()).stream()
-        .map(X509Certificate::getNotAfter)
-        .max(Comparator.naturalOrder())
-        .orElseThrow()
-        .toInstant();
-  }
-
-  /**
-   * The state of the node's certificate. Nodes renew their certificates long before they expire, so
-   * a certificate that is close to its expiry means that the renewal fails.
-   */
-  static String certificate(Instant begins, Instant ends, Instant rootEnds, Instant now) {
-    if (!now.isBefore(ends)) {
-      return "This node's certificate ended at "
-          + ends
-          + ", so no other node talks to it: run \"docker swarm leave --force\" here, and join"
-          + " again. If the host's clock is wrong, set it instead.";
-    }
-    if (now.isBefore(begins)) {
-      return "This node's certificate begins at " + begins + " only: set the host's clock.";
-    }
-    if (!now.isBefore(RenewalPlan.danger(begins, ends))) {
-      return "This node's certificate ends at "
-          + ends
-          + " and was not renewed yet: check that this node reaches a manager, and see the daemon's"
-          + " log for why none renews it.";
-    }
-    if (!now.isBefore(rootEnds.minus(ROOT_NOTICE))) {
-      return "The swarm's root certificate ends at "
-          + rootEnds
-          + ": run \"docker swarm ca --rotate\" on a manager before that.";
-    }
-    return OK;
   }
 }
