@@ -21,6 +21,7 @@ import io.skep.model.NodeId;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;
 import io.skep.node.NodeKeys;
+import io.skep.node.OwnAddress;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import io.skep.orchestrator.oneoff.Leases;
@@ -171,7 +172,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     swarmNode = next;
     next.manager().ifPresent(managing);
     entering.run();
-    if (next.isElsewhere()) {
+    if (next.address().trouble().isPresent()) {
       LOG.error("{}", next.localStatus().error());
       soon(() -> awaitAddress(next));
     }
@@ -318,7 +319,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     if (in != swarmNode) {
       return;
     }
-    if (in.isElsewhere()) {
+    if (in.address().trouble().isPresent()) {
       soon(() -> awaitAddress(in));
       return;
     }
@@ -345,7 +346,13 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
           new AdvertiseAddress.HostPort("0.0.0.0", before.listenPort());
       SwarmState next = before.at(AdvertiseAddress.advertise(address, null, listen).host());
       if (!next.equals(before)) {
-        replace(in, () -> SwarmNode.moved(next, in.context().keys(), around()));
+        replace(
+            in,
+            () -> {
+              new OwnAddress(data.swarm()).moved();
+              next.write(data.swarm());
+              return SwarmNode.restore(next, in.context().keys(), around());
+            });
         LOG.info("changed this node's address to {} (was {})", address, before.advertiseAddress());
       }
     } catch (AdvertiseAddress.Unusable | IOException | StartupException e) {

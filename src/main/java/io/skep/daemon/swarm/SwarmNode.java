@@ -42,7 +42,6 @@ import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
-import io.skep.node.OwnAddress;
 import io.skep.node.StoredFormat;
 import io.skep.node.SwarmState;
 import io.skep.node.SwarmStateFile;
@@ -89,9 +88,8 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
   private final SwarmStateFile kept;
   private volatile boolean closed;
   private volatile @Nullable ControlException notTaken;
-  private final OwnAddress address;
+  private final NodeAddress address;
   private @Nullable Thread entry;
-  private @Nullable Thread move;
 
   /**
    * The daemon's parts that do not depend on the swarm.
@@ -118,7 +116,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     StoredFormat format = new StoredFormat(around.folder());
     this.surroundings = around;
     this.kept = new SwarmStateFile(state, around.folder());
-    this.address = new OwnAddress(around.folder());
+    this.address = new NodeAddress(around.folder(), kept::now);
     Settings settings = around.options().settings();
     Engine engine = around.options().containers();
     this.calls = new EngineCalls(settings.agent().calls(), settings.agent().longCalls());
@@ -222,14 +220,6 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     return restore(state, nodeKeys, around);
   }
 
-  /** Starts a node with a new advertised address. Writes the state first. */
-  static SwarmNode moved(SwarmState state, NodeKeys nodeKeys, Surroundings around)
-      throws IOException {
-    new OwnAddress(around.folder()).moved();
-    state.write(around.folder());
-    return restore(state, nodeKeys, around);
-  }
-
   /** Creates a node without starting it; see {@link #begin}. */
   static SwarmNode opened(
       SwarmState state, NodeKeys nodeKeys, Surroundings around, GroupConfig.Start start) {
@@ -263,10 +253,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     founded.complete(null);
     networks.reportTo(attachments);
     links.begin();
-    address.note(state());
-    if (address.isToBeTold()) {
-      move = new RaftGroupJoin(context.client()).tellAddress(this::state, address::told);
-    }
+    address.begin(context.client());
     gossip.start(context, manager == null ? peer -> true : manager.admission());
     if (manager != null && !state().member()) {
       entry =
@@ -284,11 +271,6 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
       exit.watch(
           manager.removed(), this::state, () -> surroundings.renewed().accept(NodeRole.MANAGER));
     }
-  }
-
-  /** Why this manager's view has no data of the swarm yet; empty if it has, and on workers. */
-  private Optional<String> unread() {
-    return manager().filter(self -> state().member()).flatMap(self -> self.system().unread());
   }
 
   @Override
@@ -346,9 +328,8 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
         .map(Throwable::getMessage);
   }
 
-  /** Whether this host has lost its advertised address. */
-  boolean isElsewhere() {
-    return address.trouble(state()).isPresent();
+  NodeAddress address() {
+    return address;
   }
 
   boolean isClosed() {
@@ -436,35 +417,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
 
   /** The status for {@code docker info}. */
   LocalNodeStatus localStatus() {
-    List<LocalNodeStatus.Manager> managers =
-        manager != null
-            ? SwarmJoinService.named(manager.system().view())
-            : state().managers().stream()
-                .map(each -> new LocalNodeStatus.Manager("", each))
-                .toList();
-    String error =
-        manager == null || (!state().member() && !links.trouble().isEmpty())
-            ? links.trouble()
-            : unread().or(this::waiting).orElse("");
-    return new LocalNodeStatus(
-        Optional.of(state().nodeId()),
-        state().advertiseAddress(),
-        // A missing address explains other errors, so it replaces them. Only the error that the
-        // manager has no data yet is kept and comes first.
-        address
-            .trouble(state())
-            .map(
-                lost -> error.startsWith(LocalNodeStatus.UNREAD_WORDS) ? error + ": " + lost : lost)
-            .orElse(error),
-        managers);
-  }
-
-  /** Why this new manager has not been added to the Raft group; empty if no attempt has failed. */
-  private Optional<String> waiting() {
-    ControlException refusal = notTaken;
-    return state().member() || refusal == null
-        ? Optional.empty()
-        : Optional.of("this manager is not yet one of the managers: " + refusal.getMessage());
+    return new DockerInfoStatus(state(), manager, links.trouble(), notTaken, address).status();
   }
 
   /**
@@ -485,9 +438,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     if (entry != null) {
       entry.interrupt();
     }
-    if (move != null) {
-      move.interrupt();
-    }
+    address.close();
     if (manager != null) {
       manager.close();
     }
