@@ -87,7 +87,12 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
     if (!from.equals(node)) {
       return Decision.refuse(new OnAnotherNode(id, node, from));
     }
-    return changeStatus(state, statuses);
+    // A task ends once. A node that could not store the end may see another one after a restart.
+    return changeStatus(
+        state,
+        state.state().isTerminal()
+            ? statuses.stream().filter(each -> each.state() == state.state()).toList()
+            : statuses);
   }
 
   private static Decision<TaskEvent> changeStatus(Task first, List<TaskStatus> statuses) {

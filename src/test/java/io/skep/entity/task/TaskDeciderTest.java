@@ -142,8 +142,8 @@ final class TaskDeciderTest {
     "RUNNING, FAILED, true",
     "FAILED, RUNNING, false",
     "FAILED, COMPLETE, false",
-    "COMPLETE, FAILED, true",
-    "SHUTDOWN, ORPHANED, true",
+    "COMPLETE, FAILED, false",
+    "SHUTDOWN, FAILED, false",
     "ORPHANED, RUNNING, false",
   })
   void taskStateNeverGoesBack(TaskState seen, TaskState reported, boolean taken) {
@@ -152,6 +152,16 @@ final class TaskDeciderTest {
     task.tell(new ReportTaskStatus(HERE, status(reported)));
 
     assertThat(task.state().state()).isEqualTo(taken ? reported : seen);
+  }
+
+  @Test
+  void onlyAManagerChangesTheEndOfATask() {
+    task.told(create(null, RUNNING), assign(HERE), new ReportTaskStatus(HERE, status(SHUTDOWN)));
+
+    assertThat(task.ask(new ReportTaskStatus(HERE, status(REJECTED))))
+        .isEqualTo(Decision.nothing());
+    assertThat(task.told(new SettleTaskStatus(status(TaskState.ORPHANED))).state().state())
+        .isEqualTo(TaskState.ORPHANED);
   }
 
   @Test
