@@ -11,8 +11,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Releases assignments only after the term of their leader has been written to disk, and rejects
- * those of older terms. So a deposed leader is not obeyed even after this node has restarted. Not
- * thread-safe; used by the agent's actor only.
+ * those of older terms. So a deposed leader is not obeyed even after this node has restarted. If
+ * the disk refuses the term, the assignments are released all the same, and the store writes it
+ * later. Not thread-safe; used by the agent's actor only.
  */
 final class AssignmentFence {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentFence.class);
@@ -73,10 +74,6 @@ final class AssignmentFence {
 
   /** Handles the end of writing a term, and returns the assignments that waited for it. */
   List<Assignments> kept(AgentEvent.TermKept message) {
-    if (message.why() != null) {
-      // Without the term on disk, the fence still works until the next restart.
-      LOG.error("cannot write term {} to disk", message.term(), message.why());
-    }
     writing = false;
     term = Math.max(term, message.term());
     List<Assignments> all = List.copyOf(held);

@@ -6,9 +6,7 @@ import io.skep.agent.TaskMessage.Persisted;
 import io.skep.agent.TaskMessage.Pulled;
 import io.skep.agent.TaskMessage.Reported;
 import io.skep.agent.TaskMessage.Trouble;
-import io.skep.agent.TaskMessage.Unwritten;
 import io.skep.agent.TaskMessage.Word;
-import io.skep.agent.TaskMessage.Write;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.session.Backoff;
 import io.skep.model.TaskId;
@@ -26,7 +24,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -42,6 +39,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A new state is written to the store before it is reported. If the engine does not answer, the
  * step is retried with exponential backoff; the steps of {@link TaskWork} are safe to repeat.
+ *
+ * <p>A store that cannot be written delays only the creation and the start of a container. It may
+ * then miss the end of a task, so a task that is read from it starts only once the managers have
+ * assigned it again.
  */
 final class TaskController extends AbstractBehavior<TaskMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskController.class);
@@ -54,6 +55,15 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   /** The desired state has changed and is not in the store yet. */
   private boolean unsaved;
+
+  /** The last state that has reached the disk. */
+  private TaskState onDisk;
+
+  /** Why the last write has not reached the disk. */
+  private Optional<String> diskError = Optional.empty();
+
+  /** The managers have assigned the task since the daemon started. */
+  private boolean confirmed;
 
   /** A step is under way. */
   private boolean busy;
@@ -77,28 +87,34 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       TaskSteps steps,
       ActorRef<AgentMessage> agent,
       StoredTask stored,
-      boolean written) {
+      Origin origin) {
     super(context);
     this.timers = timers;
     this.steps = steps;
     this.agent = agent;
     this.backoff = steps.backoff();
     this.record = TaskRecord.of(stored);
-    this.unsaved = !written;
+    this.unsaved = origin != Origin.DISK;
+    this.confirmed = origin != Origin.DISK;
+    this.onDisk = unsaved ? TaskState.NEW : record.state();
   }
 
-  /**
-   * Creates the controller of a task; {@code written} says whether the task is in the store
-   * already.
-   */
+  /** Where the task comes from. */
+  enum Origin {
+    /** The managers have assigned it to this run of the daemon. */
+    MANAGERS,
+    /** An earlier run of the daemon has stored it. */
+    DISK
+  }
+
   static Behavior<TaskMessage> create(
-      TaskSteps steps, ActorRef<AgentMessage> agent, StoredTask stored, boolean written) {
+      TaskSteps steps, ActorRef<AgentMessage> agent, StoredTask stored, Origin origin) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   TaskController controller =
-                      new TaskController(context, timers, steps, agent, stored, written);
+                      new TaskController(context, timers, steps, agent, stored, origin);
                   controller.advance();
                   return controller;
                 }));
@@ -111,8 +127,6 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         .onMessage(Word.class, this::onWord)
         .onMessage(Reported.class, this::onReported)
         .onMessage(Persisted.class, this::onPersisted)
-        .onMessage(Unwritten.class, this::onUnwritten)
-        .onMessage(Write.class, this::onWrite)
         .onMessage(Pulled.class, this::onPulled)
         .onMessage(Done.class, this::onDone)
         .onMessage(Trouble.class, this::onTrouble)
@@ -123,6 +137,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     TaskState before = record.task().desired();
     record = record.ordered(message.task());
     TaskState now = record.task().desired();
+    confirmed = true;
     if (DriverValues.failure(message.task()).isPresent()) {
       pulling.cancel(false);
     }
@@ -196,6 +211,9 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       switch (TaskPlan.next(task.desired(), record.state())) {
         case TaskPlan.Rest rest -> {}
         case TaskPlan.Enter enter -> enter(enter);
+        case TaskPlan.Prepare _, TaskPlan.Start _ when !confirmed -> {}
+        case TaskPlan.Prepare _, TaskPlan.Start _ when record.state().isAfter(onDisk) ->
+            awaitDisk();
         case TaskPlan.Prepare prepare when (due || !pulled) && !record.awaitsAuth() ->
             prepare(task);
         case TaskPlan.Prepare prepare -> {}
@@ -209,6 +227,14 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         case TaskPlan.ShutDown shutDown -> step(steps.shutDown(task));
       }
     }
+  }
+
+  /** Says why the task does not start, and writes it again after a pause. */
+  private void awaitDisk() {
+    diskError.ifPresent(error -> tellWhy("waiting for the node's disk: " + error));
+    unsaved = true;
+    pausing = true;
+    timers.startSingleTimer(Word.RETRY, Word.RETRY, backoff.next());
   }
 
   private TaskId id() {
@@ -249,20 +275,19 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   }
 
   private void step(CompletableFuture<TaskMessage> step) {
-    begin(step, Trouble::new);
+    begin(step);
     due = false;
   }
 
   private void write(List<TaskStatus> seen) {
     List<TaskReport> fresh = record.news(seen);
     unsaved = false;
-    begin(steps.write(record.told(fresh).stored(), fresh), why -> new Unwritten(seen, why));
+    begin(steps.write(record.told(fresh).stored(), fresh));
   }
 
-  private void begin(
-      CompletableFuture<TaskMessage> work, Function<Throwable, TaskMessage> trouble) {
+  private void begin(CompletableFuture<TaskMessage> work) {
     busy = true;
-    getContext().pipeToSelf(work, (done, why) -> why == null ? done : trouble.apply(bare(why)));
+    getContext().pipeToSelf(work, (done, why) -> why == null ? done : new Trouble(bare(why)));
   }
 
   private static Throwable bare(Throwable why) {
@@ -272,8 +297,12 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   private Behavior<TaskMessage> onPersisted(Persisted message) {
     busy = false;
-    backoff.reset();
     record = record.told(message.reports());
+    diskError = message.error();
+    if (diskError.isEmpty()) {
+      onDisk = record.state();
+      backoff.reset();
+    }
     for (TaskReport report : message.reports()) {
       agent.tell(new AgentEvent.TaskReported(report, report.isPassing(record.task().desired())));
       LOG.debug("task {} is {}", id(), report.status().state());
@@ -284,17 +313,6 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   private Behavior<TaskMessage> onReported(Reported message) {
     record = record.without(message.report());
-    return this;
-  }
-
-  private Behavior<TaskMessage> onUnwritten(Unwritten message) {
-    LOG.error("task {}: cannot write its state", id(), message.why());
-    timers.startSingleTimer(new Write(message.statuses()), backoff.next());
-    return this;
-  }
-
-  private Behavior<TaskMessage> onWrite(Write message) {
-    write(message.statuses());
     return this;
   }
 

@@ -1,5 +1,6 @@
 package io.skep.agent;
 
+import io.skep.agent.TaskController.Origin;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.TaskLabels;
@@ -45,7 +46,7 @@ final class TaskControllers {
 
   /** Starts the controller of a task that was read from the store. */
   void restore(StoredTask stored) {
-    spawn(stored, true);
+    spawn(stored, Origin.DISK);
   }
 
   /** Starts a controller for a new task, or passes the new assignment to the existing one. */
@@ -58,7 +59,7 @@ final class TaskControllers {
     } else if (knows(task.id())) {
       tell(task.id(), new TaskMessage.Assign(task));
     } else {
-      spawn(StoredTask.fresh(task), false);
+      spawn(StoredTask.fresh(task), Origin.MANAGERS);
     }
   }
 
@@ -99,11 +100,11 @@ final class TaskControllers {
     tell(report.id(), new TaskMessage.Reported(report));
   }
 
-  private void spawn(StoredTask stored, boolean written) {
+  private void spawn(StoredTask stored, Origin origin) {
     networks.put(stored.task());
     TaskId id = stored.task().id();
     Behavior<TaskMessage> controller =
-        TaskController.create(steps, context.getSelf(), stored, written);
+        TaskController.create(steps, context.getSelf(), stored, origin);
     ActorRef<TaskMessage> ref = context.spawnAnonymous(controller);
     context.watchWith(ref, new AgentEvent.ControllerDied(id, ref));
     tasks.put(id, ref);
@@ -174,6 +175,8 @@ final class TaskControllers {
   }
 
   void reloaded(AgentEvent.Reloaded message) {
-    message.stored().ifPresentOrElse(this::restore, () -> forget(message.task()));
+    message
+        .stored()
+        .ifPresentOrElse(stored -> spawn(stored, Origin.MANAGERS), () -> forget(message.task()));
   }
 }

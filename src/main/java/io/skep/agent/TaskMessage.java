@@ -1,6 +1,5 @@
 package io.skep.agent;
 
-import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.TaskReport;
 import java.util.List;
@@ -32,14 +31,8 @@ sealed interface TaskMessage {
     REMOVED
   }
 
-  /** These reports have been written to the store. */
-  record Persisted(List<TaskReport> reports) implements TaskMessage {}
-
-  /** Writing these statuses to the store failed. */
-  record Unwritten(List<TaskStatus> statuses, Throwable why) implements TaskMessage {}
-
-  /** Retry writing these statuses to the store. */
-  record Write(List<TaskStatus> statuses) implements TaskMessage {}
+  /** These reports are in the store; {@code error} says why they are not on disk yet. */
+  record Persisted(List<TaskReport> reports, Optional<String> error) implements TaskMessage {}
 
   /** The attempt to pull the image is over; {@code trouble} is the error message if it failed. */
   record Pulled(Optional<String> trouble) implements TaskMessage {}

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -69,6 +71,13 @@ final class TaskSteps {
     this.calls = calls;
     this.store = store;
     this.settings = settings;
+    Executor later =
+        CompletableFuture.delayedExecutor(settings.retryMost().toMillis(), TimeUnit.MILLISECONDS);
+    store.files().onFailure(() -> later.execute(() -> catchUp(calls, store)));
+  }
+
+  private static void catchUp(EngineCalls calls, TaskStore store) {
+    var _ = calls.free(store.files()::catchUp);
   }
 
   TaskStatuses statuses() {
@@ -87,16 +96,12 @@ final class TaskSteps {
     return new Backoff(settings.retryFirst(), settings.retryMost());
   }
 
-  /** Writes the task to the store; only then may the reports be sent. */
+  /** Writes the task to the store; the reports are sent after that, even if it fails. */
   CompletableFuture<TaskMessage> write(StoredTask stored, List<TaskReport> fresh) {
     if (fresh.stream().anyMatch(report -> report.status().state() == TaskState.FAILED)) {
       outputs.failed(stored.task());
     }
-    return calls.free(
-        () -> {
-          store.write(stored);
-          return new Persisted(fresh);
-        });
+    return calls.free(() -> new Persisted(fresh, store.write(stored)));
   }
 
   /** Reads all tasks from the store, and deletes in-memory files of tasks that are not there. */

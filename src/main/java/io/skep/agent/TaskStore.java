@@ -10,26 +10,19 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.model.TaskId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The agent's local store, with one JSON file for each task. A file is replaced atomically and
- * synced, so that after a crash either the old or the new version is there. Credentials are not
- * stored.
+ * The agent's local store, with one JSON file for each task. Credentials are not stored.
  *
- * <p>Methods throw {@link UncheckedIOException}. A file that cannot be parsed is renamed and
- * reported.
+ * <p>Reading throws {@link UncheckedIOException}; a file that cannot be parsed is renamed and
+ * reported. Writing never throws: see {@link StoreFiles}.
  */
 final class TaskStore {
   private static final String SUFFIX = ".json";
@@ -44,9 +37,15 @@ final class TaskStore {
           .build();
 
   private final Path folder;
+  private final StoreFiles files;
 
   TaskStore(Path folder) {
     this.folder = folder;
+    this.files = new StoreFiles(folder);
+  }
+
+  StoreFiles files() {
+    return files;
   }
 
   /**
@@ -61,12 +60,11 @@ final class TaskStore {
 
   Contents readAll() {
     try {
-      Files.createDirectories(folder);
       List<StoredTask> tasks = new ArrayList<>();
       List<String> unreadable = new ArrayList<>();
-      try (Stream<Path> files = Files.list(folder)) {
-        for (Path file : files.filter(path -> path.toString().endsWith(SUFFIX)).toList()) {
-          read(file, tasks, unreadable);
+      try (Stream<Path> all = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
+        for (Path file : all.filter(path -> path.toString().endsWith(SUFFIX)).toList()) {
+          read(String.valueOf(file.getFileName()), unreadable).ifPresent(tasks::add);
         }
       }
       return new Contents(tasks, unreadable, readTerm(unreadable), List.of());
@@ -75,34 +73,34 @@ final class TaskStore {
     }
   }
 
-  private static void read(Path file, List<StoredTask> tasks, List<String> unreadable)
-      throws IOException {
+  private Optional<StoredTask> read(String name, List<String> unreadable) throws IOException {
+    byte[] content = files.read(name).orElse(null);
+    if (content == null) {
+      return Optional.empty();
+    }
     try {
-      tasks.add(JSON.readValue(Files.readAllBytes(file), StoredTask.class));
+      return Optional.of(JSON.readValue(content, StoredTask.class));
     } catch (JsonProcessingException e) {
-      Path aside = file.resolveSibling(file.getFileName() + ".unreadable");
-      Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
-      unreadable.add(aside + ": " + e.getOriginalMessage());
+      String aside = name + ".unreadable";
+      files.write(aside, content);
+      files.delete(name);
+      unreadable.add(folder.resolve(aside) + ": " + e.getOriginalMessage());
+      return Optional.empty();
     }
   }
 
   /** Reads one task; empty if it is not stored or cannot be parsed. */
   Optional<StoredTask> read(TaskId task) {
-    Path file = file(task);
-    List<StoredTask> found = new ArrayList<>();
     try {
-      if (Files.exists(file)) {
-        read(file, found, new ArrayList<>());
-      }
+      return read(file(task), new ArrayList<>());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return found.stream().findFirst();
   }
 
   private long readTerm(List<String> unreadable) throws IOException {
     Path file = folder.resolve(TERM);
-    if (Files.notExists(file)) {
+    if (!Files.exists(file)) {
       return 0;
     }
     String text = Files.readString(file).strip();
@@ -116,56 +114,23 @@ final class TaskStore {
 
   /** Stores the highest term of a leader that this node has obeyed. */
   void writeTerm(long term) {
-    write(folder.resolve(TERM), Long.toString(term).getBytes(StandardCharsets.UTF_8));
+    files.write(TERM, Long.toString(term).getBytes(StandardCharsets.UTF_8));
   }
 
-  void write(StoredTask stored) {
+  /** Stores a task; returns the error if it is not on disk yet. */
+  Optional<String> write(StoredTask stored) {
     try {
-      write(file(stored.task().id()), JSON.writeValueAsBytes(stored.bare()));
+      return files.write(file(stored.task().id()), JSON.writeValueAsBytes(stored.bare()));
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void write(Path file, byte[] content) {
-    Path fresh = file.resolveSibling(Objects.requireNonNull(file.getFileName()) + ".new");
-    try {
-      try (FileChannel channel =
-          FileChannel.open(
-              fresh,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE)) {
-        ByteBuffer bytes = ByteBuffer.wrap(content);
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
-        channel.force(true);
-      }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-      sync();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   void delete(TaskId task) {
-    try {
-      if (Files.deleteIfExists(file(task))) {
-        sync();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    files.delete(file(task));
   }
 
-  private Path file(TaskId task) {
-    return folder.resolve(task.value() + SUFFIX);
-  }
-
-  private void sync() throws IOException {
-    try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
-      directory.force(true);
-    }
+  private static String file(TaskId task) {
+    return task.value() + SUFFIX;
   }
 }

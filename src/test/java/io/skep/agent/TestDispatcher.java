@@ -162,6 +162,21 @@ public final class TestDispatcher implements AutoCloseable {
     throw new AssertionError("never " + wanted + ": " + seen);
   }
 
+  /** Waits until the task is reported with an error that contains this text, and returns it. */
+  public String untilError(AssignedTask task, String part) {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (System.nanoTime() < end) {
+      for (TaskReport report : seen) {
+        String error = report.status().err();
+        if (report.id().equals(task.id()) && error != null && error.contains(part)) {
+          return error;
+        }
+      }
+      note(dispatcher.receiveMessage(PATIENCE));
+    }
+    throw new AssertionError("never " + part + ": " + seen);
+  }
+
   /** Asks for the last output of a task, as the leader does. */
   public TaskOutput output(AssignedTask task) {
     TestProbe<DispatcherMessage.Answer> leader = kit.createTestProbe();

@@ -1,0 +1,181 @@
+package io.skep.agent;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of the agent's store. A file is replaced atomically and synced, so that after a crash
+ * either the old or the new version is there. Thread-safe.
+ *
+ * <p>A change that the disk refuses is kept in memory until {@link #catchUp} can write it, because
+ * a full disk must not block what would free it. There is at most one such change for each file.
+ */
+final class StoreFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreFiles.class);
+  private static final String PROBE = "probe";
+
+  private final Path folder;
+
+  /** The new content of each file that is out of date; empty if it is to be deleted. */
+  private final Map<String, Optional<byte[]>> unwritten = new ConcurrentHashMap<>();
+
+  /** Keep {@link #catchUp} from overwriting a newer version, while other files sync in parallel. */
+  private final List<ReentrantLock> locks = Stream.generate(ReentrantLock::new).limit(64).toList();
+
+  private final AtomicBoolean failing = new AtomicBoolean();
+  private volatile Runnable retry = () -> {};
+
+  StoreFiles(Path folder) {
+    this.folder = folder;
+  }
+
+  /** Sets the action that schedules a call of {@link #catchUp} whenever one is needed. */
+  void onFailure(Runnable scheduleCatchUp) {
+    retry = scheduleCatchUp;
+  }
+
+  /** Returns the latest content of a file, written or not; empty if there is no such file. */
+  Optional<byte[]> read(String name) throws IOException {
+    Optional<byte[]> newer = unwritten.get(name);
+    if (newer != null) {
+      return newer;
+    }
+    Path file = folder.resolve(name);
+    return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
+  }
+
+  /** Replaces a file; returns the error if the content is only in memory for now. */
+  Optional<String> write(String name, byte[] content) {
+    return change(name, Optional.of(content));
+  }
+
+  void delete(String name) {
+    change(name, Optional.empty());
+  }
+
+  private Optional<String> change(String name, Optional<byte[]> content) {
+    ReentrantLock lock = lock(name);
+    lock.lock();
+    try {
+      apply(name, content);
+      unwritten.remove(name);
+      return Optional.empty();
+    } catch (IOException e) {
+      unwritten.put(name, content);
+      String error = "cannot write to " + folder + ": " + reason(e);
+      if (failing.compareAndSet(false, true)) {
+        LOG.error("{}; until that works again, this node stops tasks but starts none", error);
+        retry.run();
+      }
+      return Optional.of(error);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Writes the changes that the disk has refused; returns whether it accepts them again. */
+  boolean catchUp() {
+    try {
+      flush();
+      // The changes may have been deletions, which succeed on a full disk.
+      apply(PROBE, Optional.of(new byte[1]));
+      apply(PROBE, Optional.empty());
+    } catch (IOException e) {
+      retry.run();
+      return false;
+    }
+    failing.set(false);
+    if (!unwritten.isEmpty()) {
+      if (failing.compareAndSet(false, true)) {
+        retry.run();
+      }
+      return false;
+    }
+    LOG.info("can write to {} again", folder);
+    return true;
+  }
+
+  private void flush() throws IOException {
+    for (String name : List.copyOf(unwritten.keySet())) {
+      ReentrantLock lock = lock(name);
+      lock.lock();
+      try {
+        Optional<byte[]> content = unwritten.get(name);
+        if (content != null) {
+          apply(name, content);
+          unwritten.remove(name);
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  private ReentrantLock lock(String name) {
+    return locks.get(Math.floorMod(name.hashCode(), locks.size()));
+  }
+
+  private void apply(String name, Optional<byte[]> content) throws IOException {
+    Path file = folder.resolve(name);
+    Path fresh = folder.resolve(name + ".new");
+    if (content.isPresent()) {
+      if (!Files.isDirectory(folder)) {
+        Files.createDirectories(folder);
+      }
+      writeAndSync(fresh, content.get());
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+      syncFolder();
+      return;
+    }
+    if (Files.exists(fresh)) {
+      Files.delete(fresh);
+    }
+    if (Files.exists(file)) {
+      Files.delete(file);
+      syncFolder();
+    }
+  }
+
+  private static void writeAndSync(Path file, byte[] content) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(
+            file,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      ByteBuffer bytes = ByteBuffer.wrap(content);
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      channel.force(true);
+    }
+  }
+
+  private void syncFolder() throws IOException {
+    try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
+      directory.force(true);
+    }
+  }
+
+  /** The system's error without the file's name, so that it is the same for every attempt. */
+  private static String reason(IOException e) {
+    String reason = e instanceof FileSystemException named ? named.getReason() : e.getMessage();
+    return Objects.requireNonNullElse(reason, e.getClass().getSimpleName());
+  }
+}
