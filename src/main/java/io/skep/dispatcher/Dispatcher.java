@@ -285,7 +285,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
 
   private Behavior<DispatcherMessage> leaving(Leaving leaving) {
     if (agentSessions.isOpen(leaving.node())) {
-      nodes.leaving(seen, leaving.node());
+      nodes.leaving(leaving.node());
     }
     return this;
   }
@@ -293,7 +293,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> leave(Leave leave) {
     if (agentSessions.isOpen(leave.node())) {
       agentSessions.close(leave.node());
-      nodes.left(seen, leave.node());
+      nodes.left(leave.node());
     }
     return this;
   }

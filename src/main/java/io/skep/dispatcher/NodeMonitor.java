@@ -139,9 +139,9 @@ final class NodeMonitor {
     Duration hold = known.isDown() ? failureDetector.hold(node, now) : Duration.ZERO;
     if (hold.isZero()) {
       failureDetector.release(node);
-      status(view, node, Principal.node(node), why, NodeState.READY, null);
+      status(node, Principal.node(node), why, NodeState.READY, null);
     } else if (!isHeld(known)) {
-      status(view, node, Principal.system("dispatcher"), why, NodeState.DOWN, words(node, hold));
+      status(node, Principal.system("dispatcher"), why, NodeState.DOWN, words(node, hold));
     }
   }
 
@@ -162,10 +162,10 @@ final class NodeMonitor {
    * Handles a node that is stopping its tasks to leave the swarm. It gets no new tasks, and its
    * tasks are replaced as they stop. It is still watched, as it may fail before it is done.
    */
-  void leaving(SwarmView view, NodeId node) {
+  void leaving(NodeId node) {
     if (leaving.add(node)) {
       Principal itself = Principal.node(node);
-      status(view, node, itself, "leaving", NodeState.DISCONNECTED, "node is leaving the swarm");
+      status(node, itself, "leaving", NodeState.DISCONNECTED, "node is leaving the swarm");
     }
   }
 
@@ -177,7 +177,7 @@ final class NodeMonitor {
     if (!leaving.contains(node) && stopping.add(node)) {
       failureDetector.stopping(node, nanos.getAsLong());
       String message = "its daemon was stopped; " + KEPT;
-      status(view, node, Principal.node(node), "stopping", NodeState.UNKNOWN, message);
+      status(node, Principal.node(node), "stopping", NodeState.UNKNOWN, message);
     }
   }
 
@@ -198,9 +198,9 @@ final class NodeMonitor {
   }
 
   /** Handles a node that has left the swarm and runs no tasks any more. */
-  void left(SwarmView view, NodeId node) {
+  void left(NodeId node) {
     forget(node);
-    status(view, node, Principal.node(node), "leave", NodeState.DOWN, "node left the swarm");
+    status(node, Principal.node(node), "leave", NodeState.DOWN, "node left the swarm");
   }
 
   /** Checks which nodes are silent, away or down. */
@@ -214,7 +214,6 @@ final class NodeMonitor {
       boolean down = fall.step() == FailureDetector.Step.DOWN;
       if (node != null && (down || !(node.isDown() || node.isLeaving()))) {
         status(
-            view,
             fall.node(),
             Principal.system("dispatcher"),
             "silence",
@@ -240,14 +239,8 @@ final class NodeMonitor {
   }
 
   private void status(
-      SwarmView view,
-      NodeId node,
-      Principal principal,
-      String why,
-      NodeState state,
-      @Nullable String message) {
-    String address = view.node(node).map(entry -> entry.value().status().address()).orElse(null);
-    ask(node, principal, why, new SetNodeStatus(new NodeStatus(state, message, address)));
+      NodeId node, Principal principal, String why, NodeState state, @Nullable String message) {
+    ask(node, principal, why, new SetNodeStatus(new NodeStatus(state, message, null)));
   }
 
   private void ask(NodeId node, Principal principal, String why, NodeCommand command) {

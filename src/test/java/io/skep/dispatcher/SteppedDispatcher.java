@@ -102,13 +102,13 @@ public final class SteppedDispatcher {
           agentSessions.applied(applied.node(), applied.agent(), applied.version());
       case DispatcherMessage.Leaving leaving -> {
         if (agentSessions.isOpen(leaving.node())) {
-          nodes.leaving(seen, leaving.node());
+          nodes.leaving(leaving.node());
         }
       }
       case DispatcherMessage.Leave leave -> {
         if (agentSessions.isOpen(leave.node())) {
           agentSessions.close(leave.node());
-          nodes.left(seen, leave.node());
+          nodes.left(leave.node());
         }
       }
       default -> throw new IllegalArgumentException("not for a dispatcher: " + message);

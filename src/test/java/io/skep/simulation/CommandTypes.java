@@ -43,6 +43,7 @@ final class CommandTypes {
               TaskCommand.ReportTaskStatus.class,
               TaskCommand.ReportTaskStatuses.class,
               NodeCommand.DescribeNode.class,
+              NodeCommand.SetNodeAddress.class,
               NodeCommand.ReportRepairs.class,
               NetworkCommand.ObserveContainer.class),
           "the leader's other duties",

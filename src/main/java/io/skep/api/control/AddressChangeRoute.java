@@ -11,8 +11,7 @@ import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
-import io.skep.entity.node.NodeCommand.SetNodeStatus;
-import io.skep.entity.node.NodeStatus;
+import io.skep.entity.node.NodeCommand.SetNodeAddress;
 import io.skep.model.Cause;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
@@ -84,12 +83,8 @@ public final class AddressChangeRoute {
             .node(id)
             .map(Versioned::value)
             .orElseThrow(() -> new ControlException(404, "node " + id + " not found"));
-    NodeStatus status = node.status();
     ManagerStatus manages = node.managerStatus();
-    CompletionStage<Void> known =
-        tell(
-            id,
-            new SetNodeStatus(new NodeStatus(status.state(), status.message(), moved.address())));
+    CompletionStage<Void> known = tell(id, new SetNodeAddress(moved.address()));
     if (manages == null) {
       return known;
     }

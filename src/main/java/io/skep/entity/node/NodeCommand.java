@@ -18,8 +18,11 @@ public sealed interface NodeCommand {
   /** Sets the description that the node's agent has sent. */
   record DescribeNode(NodeDescription description) implements NodeCommand {}
 
-  /** Sets the observed status of the node. */
+  /** Sets the observed status of the node. A status without an address keeps the node's. */
   record SetNodeStatus(NodeStatus status) implements NodeCommand {}
+
+  /** Sets the address that the node advertises, and keeps the rest of its status. */
+  record SetNodeAddress(String address) implements NodeCommand {}
 
   /** Sets the status of the node in the Raft group; null for a worker. */
   record SetManagerStatus(@Nullable ManagerStatus managerStatus) implements NodeCommand {}

@@ -6,6 +6,7 @@ import io.skep.entity.node.NodeCommand.JoinNode;
 import io.skep.entity.node.NodeCommand.RemoveNode;
 import io.skep.entity.node.NodeCommand.ReportRepairs;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
+import io.skep.entity.node.NodeCommand.SetNodeAddress;
 import io.skep.entity.node.NodeCommand.SetNodeStatus;
 import io.skep.entity.node.NodeCommand.UpdateNode;
 import io.skep.entity.node.NodeEvent.ManagerStatusChanged;
@@ -53,8 +54,8 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
               describe.description(),
               state.description(),
               new NodeDescribed(describe.description()));
-      case SetNodeStatus set ->
-          change(set.status(), state.status(), new NodeStatusChanged(set.status()));
+      case SetNodeStatus set -> status(state, set.status(), set.status().address());
+      case SetNodeAddress set -> status(state, state.status(), set.address());
       case SetManagerStatus set ->
           change(
               set.managerStatus(),
@@ -67,6 +68,14 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
       case ReportRepairs report -> Decision.accept(new NetworksRepaired(report.repairs()));
       case RemoveNode remove -> remove(state, remove.force());
     };
+  }
+
+  private static Decision<NodeEvent> status(
+      Node node, NodeStatus status, @Nullable String address) {
+    NodeStatus next =
+        new NodeStatus(
+            status.state(), status.message(), address == null ? node.status().address() : address);
+    return change(next, node.status(), new NodeStatusChanged(next));
   }
 
   private static Decision<NodeEvent> change(

@@ -88,6 +88,17 @@ final class NodeDeciderTest {
     }
   }
 
+  /** A node that has moved registers and reports its address at the same time. */
+  @Test
+  void stateAndAddressDoNotOverwriteEachOther() {
+    node.told(join(null), new SetNodeStatus(DOWN), new NodeCommand.SetNodeAddress("10.0.0.9"));
+    assertThat(node.state().status()).isEqualTo(new NodeStatus(NodeState.DOWN, "gone", "10.0.0.9"));
+
+    node.told(new SetNodeStatus(new NodeStatus(NodeState.READY, null, null)));
+    assertThat(node.state().status()).isEqualTo(new NodeStatus(NodeState.READY, null, "10.0.0.9"));
+    assertThat(node.ask(new NodeCommand.SetNodeAddress("10.0.0.9"))).isEqualTo(Decision.nothing());
+  }
+
   @Test
   void onlyNewsIsWritten() {
     node.told(join(null));
