@@ -3,7 +3,7 @@
 : "${home:?}"
 
 # The commits of all releases, from which "all" upgrades.
-releases='72945a4e 3278b6cb'
+releases='72945a4e 3278b6cb 83e38dd4'
 
 # The JUnit tags that keep a test out of the fast tier, besides "exhaustive".
 heavy='engine | cassandra | integration'

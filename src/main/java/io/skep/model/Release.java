@@ -18,8 +18,11 @@ public record Release(String version, int format) {
   /** The release that introduced format 2. */
   public static final Release SECOND = new Release("0.2.0", 2);
 
+  /** The release that introduced format 3. */
+  public static final Release THIRD = new Release("0.3.0", 3);
+
   /** This one. Its version is that of the pom. */
-  public static final Release CURRENT = new Release(builtVersion(), 3);
+  public static final Release CURRENT = new Release(builtVersion(), 4);
 
   private static String builtVersion() {
     try (InputStream in =

@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /**
  * Whether Skep 0.1.0 can read a log of format 1. It may not, because Skep 0.2.0 wrote some events
- * of format 2 before an upgrade was finished. No release has written events of format 3 early.
+ * of format 2 before an upgrade was finished. No release has written events of a later format
+ * early.
  *
  * @param read the index of the last event that was looked at
  * @param closedBy the first event that 0.1.0 cannot read
@@ -62,7 +63,7 @@ public record WayBack(long read, Optional<Obstacle> closedBy) {
   /** The oldest release that can read the log of a swarm with this format. */
   public Release oldest(int format) {
     int needed = closedBy.isPresent() ? Math.max(format, Release.SECOND.format()) : format;
-    return List.of(Release.FIRST, Release.SECOND).stream()
+    return List.of(Release.FIRST, Release.SECOND, Release.THIRD).stream()
         .filter(release -> release.format() >= needed)
         .findFirst()
         .orElse(Release.CURRENT);

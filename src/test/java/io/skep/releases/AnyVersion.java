@@ -27,7 +27,8 @@ public final class AnyVersion {
   }
 
   private static void daemon(Path data, String engineUrl) throws ReflectiveOperationException {
-    Class<?> options = type("daemon.DaemonOptions", "app.DaemonOptions");
+    Class<?> options =
+        type("daemon.settings.DaemonOptions", "daemon.DaemonOptions", "app.DaemonOptions");
     Object engine =
         type("agent.memory.InMemoryEngine")
             .getConstructor(InstantSource.class)
@@ -44,7 +45,7 @@ public final class AnyVersion {
                 List.of(address.invoke(null, "--host", "unix://" + data + ".sock")),
                 address.invoke(null, "--engine", engineUrl),
                 engine,
-                method(type("daemon.Settings", "app.Settings"), "load")
+                method(type("daemon.settings.Settings", "daemon.Settings", "app.Settings"), "load")
                     .invoke(null, Path.of(data + ".conf")),
                 null,
                 Optional.empty()));
