@@ -64,6 +64,15 @@ public interface Managers {
   CompletionStage<Void> add(String id, String address);
 
   /**
+   * Makes this manager call a member at another address, until the group commits a new one for it.
+   * Needs no leader, so managers that have all moved can elect one. Changes no membership, is not
+   * stored, and ignores a manager that is not a member.
+   *
+   * @param address host and port of its Raft server
+   */
+  void redirect(String id, String address);
+
+  /**
    * Removes a manager, which need not be running. If it is this one, leadership is transferred
    * first. Completes at once if it is not a member. The last manager cannot be removed.
    */

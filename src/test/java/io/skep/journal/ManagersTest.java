@@ -303,6 +303,33 @@ final class ManagersTest {
     assertThat(TestManagers.payloadsOf(managers.get("m3"), "a")).hasSize(10);
   }
 
+  /** No new address can be committed without a leader, and none is elected at the old ones. */
+  @Test
+  void managersThatHaveAllMovedElectALeaderOnceTheyAreRedirected() throws IOException {
+    List<String> all = List.of("m1", "m2", "m3");
+    managers.with("m1", "m2", "m3");
+    for (String name : all) {
+      managers.move(name);
+    }
+    Awaitility.await()
+        .atMost(60, TimeUnit.SECONDS)
+        .until(() -> all.stream().noneMatch(name -> managers.get(name).managers().hasQuorum()));
+    for (String name : all) {
+      for (String other : all) {
+        managers.get(name).managers().redirect(other, managers.address(other));
+      }
+    }
+    managers.writeAll("a", 1, 5);
+    for (String name : all) {
+      TestManagers.await(managers.leader().managers().add(name, managers.address(name)));
+    }
+    managers.writeAll("a", 6, 10);
+    managers.awaitSame();
+    assertThat(managers.get("m3").managers().members())
+        .extracting(Manager::address)
+        .containsExactly(managers.address("m1"), managers.address("m2"), managers.address("m3"));
+  }
+
   @Test
   void aManagerThatDoesNotAnswerIsUnreachableAndWithoutAMajorityThereIsNoQuorum()
       throws IOException {

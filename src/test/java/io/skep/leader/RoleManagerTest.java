@@ -117,6 +117,11 @@ final class RoleManagerTest {
     }
 
     @Override
+    public void redirect(String id, String address) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public List<Manager> members() {
       return members.stream()
           .map(id -> new Manager(id, id + ":2378", id.equals(self()), Reachability.REACHABLE))

@@ -280,6 +280,17 @@ public final class ManagerGroup implements AutoCloseable {
     }
   }
 
+  /** See {@link io.skep.raft.Managers#redirect}. Takes effect in {@link #followAddresses}. */
+  void redirect(String id, String address) {
+    try {
+      peers().stream()
+          .filter(one -> one.getId().toString().equals(id))
+          .forEach(one -> addresses.redirect(one, address));
+    } catch (IOException notStarted) {
+      LOG.trace("no members yet", notStarted);
+    }
+  }
+
   /**
    * Updates the copies of Ratis's metadata files, which Ratis may damage when the disk is full. Can
    * be called often.

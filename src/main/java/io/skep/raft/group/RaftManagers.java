@@ -119,6 +119,15 @@ public final class RaftManagers implements Managers, AutoCloseable {
   }
 
   @Override
+  public void redirect(String id, String address) {
+    var group = running.get();
+    if (group != null) {
+      group.redirect(id, address);
+      look();
+    }
+  }
+
+  @Override
   public CompletionStage<Void> remove(String id) {
     return change(new MembershipChange.Remove(id));
   }

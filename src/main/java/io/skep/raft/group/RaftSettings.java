@@ -155,7 +155,9 @@ final class RaftSettings {
   /** The settings that are objects: the TLS configuration and the listener for connections. */
   static Parameters parameters(GroupConfig config, LeaderConnections lines) {
     var parameters = new Parameters();
-    config.listen().ifPresent(listen -> PeerTls.secure(parameters, listen.security(), lines));
+    config
+        .listen()
+        .ifPresent(listen -> PeerTls.secure(parameters, config.self(), listen.security(), lines));
     return parameters;
   }
 }

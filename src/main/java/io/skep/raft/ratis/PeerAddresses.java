@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -23,23 +24,33 @@ public final class PeerAddresses {
 
   private final RaftServer server;
   private final Map<RaftPeerId, String> used = new HashMap<>();
+  private final Map<RaftPeerId, Redirect> redirects = new ConcurrentHashMap<>();
+
+  /** A member is called at {@code actual} as long as the configuration has {@code configured}. */
+  private record Redirect(String configured, String actual) {}
 
   /** Follows the members of this server. */
   public PeerAddresses(RaftServer server) {
     this.server = server;
   }
 
+  /** Makes {@link #follow} use another address for a member, until the group commits a new one. */
+  public void redirect(RaftPeer member, String address) {
+    redirects.put(member.getId(), new Redirect(member.getAddress(), address));
+  }
+
   /** Applies the addresses of the latest configuration. Can be called often. */
   public synchronized void follow(Collection<RaftPeer> members) {
     for (var member : members) {
-      var before = used.put(member.getId(), member.getAddress());
-      if (before != null && !before.equals(member.getAddress())) {
-        LOG.info(
-            "the address of manager {} is now {} (was {})",
-            member.getId(),
-            member.getAddress(),
-            before);
-        send(member);
+      var redirect =
+          redirects.computeIfPresent(
+              member.getId(), (id, it) -> it.configured().equals(member.getAddress()) ? it : null);
+      var address = redirect == null ? member.getAddress() : redirect.actual();
+      var before =
+          Objects.requireNonNullElse(used.put(member.getId(), address), member.getAddress());
+      if (!before.equals(address)) {
+        LOG.info("the address of manager {} is now {} (was {})", member.getId(), address, before);
+        send(RaftPeer.newBuilder(member).setAddress(address).build());
       }
     }
   }

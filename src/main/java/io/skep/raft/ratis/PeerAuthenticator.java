@@ -31,9 +31,11 @@ import org.jspecify.annotations.Nullable;
  * to the log, remove another member's group and delete its directory.
  */
 final class PeerAuthenticator implements ServerInterceptor {
+  private final String self;
   private final TransportSecurity.Peers peers;
 
-  PeerAuthenticator(TransportSecurity.Peers peers) {
+  PeerAuthenticator(String self, TransportSecurity.Peers peers) {
+    this.self = self;
     this.peers = peers;
   }
 
@@ -80,7 +82,10 @@ final class PeerAuthenticator implements ServerInterceptor {
 
     @Override
     public void onMessage(Q message) {
-      if (!refused && peers.maySpeak(member) && isInNameOf(member, message)) {
+      if (!refused
+          && peers.maySpeak(member)
+          && isInNameOf(member, message)
+          && isFor(self, message)) {
         super.onMessage(message);
       } else if (!refused) {
         refused = true;
@@ -100,15 +105,28 @@ final class PeerAuthenticator implements ServerInterceptor {
    * Whether the sender in a message is the authenticated member. Raft itself does not check that.
    */
   static boolean isInNameOf(String member, Object message) {
-    RaftRpcRequestProto request =
-        switch (message) {
-          case AppendEntriesRequestProto it -> it.getServerRequest();
-          case RequestVoteRequestProto it -> it.getServerRequest();
-          case InstallSnapshotRequestProto it -> it.getServerRequest();
-          case StartLeaderElectionRequestProto it -> it.getServerRequest();
-          case ReadIndexRequestProto it -> it.getServerRequest();
-          default -> null;
-        };
+    RaftRpcRequestProto request = header(message);
     return request == null || request.getRequestorId().toStringUtf8().equals(member);
+  }
+
+  /**
+   * Whether a message is addressed to no other member. One that has got the former address of
+   * another must not answer in its place, or it would count twice for a majority.
+   */
+  static boolean isFor(String self, Object message) {
+    RaftRpcRequestProto request = header(message);
+    String to = request == null ? "" : request.getReplyId().toStringUtf8();
+    return to.isEmpty() || to.equals(self);
+  }
+
+  private static @Nullable RaftRpcRequestProto header(Object message) {
+    return switch (message) {
+      case AppendEntriesRequestProto it -> it.getServerRequest();
+      case RequestVoteRequestProto it -> it.getServerRequest();
+      case InstallSnapshotRequestProto it -> it.getServerRequest();
+      case StartLeaderElectionRequestProto it -> it.getServerRequest();
+      case ReadIndexRequestProto it -> it.getServerRequest();
+      default -> null;
+    };
   }
 }

@@ -28,7 +28,7 @@ public final class PeerTls {
   private PeerTls() {}
 
   public static void secure(
-      Parameters parameters, TransportSecurity security, LeaderConnections lines) {
+      Parameters parameters, String self, TransportSecurity security, LeaderConnections lines) {
     BROKEN_CONNECTIONS.setLevel(Level.SEVERE);
     var builder = GrpcTlsConfig.newBuilder();
     builder
@@ -50,7 +50,7 @@ public final class PeerTls {
                 .sslContext(context)
                 .addTransportFilter(lines)
                 .intercept(lines)
-                .intercept(new PeerAuthenticator(security.peers())));
+                .intercept(new PeerAuthenticator(self, security.peers())));
   }
 
   private static SslContext serverContext(GrpcTlsConfig tls) {

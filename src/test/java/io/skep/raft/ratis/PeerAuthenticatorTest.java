@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -48,5 +49,13 @@ final class PeerAuthenticatorTest {
                 .setRequestorId(ByteString.copyFromUtf8(member))
                 .build())
         .build();
+  }
+
+  @Test
+  void aMessageForTheFormerOwnerOfAnAddressIsNotAnswered() {
+    var header = RaftRpcRequestProto.newBuilder().setReplyId(ByteString.copyFromUtf8("m2"));
+    var entries = AppendEntriesRequestProto.newBuilder().setServerRequest(header).build();
+    assertThat(PeerAuthenticator.isFor("m2", entries)).isTrue();
+    assertThat(PeerAuthenticator.isFor("m3", entries)).isFalse();
   }
 }
