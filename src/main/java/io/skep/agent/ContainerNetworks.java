@@ -8,6 +8,7 @@ import io.skep.protocol.OverlayAttachment;
 import io.skep.protocol.OverlayNetwork;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -46,6 +47,15 @@ public interface ContainerNetworks extends AutoCloseable {
 
   /** Sets who tells the managers of plain containers. */
   void reportTo(PlainContainers managers);
+
+  /**
+   * Takes the processes of this node's tasks, by task, so that the host can tell others which of
+   * them still run. May block.
+   */
+  default void watch(Map<String, ContainerProcesses.Seen> processes) {}
+
+  /** Says whether a leader sends news at present. Without one, the node asks the other hosts. */
+  default void session(boolean open) {}
 
   /** Takes news from the managers, in the order in which they were sent. */
   void update(NetworkUpdate update);

@@ -32,7 +32,8 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
       if (task == null) {
         continue;
       }
-      if (task.state() == TaskState.RUNNING && isWanted(task) && isReached(view, task)) {
+      boolean runs = task.state() == TaskState.RUNNING && !task.status().hasLostContainer();
+      if (runs && isWanted(task) && isReached(view, task)) {
         running++;
       }
       if (isWanted(task)) {

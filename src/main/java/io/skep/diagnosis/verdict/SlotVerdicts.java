@@ -142,6 +142,9 @@ final class SlotVerdicts {
   private Judged withoutFailures(SlotHistory slot) {
     SlotHistory.Entry current = slot.current();
     Task task = current.task();
+    if (task.status().hasLostContainer()) {
+      return of(slot, Phase.RESTARTING, current, () -> "has ended, and its node cannot say how");
+    }
     if (runs(task)) {
       return node(task).filter(Node::isSilent).isPresent()
           ? of(slot, Phase.NODE_SILENT, current, () -> "is on a node that does not answer")
@@ -189,6 +192,7 @@ final class SlotVerdicts {
   private boolean runs(Task task) {
     return task.isRunnable()
         && task.state() == TaskState.RUNNING
+        && !task.status().hasLostContainer()
         && node(task).filter(node -> !node.isDown()).isPresent();
   }
 

@@ -48,6 +48,13 @@ public record TaskStatus(
    */
   public static final String UNHEALTHY = "dockerexec: unhealthy container";
 
+  /**
+   * The error of a task in state running whose container has no process any more, while no engine
+   * or daemon can say how it ended. It gets no connections, and does not count as running.
+   */
+  public static final String CONTAINER_ENDED =
+      "its container has ended; waiting for the node's engine and daemon to report how";
+
   /** A status without an ending. */
   public TaskStatus(
       @Nullable Instant timestamp,
@@ -61,7 +68,17 @@ public record TaskStatus(
 
   /** Whether the task runs, and its health check has not failed since. */
   public boolean runsWell() {
-    return state == TaskState.RUNNING && !UNHEALTHY.equals(err);
+    return state == TaskState.RUNNING && !UNHEALTHY.equals(err) && !hasLostContainer();
+  }
+
+  /** Whether the task is in state running with the error {@link #CONTAINER_ENDED}. */
+  public boolean hasLostContainer() {
+    return state == TaskState.RUNNING && CONTAINER_ENDED.equals(err);
+  }
+
+  /** Returns the same state at another time, with another error or none. */
+  public TaskStatus withError(Instant time, @Nullable String error) {
+    return new TaskStatus(time, state, message, error, containerStatus, portStatus, ending);
   }
 
   /** Whether it names a container. */
