@@ -1,6 +1,8 @@
 package io.skep.dispatcher;
 
 import io.skep.model.NodeId;
+import io.skep.protocol.probe.TaskProber;
+import io.skep.protocol.probe.UdpTaskProber;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -10,12 +12,14 @@ import java.util.function.Supplier;
  *
  * @param unreachable supplies the nodes that gossip cannot reach now; must not block
  * @param hosts probes the hosts of silent nodes
+ * @param tasks creates what asks those hosts for their tasks
  * @param nanos a monotonic clock, in nanoseconds
  * @param clocks receives the clock readings of heartbeats
  */
 public record NodeMonitoring(
     Supplier<Set<NodeId>> unreachable,
     HostProbe hosts,
+    Supplier<TaskProber> tasks,
     FailureDetectorSettings settings,
     LongSupplier nanos,
     NodeClocks clocks) {
@@ -24,6 +28,7 @@ public record NodeMonitoring(
     return new NodeMonitoring(
         Set::of,
         HostProbe.NONE,
+        () -> TaskProber.NONE,
         FailureDetectorSettings.defaults(),
         System::nanoTime,
         new NodeClocks());
@@ -32,6 +37,12 @@ public record NodeMonitoring(
   /** Returns a monitoring with gossip, and with probes of the hosts of silent nodes. */
   public static NodeMonitoring gossip(
       Supplier<Set<NodeId>> unreachable, FailureDetectorSettings settings, NodeClocks clocks) {
-    return new NodeMonitoring(unreachable, new TcpHostProbe(), settings, System::nanoTime, clocks);
+    return new NodeMonitoring(
+        unreachable,
+        new TcpHostProbe(),
+        () -> new UdpTaskProber(System::nanoTime),
+        settings,
+        System::nanoTime,
+        clocks);
   }
 }

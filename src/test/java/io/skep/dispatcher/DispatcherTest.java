@@ -22,6 +22,7 @@ import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.probe.TaskProber;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.simulation.InMemoryCommands;
 import io.skep.simulation.Specs;
@@ -131,7 +132,8 @@ final class DispatcherTest {
             term,
             Sealed::base64,
             SecretDrivers.NONE,
-            new NodeMonitoring(() -> unreachable, hosts, settings, nanos::get, clocks)));
+            new NodeMonitoring(
+                () -> unreachable, hosts, () -> TaskProber.NONE, settings, nanos::get, clocks)));
   }
 
   private void pass(Duration all) {

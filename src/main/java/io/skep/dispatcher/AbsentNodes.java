@@ -1,0 +1,106 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.Release;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.protocol.NetworkUpdate.Peer;
+import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProber;
+import io.skep.protocol.probe.TaskProber.Reply;
+import io.skep.protocol.probe.TaskProber.Target;
+import io.skep.state.SwarmView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Asks the hosts of nodes that send no heartbeats which of their tasks still run, and notices those
+ * that have rebooted: their port of overlay networks is closed. Not thread-safe.
+ */
+final class AbsentNodes implements AutoCloseable {
+  /** The first format whose nodes keep their own firewall from calling that port closed. */
+  private static final int PROBED_SINCE = 4;
+
+  private final TaskProber prober;
+
+  /** Nodes that are asked once while their daemon runs, to learn whether the port seems closed. */
+  private final Set<NodeId> trying = new HashSet<>();
+
+  private final Set<NodeId> open = new HashSet<>();
+
+  /** Those where it does, as behind NAT. A closed port says nothing about them. */
+  private final Set<NodeId> alwaysClosed = new HashSet<>();
+
+  AbsentNodes(TaskProber prober) {
+    this.prober = prober;
+  }
+
+  /** A node has applied its network settings. */
+  void applied(SwarmView view, NodeId node) {
+    if (!open.contains(node) && carriesOverlays(view, node)) {
+      trying.add(node);
+    }
+  }
+
+  /** Asks these nodes, and returns the findings that have arrived, by task. */
+  Map<String, Finding> ask(SwarmView view, Set<NodeId> silent) {
+    trying.removeAll(silent);
+    Set<String> nodes = new HashSet<>();
+    silent.forEach(node -> nodes.add(node.value()));
+    trying.forEach(node -> nodes.add(node.value()));
+    Map<String, Finding> findings = prober.ask(nodes, node -> target(view, new NodeId(node)));
+    for (NodeId node : List.copyOf(trying)) {
+      Reply reply = prober.reply(node.value());
+      if (reply != Reply.AWAITED) {
+        trying.remove(node);
+        alwaysClosed.remove(node);
+        (reply == Reply.CLOSED ? alwaysClosed : open).add(node);
+      }
+    }
+    return findings;
+  }
+
+  /** Whether the host has lost the networks that its tasks were in. */
+  boolean hasRebooted(SwarmView view, NodeId node) {
+    return prober.reply(node.value()) == Reply.CLOSED
+        && !alwaysClosed.contains(node)
+        && carriesOverlays(view, node);
+  }
+
+  private static boolean carriesOverlays(SwarmView view, NodeId node) {
+    NodeDescription description = view.node(node).map(it -> it.value().description()).orElse(null);
+    Release release = description == null ? null : description.release();
+    return release != null
+        && release.format() >= PROBED_SINCE
+        && NetworkFeed.node(view, node).filter(peer -> !peer.down()).isPresent()
+        && running(view, node).stream()
+            .map(id -> view.task(id).orElseThrow().value())
+            .anyMatch(task -> task.isRunnable() && !task.heldAddresses().isEmpty());
+  }
+
+  private static List<TaskId> running(SwarmView view, NodeId node) {
+    return view.tasksOn(node).stream()
+        .filter(
+            id ->
+                view.task(id).map(it -> it.value()).map(Task::state).orElse(TaskState.NEW)
+                    == TaskState.RUNNING)
+        .toList();
+  }
+
+  private static Optional<Target> target(SwarmView view, NodeId node) {
+    List<String> tasks = running(view, node).stream().map(TaskId::value).toList();
+    return NetworkFeed.node(view, node)
+        .map(Peer::address)
+        .flatMap(address -> Target.of(address, NetworkFeed.port(view), tasks));
+  }
+
+  @Override
+  public void close() {
+    prober.close();
+  }
+}

@@ -1,0 +1,145 @@
+package io.skep.protocol.probe;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Hears which UDP ports of other hosts are closed, from their ICMP messages. It needs raw sockets:
+ * a kernel sends one such message a second to each host, and under load that one concerns a packet
+ * of an overlay network and not a probe. Without {@code CAP_NET_RAW} it hears nothing.
+ */
+final class ClosedPorts implements AutoCloseable {
+  private static final ValueLayout INT = ValueLayout.JAVA_INT;
+  private static final ValueLayout LONG = ValueLayout.JAVA_LONG;
+  private static final ValueLayout POINTER = ValueLayout.ADDRESS;
+  private static final MethodHandle SOCKET = function("socket", INT, INT, INT, INT);
+  private static final MethodHandle RECEIVE =
+      function("recvfrom", LONG, INT, POINTER, LONG, INT, POINTER, POINTER);
+  private static final MethodHandle CLOSE = function("close", INT, INT);
+
+  // Constants of the kernel's interface.
+  private static final int IPV4 = 2;
+  private static final int IPV6 = 10;
+  private static final int RAW_AND_CLOSE_ON_EXEC = 3 | 0x80000;
+  private static final int ICMP = 1;
+  private static final int ICMP6 = 58;
+  private static final int UDP = 17;
+  private static final int NO_WAIT = 0x40;
+
+  /** The most messages that one call reads from a socket. */
+  private static final int MOST_READ = 1024;
+
+  /** Enough for the headers of a message and of the packet that it quotes, in bytes. */
+  private static final int ROOM = 160;
+
+  private final int ipv4;
+  private final int ipv6;
+
+  private ClosedPorts(int ipv4, int ipv6) {
+    this.ipv4 = ipv4;
+    this.ipv6 = ipv6;
+  }
+
+  static ClosedPorts open() {
+    try {
+      return new ClosedPorts(
+          (int) SOCKET.invokeExact(IPV4, RAW_AND_CLOSE_ON_EXEC, ICMP),
+          (int) SOCKET.invokeExact(IPV6, RAW_AND_CLOSE_ON_EXEC, ICMP6));
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+  }
+
+  /** Returns the ports that were reported as closed since the last call. */
+  Set<InetSocketAddress> take() {
+    Set<InetSocketAddress> closed = new HashSet<>();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment room = arena.allocate(ROOM);
+      MemorySegment from = arena.allocate(ROOM);
+      MemorySegment size = arena.allocate(ValueLayout.JAVA_INT);
+      for (int socket : new int[] {ipv4, ipv6}) {
+        for (int i = 0; socket >= 0 && i < MOST_READ; i++) {
+          size.set(ValueLayout.JAVA_INT, 0, ROOM);
+          long length = (long) RECEIVE.invokeExact(socket, room, (long) ROOM, NO_WAIT, from, size);
+          if (length < 0) {
+            break;
+          }
+          byte[] message = room.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
+          byte[] sender = from.asSlice(8, 16).toArray(ValueLayout.JAVA_BYTE);
+          (socket == ipv4 ? ofIpv4(message) : ofIpv6(sender, message)).ifPresent(closed::add);
+        }
+      }
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call the kernel", e);
+    }
+    return closed;
+  }
+
+  /** Reads an ICMP message with its IP header. Packets with IP options do not count. */
+  static Optional<InetSocketAddress> ofIpv4(byte[] packet) throws UnknownHostException {
+    boolean isPortUnreachable =
+        packet.length >= 52
+            && packet[0] == 0x45
+            && packet[20] == 3
+            && packet[21] == 3
+            && packet[28] == 0x45
+            && packet[37] == UDP;
+    return isPortUnreachable
+        ? port(Arrays.copyOfRange(packet, 12, 16), packet, 44)
+        : Optional.empty();
+  }
+
+  /** Reads an ICMPv6 message, which comes without its IP header. */
+  static Optional<InetSocketAddress> ofIpv6(byte[] sender, byte[] message)
+      throws UnknownHostException {
+    boolean isPortUnreachable =
+        message.length >= 52 && message[0] == 1 && message[1] == 4 && message[14] == UDP;
+    return isPortUnreachable ? port(sender, message, 32) : Optional.empty();
+  }
+
+  /**
+   * Only the word of the host itself counts, and not that of a firewall on the way.
+   *
+   * @param at the place of the quoted destination, which the UDP header follows
+   */
+  private static Optional<InetSocketAddress> port(byte[] sender, byte[] message, int at)
+      throws UnknownHostException {
+    int end = at + sender.length;
+    int port = ByteBuffer.wrap(message).getChar(end + 2);
+    return Arrays.equals(sender, Arrays.copyOfRange(message, at, end))
+        ? Optional.of(new InetSocketAddress(InetAddress.getByAddress(sender), port))
+        : Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    for (int socket : new int[] {ipv4, ipv6}) {
+      try {
+        var _ = socket < 0 ? 0 : (int) CLOSE.invokeExact(socket);
+      } catch (Throwable e) {
+        throw new IllegalStateException("cannot call the kernel", e);
+      }
+    }
+  }
+
+  @SuppressWarnings("restricted")
+  private static MethodHandle function(
+      String name, MemoryLayout result, MemoryLayout... arguments) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, arguments));
+  }
+}
