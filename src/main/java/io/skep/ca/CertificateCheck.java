@@ -68,7 +68,7 @@ final class CertificateCheck {
     }
   }
 
-  private static boolean isSignedBy(X509Certificate certificate, X509Certificate root) {
+  static boolean isSignedBy(X509Certificate certificate, X509Certificate root) {
     try {
       certificate.verify(root.getPublicKey());
       return true;

@@ -184,6 +184,11 @@ public final class Credentials {
     return material().leaf().getNotAfter().toInstant();
   }
 
+  /** Whether this time lies within the certificate's validity. */
+  public boolean isValidAt(Instant time) {
+    return !time.isBefore(notBefore()) && time.isBefore(notAfter());
+  }
+
   /** A key manager that uses the current certificate at each handshake. */
   public X509ExtendedKeyManager keyManager() {
     return keys;

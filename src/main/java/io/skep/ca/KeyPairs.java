@@ -2,6 +2,7 @@ package io.skep.ca;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -34,7 +35,7 @@ final class KeyPairs {
   }
 
   /** The signature algorithm for this key. Operators may provide an RSA root. */
-  static String algorithm(PrivateKey key) {
+  static String algorithm(Key key) {
     return switch (key.getAlgorithm()) {
       case "EC", "ECDSA" -> "SHA256withECDSA";
       case "RSA" -> "SHA256withRSA";

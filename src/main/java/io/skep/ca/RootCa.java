@@ -130,7 +130,8 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
    * Cross-signs this root with another one, so that nodes that only trust the other root accept
    * certificates signed by this one.
    *
-   * @return PEM of an intermediate certificate, valid as long as both roots are
+   * @return PEM of an intermediate certificate, valid as long as this root is, so that a root which
+   *     has expired, or was created under a wrong clock, can still be replaced
    */
   public String crossSignedBy(String certificatePem, String keyPem, SecureRandom random) {
     return crossSigned(certificate, certificatePem, keyPem, random);
@@ -149,8 +150,8 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
           new JcaX509v3CertificateBuilder(
               new JcaX509CertificateHolder(by).getSubject(),
               new BigInteger(SERIAL_BITS, random),
-              Date.from(later(own.getNotBefore().toInstant(), by.getNotBefore().toInstant())),
-              Date.from(earlier(own.getNotAfter().toInstant(), by.getNotAfter().toInstant())),
+              own.getNotBefore(),
+              own.getNotAfter(),
               new JcaX509CertificateHolder(own).getSubject(),
               own.getPublicKey());
       builder.addExtension(
@@ -169,14 +170,6 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
     } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
       throw new PkiException("the CA key cannot sign: " + e.getMessage(), e);
     }
-  }
-
-  private static Instant later(Instant one, Instant other) {
-    return one.isAfter(other) ? one : other;
-  }
-
-  private static Instant earlier(Instant one, Instant other) {
-    return one.isBefore(other) ? one : other;
   }
 
   private static TlsInfo info(X509CertificateHolder certificate) throws IOException {

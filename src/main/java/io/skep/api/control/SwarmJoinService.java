@@ -10,6 +10,7 @@ import io.skep.ca.control.LeaderInfo;
 import io.skep.ca.control.ManagerAddress;
 import io.skep.ca.control.NodeJoinRequest;
 import io.skep.ca.control.NodeJoinResponse;
+import io.skep.ca.control.RejoinRequest;
 import io.skep.ca.control.RenewalRequest;
 import io.skep.ca.control.RenewalResponse;
 import io.skep.entity.CommandResult;
@@ -20,6 +21,7 @@ import io.skep.entity.node.NodeState;
 import io.skep.entity.node.NodeStatus;
 import io.skep.membership.admission.CertificateIssuer;
 import io.skep.membership.admission.JoinTokenGrant;
+import io.skep.membership.admission.Readmission;
 import io.skep.model.Cause;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
@@ -32,6 +34,7 @@ import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -40,9 +43,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Admits machines to the swarm and certifies its nodes. */
 public final class SwarmJoinService implements JoinService {
+  private static final Logger LOG = LoggerFactory.getLogger(SwarmJoinService.class);
+
   private final LocalManager system;
   private final Supplier<Optional<InetSocketAddress>> leader;
   private final BooleanSupplier whole;
@@ -81,7 +88,11 @@ public final class SwarmJoinService implements JoinService {
 
   @Override
   public String root() {
-    String root = cluster().tlsInfo().trustRoot();
+    return trust(cluster());
+  }
+
+  private static String trust(Cluster cluster) {
+    String root = cluster.tlsInfo().trustRoot();
     return root == null ? "" : root;
   }
 
@@ -230,5 +241,39 @@ public final class SwarmJoinService implements JoinService {
     return certificateIssuer
         .sign(cluster, ask.request(), new Identity(cluster.id(), node, role))
         .thenApply(chain -> new RenewalResponse(role.toString(), chain, root()));
+  }
+
+  /** Certifies this manager's own new key without the leader, if its view has it as a manager. */
+  public CompletionStage<RenewalResponse> renewOwn(NodeId self, RenewalRequest ask) {
+    Cluster cluster = cluster();
+    NodeRole role = role(cluster, self);
+    if (role != NodeRole.MANAGER) {
+      throw new ControlException(409, "node " + self + " is not a manager");
+    }
+    return certificateIssuer
+        .signOwn(cluster, ask.request(), new Identity(cluster.id(), self, role))
+        .thenApply(chain -> new RenewalResponse(role.toString(), chain, trust(cluster)));
+  }
+
+  @Override
+  public CompletionStage<RenewalResponse> readmit(RejoinRequest ask, String from) {
+    Cluster cluster = cluster();
+    Instant now = clock.instant();
+    JoinTokenGrant grant = certificateIssuer.entrance(cluster, ask.token(), now);
+    NodeId id = Readmission.applicant(cluster, ask);
+    Node node = system.view().current().node(id).map(Versioned::value).orElse(null);
+    Readmission.require(id, node, node == null ? NodeRole.WORKER : role(node), grant.role());
+    Meta meta = new Meta(now, Principal.node(id), Cause.command(ids.next(), "join from " + from));
+    return renew(id, new RenewalRequest(ask.request()))
+        .thenCompose(
+            renewed ->
+                grant
+                    .use(system.commands(), id, meta)
+                    .thenApply(
+                        used -> {
+                          LOG.info(
+                              "node {} at {} got a new certificate for a join token", id, from);
+                          return renewed;
+                        }));
   }
 }

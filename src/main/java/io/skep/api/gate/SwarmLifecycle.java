@@ -70,6 +70,14 @@ public interface SwarmLifecycle {
   CompletionStage<Void> join(SwarmJoin request, Meta meta);
 
   /**
+   * Whether this node is in a swarm with a certificate that is not valid. {@link #join} then gets
+   * it a new one, and it remains the same node.
+   */
+  default boolean mayRejoin() {
+    return false;
+  }
+
+  /**
    * Changes the address that this node advertises in its swarm; completes when it listens there.
    * The managers are notified as soon as one is reachable. Fails with {@link ApiException}.
    *

@@ -42,8 +42,10 @@ public final class Health {
   private static final String BETWEEN =
       "This node is changing its role in the swarm: ask again in a few seconds.";
   private static final String START_MANAGERS =
-      " Start the managers that are down and check that they reach each other. If they are gone for"
-          + " good: \"docker swarm init --force-new-cluster\" on one that is left.";
+      " Start the managers that are down and check that they reach each other. Only if they are gone"
+          + " for good: \"docker swarm init --force-new-cluster\" on one that is left. If instead"
+          + " \"docker node ls\" works on another manager and lacks this one, it was removed: see"
+          + " \"Replace a lost manager\" in docs/backup.md.";
   private static final String RPC = "rpc error: code = Unknown desc = ";
 
   private final SwarmLifecycle lifecycle;

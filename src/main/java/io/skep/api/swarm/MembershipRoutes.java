@@ -74,7 +74,9 @@ public final class MembershipRoutes {
 
   private CompletionStage<ApiResponse> join(ApiRequest request) {
     JoinRequest asked = DockerMapper.read(request.json(), JoinRequest.class);
-    gate.requireNone();
+    if (!lifecycle.mayRejoin()) {
+      gate.requireNone();
+    }
     return lifecycle
         .join(InitChecks.check(asked), ErrorResponses.meta(request))
         .thenApply(done -> ApiResponse.empty(200));

@@ -136,7 +136,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
         .onMessage(Look.class, look -> look())
         .onMessage(RenewNow.class, now -> renew())
         .onMessage(AskPolicy.class, ask -> askPolicy())
-        .onMessage(Round.class, round -> requests.isDue() ? askPolicy() : this)
+        .onMessage(Round.class, round -> round())
         .onMessage(
             Announced.class, it -> requests.announce(it.mark()) && !spreads ? askPolicy() : this)
         .onMessage(Answered.class, this::answered)
@@ -173,6 +173,17 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
       return this;
     }
     return renew();
+  }
+
+  /** A manager notices within a round that the clock has left its certificate's validity. */
+  private Behavior<Message> round() {
+    if (renewalClient.issuesItself()
+        && !busy
+        && failures == 0
+        && !credentials.isValidAt(clock.instant())) {
+      return renew();
+    }
+    return requests.isDue() ? askPolicy() : this;
   }
 
   private Behavior<Message> renew() {
@@ -224,7 +235,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     Instant now = clock.instant();
     if (now.isAfter(credentials.notAfter())) {
       LOG.error(
-          "certificate expired at {} and not renewed: {}; this node must join again",
+          "certificate expired at {} and not renewed: {}; \"skep health\" here names the remedy",
           credentials.notAfter(),
           failed.why());
     } else if (now.isAfter(RenewalPlan.danger(credentials.notBefore(), credentials.notAfter()))) {

@@ -2,6 +2,7 @@ package io.skep.ca.control;
 
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.HandshakeWarmup;
+import io.skep.ca.IdentityProof;
 import io.skep.ca.JoinToken;
 import io.skep.ca.JoinTrust;
 import io.skep.ca.NodeCertificate;
@@ -63,8 +64,8 @@ public final class JoinClient {
       @Nullable NodeDescription description) {}
 
   /** A join in progress. */
-  public static final class Attempt {
-    private final CompletableFuture<JoinedNode> result = new CompletableFuture<>();
+  public static final class Attempt<T> {
+    private final CompletableFuture<T> result = new CompletableFuture<>();
     private final AtomicBoolean cancelled = new AtomicBoolean();
     private volatile @Nullable String obstacle;
 
@@ -74,7 +75,7 @@ public final class JoinClient {
     }
 
     /** Completes when the machine has joined or was refused. */
-    public CompletionStage<JoinedNode> result() {
+    public CompletionStage<T> result() {
       return result.minimalCompletionStage();
     }
 
@@ -90,13 +91,29 @@ public final class JoinClient {
    *
    * @param remotes control addresses of managers; the default port is 2377
    */
-  public Attempt start(Applicant applicant, List<String> remotes) {
-    Attempt attempt = new Attempt();
-    if (applicant.token().isBlank()) {
+  public Attempt<JoinedNode> start(Applicant applicant, List<String> remotes) {
+    return start(
+        applicant.token(), remotes, (token, manager, root) -> ask(applicant, token, manager, root));
+  }
+
+  /** Starts to ask for a new certificate in the place of one that is no longer valid. */
+  public Attempt<NodeCertificate> rejoin(
+      String token, NodeCertificate present, List<String> remotes) {
+    return start(token, remotes, (parsed, manager, root) -> ask(present, parsed, manager, root));
+  }
+
+  /** What is sent to a manager once its root has matched the token. */
+  private interface Request<T> {
+    CompletionStage<T> send(JoinToken token, InetSocketAddress manager, String root);
+  }
+
+  private <T> Attempt<T> start(String text, List<String> remotes, Request<T> request) {
+    Attempt<T> attempt = new Attempt<>();
+    if (text.isBlank()) {
       attempt.result.completeExceptionally(JoinService.invalidToken());
       return attempt;
     }
-    Optional<JoinToken> token = JoinToken.parse(applicant.token());
+    Optional<JoinToken> token = JoinToken.parse(text);
     if (token.isEmpty()) {
       attempt.result.completeExceptionally(new ControlException(500, WRONG_TOKEN));
       return attempt;
@@ -106,7 +123,7 @@ public final class JoinClient {
       if (managers.isEmpty()) {
         throw new ControlException(400, "at least 1 RemoteAddr is required to join");
       }
-      again(attempt, applicant, token.get(), managers, 0);
+      again(attempt, request, token.get(), managers, 0);
     } catch (IllegalArgumentException e) {
       attempt.result.completeExceptionally(
           new ControlException(400, String.valueOf(e.getMessage())));
@@ -116,18 +133,18 @@ public final class JoinClient {
     return attempt;
   }
 
-  private void again(
-      Attempt attempt,
-      Applicant applicant,
+  private <T> void again(
+      Attempt<T> attempt,
+      Request<T> request,
       JoinToken token,
       List<InetSocketAddress> managers,
       int tries) {
     InetSocketAddress manager = managers.get(tries % managers.size());
-    once(applicant, token, manager)
+    once(request, token, manager)
         .whenComplete(
-            (joinedNode, failure) -> {
+            (answer, failure) -> {
               if (failure == null) {
-                attempt.result.complete(joinedNode);
+                attempt.result.complete(answer);
                 return;
               }
               Throwable cause = JoinFailures.cause(failure);
@@ -138,7 +155,7 @@ public final class JoinClient {
                     "%s port %d failed: %s"
                         .formatted(manager.getHostString(), manager.getPort(), cause.getMessage());
                 LOG.info("join: {}; will retry", attempt.obstacle);
-                later(tries, () -> again(attempt, applicant, token, managers, tries + 1));
+                later(tries, () -> again(attempt, request, token, managers, tries + 1));
               }
             });
   }
@@ -153,8 +170,8 @@ public final class JoinClient {
         .thenAccept(waited -> next.run());
   }
 
-  private CompletionStage<JoinedNode> once(
-      Applicant applicant, JoinToken token, InetSocketAddress manager) {
+  private <T> CompletionStage<T> once(
+      Request<T> request, JoinToken token, InetSocketAddress manager) {
     return client(JoinTrust.unverified())
         .exchange(manager, HttpRequest.GET(JoinRoutes.CA))
         .thenApply(ByteString::utf8String)
@@ -165,7 +182,7 @@ public final class JoinClient {
                     500,
                     "remote CA does not match fingerprint. Expected: " + token.expectedDigest());
               }
-              return ask(applicant, token, manager, root);
+              return request.send(token, manager, root);
             });
   }
 
@@ -183,6 +200,20 @@ public final class JoinClient {
     return client(JoinTrust.managersOf(root))
         .post(manager, JoinRoutes.JOIN, ask, NodeJoinResponse.class)
         .thenApply(grant -> joined(grant, request, root));
+  }
+
+  private CompletionStage<NodeCertificate> ask(
+      NodeCertificate present, JoinToken token, InetSocketAddress manager, String root) {
+    CertificateRequest next = CertificateRequest.create(random);
+    RejoinRequest ask =
+        new RejoinRequest(token.text(), next.request(), IdentityProof.of(present, next.request()));
+    return client(JoinTrust.managersOf(root))
+        .post(manager, JoinRoutes.REJOIN, ask, RenewalResponse.class)
+        .thenApply(
+            grant -> {
+              JoinTrust.requireValid(grant.chain(), root);
+              return new NodeCertificate(next.key(), grant.chain(), grant.trust());
+            });
   }
 
   /**

@@ -5,6 +5,7 @@ import io.skep.ca.Identity;
 import io.skep.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -20,6 +21,7 @@ public final class JoinRoutes {
   /** The path at which a machine asks to join. */
   public static final String JOIN = "/control/v1/join";
 
+  static final String REJOIN = "/control/v1/rejoin";
   static final String RENEW = "/control/v1/renew";
   static final String POLICY = "/control/v1/certificate";
   static final String MANAGERS = "/control/v1/managers";
@@ -46,8 +48,8 @@ public final class JoinRoutes {
   }
 
   /**
-   * Creates the routes {@code ca}, {@code join}, {@code renew}, {@code certificate} and {@code
-   * managers}.
+   * Creates the routes {@code ca}, {@code join}, {@code rejoin}, {@code renew}, {@code certificate}
+   * and {@code managers}.
    *
    * @param client authenticates as this manager
    */
@@ -56,6 +58,7 @@ public final class JoinRoutes {
     return ControlRoutes.none()
         .with("GET", CA, Access.ANYONE, routes::root)
         .with("POST", JOIN, Access.ANYONE, routes::join)
+        .with("POST", REJOIN, Access.ANYONE, routes::rejoin)
         .with("POST", RENEW, Access.MEMBER, routes::renew)
         .with("GET", POLICY, Access.MEMBER, routes::policy)
         .with("GET", MANAGERS, Access.MEMBER, routes::managers);
@@ -103,15 +106,26 @@ public final class JoinRoutes {
   }
 
   private CompletionStage<HttpResponse> join(ControlRequest request) {
-    return request.json(NodeJoinRequest.class).thenCompose(ask -> join(request, ask));
+    return request
+        .json(NodeJoinRequest.class)
+        .thenCompose(ask -> onLeader(request, JOIN, ask, joinService::admit));
   }
 
-  private CompletionStage<HttpResponse> join(ControlRequest request, NodeJoinRequest ask) {
+  private CompletionStage<HttpResponse> rejoin(ControlRequest request) {
+    return request
+        .json(RejoinRequest.class)
+        .thenCompose(ask -> onLeader(request, REJOIN, ask, joinService::readmit));
+  }
+
+  private <Q, A> CompletionStage<HttpResponse> onLeader(
+      ControlRequest request,
+      String path,
+      Q ask,
+      BiFunction<Q, String, CompletionStage<A>> decide) {
     return switch (joinService.lead()) {
-      case LeaderInfo.Here leader ->
-          joinService.admit(ask, from(request)).thenApply(ControlJson::ok);
+      case LeaderInfo.Here leader -> decide.apply(ask, from(request)).thenApply(ControlJson::ok);
       case LeaderInfo.At other when request.header(PASSED_ON).isEmpty() ->
-          pass(other, JOIN, ask, from(request));
+          pass(other, path, ask, from(request));
       case LeaderInfo.At other -> unavailable();
       case LeaderInfo.Unknown nobody -> unavailable();
     };

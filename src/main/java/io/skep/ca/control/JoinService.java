@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * The swarm functions behind the routes for joining and renewing. Each manager has one.
  *
- * <p>{@link #admit} and {@link #renew} are called on the leader only. They fail with a {@link
- * ControlException}.
+ * <p>{@link #admit}, {@link #readmit} and {@link #renew} are called on the leader only. They fail
+ * with a {@link ControlException}.
  */
 public interface JoinService {
   /** PEM of the root certificate, byte for byte as it was hashed for the current join tokens. */
@@ -38,6 +38,9 @@ public interface JoinService {
 
   /** Certifies a node's new key for its current role in the swarm. */
   CompletionStage<RenewalResponse> renew(NodeId node, RenewalRequest ask);
+
+  /** Certifies a new key of a node whose certificate is no longer valid, given a join token. */
+  CompletionStage<RenewalResponse> readmit(RejoinRequest ask, String from);
 
   /** The error for an invalid join token, with Swarm's message. */
   static ControlException invalidToken() {

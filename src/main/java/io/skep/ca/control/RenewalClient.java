@@ -15,4 +15,9 @@ public interface RenewalClient {
    * @param known the {@link io.skep.ca.Roster#index} that this node knows
    */
   CompletionStage<CertificatePolicy> policy(long known);
+
+  /** Whether this node can get a certificate although no other node accepts its present one. */
+  default boolean issuesItself() {
+    return false;
+  }
 }

@@ -142,7 +142,7 @@ public final class SwarmManager implements AutoCloseable {
       ManagerConnections links,
       Duties.Outside outside,
       GroupConfig.Start start) {
-    this.box = box(context);
+    this.box = ManagerFiles.box(context);
     this.agents = new LateAgents(announcer.thenCombine(context.founded(), (ready, _) -> ready));
     this.nodeAuthorizer = new NodeAuthorizer(context.credentials());
     this.nodeDisconnector = new NodeDisconnector(context.credentials(), gossip, this::hasManager);
@@ -190,7 +190,7 @@ public final class SwarmManager implements AutoCloseable {
     this.networkCheck = new NetworkCheck(system.view(), questions(), clocks::apart, readers);
     output.complete(output(context));
     this.eventHistory = new EventHistory(journal.log());
-    this.tree = tree(context, journal);
+    this.tree = ManagerFiles.tree(context, journal);
     this.backups =
         new LiveBackup(
             new StoredSwarm(context.folder(), context.state(), context.keys()),
@@ -237,7 +237,7 @@ public final class SwarmManager implements AutoCloseable {
             outside.secretDrivers(),
             new Questions(Limits.of(context.settings().all())),
             Optional.of(output.join()));
-    this.routes = routes(context, node, journal);
+    this.routes = routes(context, node, journal, links);
     this.server = ControlOpening.open(node.actors(), context, nodeAuthorizer, routes);
     nodeDisconnector.at(server);
     announcer.complete(leaderAnnouncer);
@@ -296,24 +296,6 @@ public final class SwarmManager implements AutoCloseable {
     }
   }
 
-  private static SwarmSecretBox box(NodeContext context) {
-    try {
-      return context.keys().box();
-    } catch (IOException e) {
-      throw new StartupException("the keys of secrets and configs cannot be read: " + e, e);
-    }
-  }
-
-  private static EventTree tree(NodeContext context, SwarmJournal journal) {
-    Path folder = context.folder().resolve("tree");
-    try {
-      return EventTree.of(
-          journal.log(), folder, context.keys().signer("skep/" + context.state().clusterId()));
-    } catch (IOException e) {
-      throw new StartupException("the tree of events in " + folder + " does not open: " + e, e);
-    }
-  }
-
   /** Whether this manager's view is up to date. */
   private boolean knowsAll() {
     return route.stale().isEmpty();
@@ -325,7 +307,8 @@ public final class SwarmManager implements AutoCloseable {
     nodeDisconnector.follow(events);
   }
 
-  private ControlRoutes routes(NodeContext context, NodeSystem node, SwarmJournal journal) {
+  private ControlRoutes routes(
+      NodeContext context, NodeSystem node, SwarmJournal journal, ManagerConnections links) {
     SwarmJoinService joinService =
         new SwarmJoinService(
             system,
@@ -337,6 +320,13 @@ public final class SwarmManager implements AutoCloseable {
                 context.clock()),
             context.clock(),
             ids);
+    links.issueBy(
+        ask ->
+            system
+                .view()
+                .reached(system.length())
+                .thenComposeAsync(
+                    _ -> joinService.renewOwn(context.state().nodeId(), ask), readers));
     AbandonedRequests abandoned = new AbandonedRequests();
     return JoinRoutes.of(joinService, context.client())
         .and(SessionRoutes.of(node.actors(), gate, logs))

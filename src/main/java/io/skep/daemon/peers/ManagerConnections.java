@@ -6,6 +6,8 @@ import io.skep.ca.control.CertificateRenewer;
 import io.skep.ca.control.ControlClient;
 import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.ManagerRenewalClient;
+import io.skep.ca.control.RenewalClient;
+import io.skep.ca.control.SelfRenewalClient;
 import io.skep.protocol.Frame;
 import io.skep.protocol.ManagerCalls;
 import io.skep.protocol.TaskLogs;
@@ -14,6 +16,7 @@ import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -47,12 +50,16 @@ public final class ManagerConnections {
           + " manager lacks it, run \"docker swarm leave\" here, which removes its containers,"
           + " and join again";
 
+  private static final String INVALID =
+      ", as this node's certificate is not valid: \"skep health\" here names the remedy";
+
   private final NodeContext context;
   private final NodeGossip gossip;
   private final ManagerDiscovery discovery;
   private final Consumer<List<String>> saveManagers;
   private final ActorRef<AgentLink.Message> link;
   private final ActorRef<CertificateRenewer.Message> renewal;
+  private final CompletableFuture<SelfRenewalClient.Issuer> issuer = new CompletableFuture<>();
   private volatile List<String> managers;
   private volatile boolean removed;
   private volatile String failure = "";
@@ -82,7 +89,7 @@ public final class ManagerConnections {
             restarting(
                 CertificateRenewer.create(
                     context.credentials(),
-                    new ManagerRenewalClient(context.client(), this::addresses),
+                    renewalClient(),
                     context.clock(),
                     random::nextDouble,
                     context.settings().renewal())),
@@ -101,6 +108,18 @@ public final class ManagerConnections {
                 random),
             "link",
             Props.empty());
+  }
+
+  private RenewalClient renewalClient() {
+    RenewalClient leader = new ManagerRenewalClient(context.client(), this::addresses);
+    return context.state().isManager()
+        ? new SelfRenewalClient(leader, issuer, context.credentials(), context.clock())
+        : leader;
+  }
+
+  /** Sets what signs this manager's certificate when the leader cannot. */
+  public void issueBy(SelfRenewalClient.Issuer own) {
+    issuer.complete(own);
   }
 
   private static <M> Behavior<M> restarting(Behavior<M> behavior) {
@@ -164,6 +183,14 @@ public final class ManagerConnections {
 
   private static String unreached(String why, List<String> managers) {
     return "no manager is reached at " + String.join(", ", managers) + " (" + why + ")";
+  }
+
+  /** A manager is never told to leave here, as it may have the only copy of the swarm. */
+  private String remedy(String why) {
+    if (!context.credentials().isValidAt(context.clock().instant())) {
+      return INVALID;
+    }
+    return context.state().isManager() && context.state().member() ? WAY : advice(why);
   }
 
   /** A manager that refuses this node looks like one whose host is off, so both are named. */
@@ -250,7 +277,7 @@ public final class ManagerConnections {
     @Override
     public void notReached(String why) {
       discovery.search(found -> link.tell(new AgentLink.Discovered(found)));
-      String now = unreached(plain(why), managers) + advice(why);
+      String now = unreached(plain(why), managers) + remedy(why);
       if (!removed && (failure.isEmpty() || (now.endsWith(SHUT_OUT) && !now.equals(failure)))) {
         LOG.warn("{}", now);
       }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** A join in progress, until a manager admits or refuses this machine. */
 final class PendingJoin {
   /** How long the client waits for the join. The attempt continues in the background. */
-  private static final Duration CLIENTS_WAIT = Duration.ofSeconds(20);
+  static final Duration CLIENTS_WAIT = Duration.ofSeconds(20);
 
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -33,7 +33,7 @@ final class PendingJoin {
   private final DaemonOptions options;
   private final ActorSystem<?> system;
   private final CompletableFuture<Void> done;
-  private volatile JoinClient.@Nullable Attempt attempt;
+  private volatile JoinClient.@Nullable Attempt<JoinedNode> attempt;
 
   PendingJoin(
       NodeEnrollment nodeEnrollment,
@@ -63,7 +63,7 @@ final class PendingJoin {
    */
   void start(Consumer<JoinedNode> let, Runnable refused) {
     JoinClient joinClient = new JoinClient(system, options.settings().control());
-    JoinClient.Attempt begun =
+    JoinClient.Attempt<JoinedNode> begun =
         joinClient.start(nodeEnrollment.applicant(options.containers()), nodeEnrollment.managers());
     attempt = begun;
     begun
@@ -79,7 +79,7 @@ final class PendingJoin {
             });
   }
 
-  private static ApiException words(Throwable failure) {
+  static ApiException words(Throwable failure) {
     Throwable cause = failure;
     while (cause.getCause() != null && !(cause instanceof ControlException)) {
       cause = cause.getCause();

@@ -361,7 +361,16 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
+  public boolean mayRejoin() {
+    return membership().filter(in -> !in.credentials().isValidAt(clock.instant())).isPresent();
+  }
+
+  @Override
   public CompletionStage<Void> join(SwarmJoin request, Meta meta) {
+    SwarmNode in = swarmNode;
+    if (in != null && mayRejoin()) {
+      return CompletableFuture.runAsync(() -> swarmJoiner.rejoin(request, in), changes);
+    }
     CompletableFuture<Void> done = new CompletableFuture<>();
     later(() -> swarmJoiner.begin(request, done));
     return PendingJoin.inTime(done);

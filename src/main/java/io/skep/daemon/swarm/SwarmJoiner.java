@@ -3,14 +3,20 @@ package io.skep.daemon.swarm;
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.api.gate.SwarmJoin;
 import io.skep.api.http.ApiException;
+import io.skep.ca.NodeCertificate;
+import io.skep.ca.control.JoinClient;
 import io.skep.ca.control.JoinedNode;
 import io.skep.daemon.peers.ManagerDiscovery;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -89,6 +95,38 @@ final class SwarmJoiner {
     } catch (ApiException refused) {
       done.completeExceptionally(refused);
     }
+  }
+
+  /**
+   * Replaces the invalid certificate of a node that is in the swarm; blocks. Unlike a join, it does
+   * not go on in the background, as the node would then show neither progress nor a refusal.
+   */
+  void rejoin(SwarmJoin request, SwarmNode node) {
+    List<String> managers =
+        new ManagerDiscovery(options.settings().discovery()).resolve(request).managers();
+    JoinClient.Attempt<NodeCertificate> attempt =
+        new JoinClient(system, options.settings().control())
+            .rejoin(request.token(), node.credentials().certified(), managers);
+    NodeCertificate renewed;
+    try {
+      renewed =
+          attempt
+              .result()
+              .toCompletableFuture()
+              .orTimeout(PendingJoin.CLIENTS_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+              .join();
+    } catch (CompletionException e) {
+      attempt.cancel();
+      throw e.getCause() instanceof TimeoutException
+          ? new ApiException(
+              503, "no manager renewed the certificate: " + attempt.obstacle().orElse("no answer"))
+          : PendingJoin.words(e);
+    }
+    if (node.isClosed()) {
+      throw new ApiException(503, "this node has restarted or left meanwhile; try again");
+    }
+    node.credentials().replace(renewed);
+    LOG.info("certificate renewed for a join token, valid until {}", node.credentials().notAfter());
   }
 
   private void forget(PendingJoin joining) {

@@ -3,6 +3,7 @@ package io.skep.diagnosis.health;
 import io.skep.ca.Credentials;
 import io.skep.ca.Pem;
 import io.skep.ca.control.RenewalPlan;
+import io.skep.state.Versioned;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,18 +18,26 @@ public final class CertificateHealth {
    */
   private static final Duration ROOT_NOTICE = Duration.ofDays(90);
 
+  /** How a node replaces a certificate that no other node accepts. */
+  enum Renewal {
+    WORKER_TOKEN,
+    /** For a manager that has not got the swarm's data yet. */
+    MANAGER_TOKEN,
+    OWN_KEY,
+    EXTERNAL_CA
+  }
+
   private CertificateHealth() {}
 
   /** The problem and its remedy; empty if there is none. */
   public static Optional<String> message(ExaminedNode node, Instant now) {
     Credentials own = node.credentials();
-    return message(own.notBefore(), own.notAfter(), rootEnds(own), now);
+    return message(own.notBefore(), own.notAfter(), rootEnds(own), renewal(node), now);
   }
 
   /** Whether the certificate is outside its validity by this node's clock. */
   public static boolean isUnusable(ExaminedNode node, Instant now) {
-    Credentials own = node.credentials();
-    return now.isBefore(own.notBefore()) || !now.isBefore(own.notAfter());
+    return !node.credentials().isValidAt(now);
   }
 
   /** The latest expiry of all roots that this node trusts. */
@@ -40,21 +49,54 @@ public final class CertificateHealth {
         .toInstant();
   }
 
+  private static Renewal renewal(ExaminedNode node) {
+    if (!node.state().isManager()) {
+      return Renewal.WORKER_TOKEN;
+    }
+    if (!node.state().member()) {
+      return Renewal.MANAGER_TOKEN;
+    }
+    boolean lacksKey =
+        node.asManager()
+            .map(manager -> manager.view().cluster())
+            .map(Versioned::value)
+            .filter(cluster -> cluster.caKey() == null)
+            .filter(cluster -> cluster.rotation() == null || cluster.rotation().caKey() == null)
+            .isPresent();
+    return lacksKey ? Renewal.EXTERNAL_CA : Renewal.OWN_KEY;
+  }
+
+  /** None of these removes the node from its swarm, which on the last manager would end it. */
+  private static String remedy(Renewal renewal, boolean rootHasEnded) {
+    return switch (renewal) {
+      case WORKER_TOKEN -> byToken("worker");
+      case MANAGER_TOKEN -> byToken("manager");
+      case OWN_KEY ->
+          rootHasEnded
+              ? "the swarm's root certificate has ended too: run \"docker swarm ca --rotate\" here."
+              : "this manager issues itself a new one; if this message stays, the daemon's log says why.";
+      case EXTERNAL_CA ->
+          "this manager keeps asking the external CA for a new one: start the CA, and let it sign without a client certificate until all managers have theirs.";
+    };
+  }
+
+  private static String byToken(String role) {
+    return "run \"docker swarm join-token %s\" on a manager, and the command that it prints here. The node keeps its ID, its containers and its volumes."
+        .formatted(role);
+  }
+
   /**
    * Nodes renew their certificates long before they expire, so a certificate that is close to its
    * expiry means that the renewal fails.
    */
-  static Optional<String> message(Instant begins, Instant ends, Instant rootEnds, Instant now) {
-    if (!now.isBefore(ends)) {
+  static Optional<String> message(
+      Instant begins, Instant ends, Instant rootEnds, Renewal renewal, Instant now) {
+    if (now.isBefore(begins) || !now.isBefore(ends)) {
       return Optional.of(
-          "This node's certificate ended at "
-              + ends
-              + ", so no other node talks to it: run \"docker swarm leave --force\" here, and join"
-              + " again. If the host's clock is wrong, set it instead.");
-    }
-    if (now.isBefore(begins)) {
-      return Optional.of(
-          "This node's certificate begins at " + begins + " only: set the host's clock.");
+          "This node's certificate %s, so no other node talks to it. If the host's clock is wrong, set it. Otherwise %s"
+              .formatted(
+                  now.isBefore(begins) ? "begins only at " + begins : "ended at " + ends,
+                  remedy(renewal, !now.isBefore(rootEnds))));
     }
     if (!now.isBefore(RenewalPlan.danger(begins, ends))) {
       return Optional.of(

@@ -52,6 +52,32 @@ public final class CertificateIssuer {
         task -> Thread.ofVirtual().name("external-ca").start(task));
   }
 
+  /**
+   * Signs for a manager that the leader cannot help. Unlike {@link #sign}, it falls back to a key
+   * that the swarm holds, because an external CA may refuse the manager's expired certificate.
+   */
+  public CompletionStage<String> signOwn(Cluster cluster, String request, Identity identity) {
+    return CompletableFuture.completedStage(request)
+        .thenCompose(_ -> sign(cluster, request, identity))
+        .exceptionallyCompose(
+            failure -> {
+              RootRotation rotation = cluster.rotation();
+              if (rotation != null && rotation.caKey() != null) {
+                return CompletableFuture.completedStage(here(cluster, request, identity));
+              }
+              Sealed key = cluster.caKey();
+              return key == null
+                  ? CompletableFuture.failedStage(failure)
+                  : CompletableFuture.completedStage(
+                      CertificateAuthority.of(root(cluster), secretCipher.open(key))
+                          .sign(
+                              request,
+                              identity,
+                              cluster.spec().certificateLife(),
+                              clock.instant()));
+            });
+  }
+
   private static String root(Cluster cluster) {
     return String.valueOf(cluster.tlsInfo().trustRoot());
   }

@@ -109,7 +109,7 @@ final class JoinClientTest {
       JoinClient joinClient = new JoinClient(port.system(), ControlPort.SETTINGS);
       String here = "127.0.0.1:" + port.address().getPort();
 
-      JoinClient.Attempt attempt =
+      JoinClient.Attempt<JoinedNode> attempt =
           joinClient.start(applicant(joinService.workerToken), List.of("127.0.0.1:1", here));
 
       assertThat(await(attempt.result()).grant().node()).isEqualTo("n1");
@@ -121,7 +121,7 @@ final class JoinClientTest {
     TestJoinService joinService = desk();
     joinService.lead = new LeaderInfo.Unknown();
     try (ControlPort port = port(joinService, joinService.pki.manager("m1"))) {
-      JoinClient.Attempt attempt = join(port, joinService.workerToken);
+      JoinClient.Attempt<JoinedNode> attempt = join(port, joinService.workerToken);
       joinService.lead = new LeaderInfo.Here();
 
       assertThat(await(attempt.result()).grant().node()).isEqualTo("n1");
@@ -133,7 +133,7 @@ final class JoinClientTest {
     TestJoinService joinService = desk();
     joinService.lead = new LeaderInfo.Unknown();
     try (ControlPort port = port(joinService, joinService.pki.manager("m1"))) {
-      JoinClient.Attempt attempt = join(port, joinService.workerToken);
+      JoinClient.Attempt<JoinedNode> attempt = join(port, joinService.workerToken);
 
       String obstacle = Awaitility.await().until(attempt::obstacle, Optional::isPresent).get();
       attempt.cancel();
@@ -146,7 +146,7 @@ final class JoinClientTest {
     TestJoinService joinService = desk();
     joinService.lead = new LeaderInfo.Unknown();
     try (ControlPort port = port(joinService, joinService.pki.manager("m1"))) {
-      JoinClient.Attempt attempt = join(port, joinService.workerToken);
+      JoinClient.Attempt<JoinedNode> attempt = join(port, joinService.workerToken);
       attempt.cancel();
 
       assertThatThrownBy(() -> await(attempt.result())).isNotNull();
@@ -249,7 +249,7 @@ final class JoinClientTest {
     return new ControlPort(credentials, peer -> true, joinService);
   }
 
-  private static JoinClient.Attempt join(ControlPort port, String token) {
+  private static JoinClient.Attempt<JoinedNode> join(ControlPort port, String token) {
     return new JoinClient(port.system(), ControlPort.SETTINGS)
         .start(applicant(token), List.of("127.0.0.1:" + port.address().getPort()));
   }
@@ -258,7 +258,8 @@ final class JoinClientTest {
     return new JoinClient.Applicant(token, "active", "127.0.0.1", "127.0.0.1:2377", null);
   }
 
-  private static void assertRefused(JoinClient.Attempt attempt, int status, String words) {
+  private static void assertRefused(
+      JoinClient.Attempt<JoinedNode> attempt, int status, String words) {
     assertThatThrownBy(() -> await(attempt.result()))
         .cause()
         .isInstanceOfSatisfying(

@@ -90,6 +90,12 @@ final class TestJoinService implements JoinService {
         new Roster(removed.size(), List.of(), removed.subList((int) known, removed.size())));
   }
 
+  @Override
+  public CompletionStage<RenewalResponse> readmit(RejoinRequest ask, String address) {
+    return renew(
+        ask.proof().verify(ask.request(), root()).node(), new RenewalRequest(ask.request()));
+  }
+
   private String sign(String request, Identity identity) {
     return pki.authority().sign(request, identity, valid, Instant.now().plus(skew));
   }

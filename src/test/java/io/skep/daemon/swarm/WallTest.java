@@ -40,6 +40,7 @@ public final class WallTest {
       route                         | nobody   worker   manager  demoted  removed  stranger foreign  expired  old-root
       GET ca                        | in       in       in       in       shut     shut     shut     shut     shut
       POST join                     | in       in       in       in       shut     shut     shut     shut     shut
+      POST rejoin                   | in       in       in       in       shut     shut     shut     shut     shut
       POST renew                    | 401      in       in       in       shut     shut     shut     shut     shut
       GET certificate               | 401      in       in       in       shut     shut     shut     shut     shut
       GET managers                  | 401      in       in       in       shut     shut     shut     shut     shut

@@ -1,0 +1,85 @@
+package io.skep.ca;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Shows which node asks for a certificate, where TLS cannot, because its present one has expired or
+ * is not valid yet. It says who the node was, and is no credential by itself.
+ *
+ * @param chain PEM: the node's present certificate, followed by the rest of its chain
+ * @param signature Base64: of the certificate request, made with that certificate's key
+ */
+public record IdentityProof(String chain, String signature) {
+  private static final String PURPOSE = "skep: certify this key for the same node\n";
+  private static final int LONGEST_CHAIN = 8;
+
+  /** Checks that a proof from the network is complete. */
+  public IdentityProof {
+    Objects.requireNonNull(chain, "chain");
+    Objects.requireNonNull(signature, "signature");
+  }
+
+  /** Signs a request for a new key with the node's present key. */
+  public static IdentityProof of(NodeCertificate present, String request) {
+    PrivateKey key = Pem.privateKey(present.key());
+    try {
+      Signature signer = Signature.getInstance(KeyPairs.algorithm(key));
+      signer.initSign(key);
+      signer.update(signed(request));
+      return new IdentityProof(present.chain(), Base64.getEncoder().encodeToString(signer.sign()));
+    } catch (GeneralSecurityException e) {
+      throw new PkiException("the node's key cannot sign: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns who has made this request. Checks all but the dates of the certificates.
+   *
+   * @param roots PEM
+   * @throws PkiException if the chain leads to none of the roots, or the signature is another key's
+   */
+  public Identity verify(String request, String roots) {
+    List<X509Certificate> certificates = Pem.certificates(chain);
+    if (certificates.size() > LONGEST_CHAIN || !leadsTo(certificates, Pem.certificates(roots))) {
+      throw new PkiException("x509: certificate signed by unknown authority");
+    }
+    X509Certificate leaf = certificates.getFirst();
+    if (!isSignedWith(leaf, request)) {
+      throw new PkiException("the request is not signed with the key of the certificate");
+    }
+    return Identity.of(leaf).orElseThrow(() -> new PkiException("certificate is not a node's"));
+  }
+
+  private static boolean leadsTo(List<X509Certificate> chain, List<X509Certificate> roots) {
+    X509Certificate first = chain.getFirst();
+    if (roots.stream().anyMatch(root -> CertificateCheck.isSignedBy(first, root))) {
+      return true;
+    }
+    return chain.size() > 1
+        && chain.get(1).getBasicConstraints() >= 0
+        && CertificateCheck.isSignedBy(first, chain.get(1))
+        && leadsTo(chain.subList(1, chain.size()), roots);
+  }
+
+  private boolean isSignedWith(X509Certificate certificate, String request) {
+    try {
+      Signature verifier = Signature.getInstance(KeyPairs.algorithm(certificate.getPublicKey()));
+      verifier.initVerify(certificate.getPublicKey());
+      verifier.update(signed(request));
+      return verifier.verify(Base64.getDecoder().decode(signature));
+    } catch (GeneralSecurityException | IllegalArgumentException malformed) {
+      return false;
+    }
+  }
+
+  private static byte[] signed(String request) {
+    return (PURPOSE + request).getBytes(StandardCharsets.UTF_8);
+  }
+}

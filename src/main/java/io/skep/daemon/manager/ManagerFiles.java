@@ -1,0 +1,32 @@
+package io.skep.daemon.manager;
+
+import io.skep.audit.eventtree.EventTree;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.journal.SwarmJournal;
+import io.skep.node.StartupException;
+import io.skep.node.SwarmSecretBox;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Opens what a manager keeps beside its journal. */
+final class ManagerFiles {
+  private ManagerFiles() {}
+
+  static SwarmSecretBox box(NodeContext context) {
+    try {
+      return context.keys().box();
+    } catch (IOException e) {
+      throw new StartupException("the keys of secrets and configs cannot be read: " + e, e);
+    }
+  }
+
+  static EventTree tree(NodeContext context, SwarmJournal journal) {
+    Path folder = context.folder().resolve("tree");
+    try {
+      return EventTree.of(
+          journal.log(), folder, context.keys().signer("skep/" + context.state().clusterId()));
+    } catch (IOException e) {
+      throw new StartupException("the tree of events in " + folder + " does not open: " + e, e);
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.skep.membership.admission;
+
+import io.skep.ca.Identity;
+import io.skep.ca.PkiException;
+import io.skep.ca.control.ControlException;
+import io.skep.ca.control.RejoinRequest;
+import io.skep.entity.cluster.Cluster;
+import io.skep.entity.node.Node;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeRole;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node whose certificate is no longer valid gets a new one under its old ID.
+ *
+ * <p>It needs both the key of that certificate and a current join token. The key alone would be a
+ * credential that never expires, and the token alone would let any machine take a node's tasks.
+ */
+public final class Readmission {
+  private Readmission() {}
+
+  /**
+   * Returns the node that has signed the request.
+   *
+   * @throws ControlException if it has no certificate of this swarm
+   */
+  public static NodeId applicant(Cluster cluster, RejoinRequest ask) {
+    try {
+      Identity shown =
+          ask.proof().verify(ask.request(), String.valueOf(cluster.tlsInfo().trustRoot()));
+      if (shown.cluster().equals(cluster.id())) {
+        return shown.node();
+      }
+    } catch (PkiException e) {
+      throw foreign(String.valueOf(e.getMessage()));
+    }
+    throw foreign("it names another swarm");
+  }
+
+  private static ControlException foreign(String why) {
+    return new ControlException(
+        403,
+        "this node's certificate is not one of the swarm at that address ("
+            + why
+            + "): give the token and a manager of the node's own swarm");
+  }
+
+  /**
+   * Throws a {@link ControlException} unless the node may come back.
+   *
+   * @param node as the leader has it; null if it does not
+   * @param role the role for its certificate
+   * @param granted the role that the token is for
+   */
+  public static void require(NodeId id, @Nullable Node node, NodeRole role, NodeRole granted) {
+    if (node == null) {
+      throw new ControlException(
+          404,
+          "node %s was removed from the swarm, and can only join as a new node: run \"docker swarm leave --force\" here, which removes its containers, and join again"
+              .formatted(id));
+    }
+    if (role == NodeRole.MANAGER && granted != NodeRole.MANAGER) {
+      throw new ControlException(
+          403,
+          "node %s is a manager (expected: the token from \"docker swarm join-token manager\")"
+              .formatted(id));
+    }
+    if (node.isReady()) {
+      // A retry succeeds if the leader has only not noticed yet that the node is away.
+      throw new ControlException(
+          503,
+          "node %s is connected to the swarm (expected: down); is this host a copy of it?"
+              .formatted(id));
+    }
+  }
+}
