@@ -1,18 +1,13 @@
 package io.skep.agent.docker;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
-import com.github.dockerjava.transport.DockerHttpClient.Response;
-import io.skep.agent.engine.EngineException;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.Ending.Kind;
 import io.skep.model.spec.Signals;
-import java.io.IOException;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,9 +17,10 @@ import java.util.Set;
  *
  * <p>An engine recreates its network {@code bridge} at each start, after it has dealt with the
  * containers of its previous run. So a container that ended before the network was created was
- * stopped along with the engine. Stops by a user are found in the engine's events, of which it
- * keeps the last 256. If neither source has an answer, the container counts as having ended by
- * itself.
+ * stopped along with the engine. So was one of whose start and end the engine has no event,
+ * although it has dropped none; this holds whatever the clock shows. Stops by a user are found in
+ * the engine's events, of which it keeps the last 256. If neither source has an answer, the
+ * container counts as having ended by itself.
  */
 final class Endings {
   private static final int SIGKILL = Signals.KILL;
@@ -34,9 +30,17 @@ final class Endings {
   private static final int SIGNALLED = 128;
 
   private final EngineApi api;
+  private final PastEvents past;
+  private final InstantSource clock;
 
   Endings(EngineApi api) {
+    this(api, InstantSource.system());
+  }
+
+  Endings(EngineApi api, InstantSource clock) {
     this.api = api;
+    this.past = new PastEvents(api);
+    this.clock = clock;
   }
 
   /**
@@ -46,10 +50,26 @@ final class Endings {
    */
   Optional<Ending> of(JsonNode container) {
     Instant ended = Instant.parse(container.at("/State/FinishedAt").asText());
-    if (engineStarted().filter(ended::isBefore).isPresent()) {
-      return Optional.of(Ending.of(Kind.ENGINE_STOPPED).at(ended));
+    String id = container.path("Id").asText();
+    Optional<Ending> withEngine = Optional.of(Ending.of(Kind.ENGINE_STOPPED).at(ended));
+    List<JsonNode> recent = ofLastRun(past.of(id, clock.instant()), id);
+    if (!has(recent, "start") && isBeforeEngineStart(ended)) {
+      return withEngine;
     }
-    List<JsonNode> events = events(container);
+    if (has(recent, "die")) {
+      return of(container, recent, ended);
+    }
+    // The clock may have been set back, which hides events behind the present time.
+    List<JsonNode> all = past.all();
+    List<JsonNode> events = ofLastRun(all, id);
+    boolean isOfEarlierEngine =
+        all.size() < PastEvents.KEPT && !has(events, "start") && !has(events, "die");
+    return isOfEarlierEngine && !keepsContainersRunning()
+        ? withEngine
+        : of(container, events, ended);
+  }
+
+  private static Optional<Ending> of(JsonNode container, List<JsonNode> events, Instant ended) {
     return byClient(container, events)
         .or(() -> byKernel(container, events))
         .map(it -> it.at(ended));
@@ -84,28 +104,29 @@ final class Endings {
     return events.stream().anyMatch(event -> action.equals(event.path("Action").asText()));
   }
 
-  private List<JsonNode> events(JsonNode container) {
-    QueryString queryString =
-        QueryString.NONE
-            .and("since", Instant.parse(container.at("/State/StartedAt").asText()))
-            .and("until", Instant.now())
-            .and(
-                "filters",
-                "{\"container\":[\""
-                    + container.path("Id").asText()
-                    + "\"],\"event\":[\"kill\",\"stop\",\"oom\"]}");
-    try (Response response = api.stream(Method.GET, "/events", queryString, Map.of());
-        MappingIterator<JsonNode> events = EngineApi.values(response)) {
-      return events.readAll();
-    } catch (JsonProcessingException e) {
-      throw EngineException.unavailable("engine: an event that is no JSON", e);
-    } catch (IOException e) {
-      throw api.broken(e);
+  /** Returns the events of a container since it last started. */
+  private static List<JsonNode> ofLastRun(List<JsonNode> events, String id) {
+    List<JsonNode> run = new ArrayList<>();
+    for (JsonNode event : events) {
+      if (id.equals(event.at("/Actor/ID").asText())) {
+        if ("start".equals(event.path("Action").asText())) {
+          run.clear();
+        }
+        run.add(event);
+      }
     }
+    return run;
   }
 
-  private Optional<Instant> engineStarted() {
+  /** A start that lies in the future shows that the clock was set back, and says nothing. */
+  private boolean isBeforeEngineStart(Instant ended) {
     return api.find("/networks/bridge")
-        .map(bridge -> Instant.parse(bridge.path("Created").asText()));
+        .map(bridge -> Instant.parse(bridge.path("Created").asText()))
+        .filter(started -> ended.isBefore(started) && !started.isAfter(clock.instant()))
+        .isPresent();
+  }
+
+  private boolean keepsContainersRunning() {
+    return api.get("/info", QueryString.NONE).path("LiveRestoreEnabled").asBoolean();
   }
 }

@@ -95,6 +95,26 @@ final class EndingsTest {
     }
   }
 
+  /** The engine refuses a time that is before the container's start, and waits for a later one. */
+  @Test
+  void anEndIsFoundWhateverTheClockShows(EngineHost host) throws IOException {
+    try (EngineApi api = new EngineApi(host.engineUri())) {
+      host.docker().ok("run", "--name", "done", "alpine", "true");
+      host.docker().ok("run", "-d", "--name", "killed", "alpine", "sleep", "1d");
+      host.docker().ok("kill", "killed");
+      for (int minutes : new int[] {-30, 30}) {
+        Endings endings =
+            new Endings(
+                api, InstantSource.offset(InstantSource.system(), Duration.ofMinutes(minutes)));
+        assertThat(endings.of(api.find("/containers/done/json").orElseThrow())).isEmpty();
+        assertThat(endings.of(api.find("/containers/killed/json").orElseThrow()).map(Ending::kind))
+            .contains(Kind.KILLED);
+      }
+    } finally {
+      host.removeContainers();
+    }
+  }
+
   @Test
   void theLastOutputIsReadFromAnyContainerAndOutlivesIt(EngineHost host) throws IOException {
     AssignedTask many =
