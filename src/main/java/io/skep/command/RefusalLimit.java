@@ -35,7 +35,7 @@ public final class RefusalLimit implements RefusalLog {
 
   private final BiConsumer<CommandRefused, Meta> recorder;
   private final Map<Refusal, Repeated> recent = new LinkedHashMap<>();
-  private Instant begun = Instant.MIN;
+  private Instant begun = Instant.EPOCH;
 
   /**
    * Creates it.
@@ -75,7 +75,8 @@ public final class RefusalLimit implements RefusalLog {
 
   /** Records the numbers of repeated refusals, if the period has ended. Called regularly. */
   public synchronized void recordRepeated(Instant now) {
-    if (now.isBefore(begun.plus(PERIOD))) {
+    // Commands arrive a little out of order; a time long before the period means a clock set back.
+    if (Duration.between(begun, now).abs().compareTo(PERIOD) < 0) {
       return;
     }
     List<Map.Entry<Refusal, Repeated>> ended = List.copyOf(recent.entrySet());

@@ -35,9 +35,9 @@ import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.node.DataDirectory;
 import io.skep.state.LiveView;
+import io.skep.timer.SteadyClock;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -49,7 +49,7 @@ final class ClientAccess {
   private final SwarmHost host;
   private final Gate gate;
   private final Settings settings;
-  private final Sessions sessions = new Sessions(InstantSource.system());
+  private final Sessions sessions = new Sessions(new SteadyClock());
   private final Identities identities;
   private final TaskProxy tasks;
   private final EngineProxy engine;
@@ -66,7 +66,7 @@ final class ClientAccess {
             data.swarm(),
             host::member,
             new RecordsToLeader(host),
-            InstantSource.system(),
+            new SteadyClock(),
             RequestLog.MOST_BYTES);
     this.identities = new Identities(host, sessions, data.swarm().resolve("access.enabled"));
     this.tasks =

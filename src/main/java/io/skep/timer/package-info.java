@@ -1,4 +1,4 @@
-/** The timers of the actor systems. */
+/** The timers of the actor systems, and a clock for waits. */
 @NullMarked
 package io.skep.timer;
 
