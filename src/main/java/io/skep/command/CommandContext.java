@@ -1,10 +1,12 @@
 package io.skep.command;
 
+import io.skep.model.Meta;
 import io.skep.model.limit.Limits;
 import io.skep.state.LiveView;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The state of a leader that its commands are decided with.
@@ -13,11 +15,16 @@ import java.util.function.Supplier;
  * @param committed the index of the last committed event
  * @param trouble why the journal accepts no writes at present; empty if it does
  * @param limits what clients may ask for
+ * @param stamp completes the metadata of a command, see {@link SwarmClock#stamp}
  */
 public record CommandContext(
-    LiveView view, LongSupplier committed, Supplier<Optional<String>> trouble, Limits limits) {
-  /** A context with the default limits. */
+    LiveView view,
+    LongSupplier committed,
+    Supplier<Optional<String>> trouble,
+    Limits limits,
+    UnaryOperator<Meta> stamp) {
+  /** A context with the default limits and a clock that is never set. */
   public CommandContext(LiveView view, LongSupplier committed, Supplier<Optional<String>> trouble) {
-    this(view, committed, trouble, Limits.DEFAULT);
+    this(view, committed, trouble, Limits.DEFAULT, UnaryOperator.identity());
   }
 }

@@ -338,7 +338,8 @@ public final class EntityCommands implements Commands {
       return CompletableFuture.completedFuture(new CommandResult.Refused(tooNew.get()));
     }
     CompletableFuture<CommandResult> answer = open.open();
-    EntityRouter.Route route = new EntityRouter.Route(kind, id, command, meta, answer);
+    EntityRouter.Route route =
+        new EntityRouter.Route(kind, id, command, commandContext.stamp().apply(meta), answer);
     if (!first.took(view(), route)) {
       router.tell(route);
     }

@@ -1,11 +1,11 @@
 package io.skep.leader;
 
 import io.skep.command.Commands;
+import io.skep.command.SwarmClock;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
 import io.skep.model.limit.Limits;
 import io.skep.state.LiveView;
-import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,7 +24,7 @@ public record Term(
     Commands commands,
     Commands timed,
     LongSupplier committed,
-    InstantSource clock,
+    SwarmClock clock,
     IdSource ids,
     Decrypter decrypter,
     Limits limits) {}

@@ -5,6 +5,7 @@ import io.skep.command.EntityCommands;
 import io.skep.command.EntityRouter;
 import io.skep.command.FirstWrites;
 import io.skep.command.PendingAnswers;
+import io.skep.command.SwarmClock;
 import io.skep.command.ViewStates;
 import io.skep.journal.SwarmJournal;
 import io.skep.model.Decrypter;
@@ -13,7 +14,6 @@ import io.skep.model.NodeId;
 import io.skep.model.limit.Limits;
 import io.skep.state.LiveView;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,7 +38,7 @@ public final class TermActors {
   public record Dependencies(
       Settings settings,
       SwarmJournal journal,
-      InstantSource clock,
+      SwarmClock clock,
       IdSource ids,
       Decrypter decrypter,
       Function<Term, List<Duty<?>>> duties) {}
@@ -66,6 +66,7 @@ public final class TermActors {
       Consumer<@Nullable RunningDuties> shown) {
     return Behaviors.setup(
         context -> {
+          dependencies.clock().lead(view.current());
           EntityCommands commands = entities(context, dependencies, view);
           Term term =
               new Term(
@@ -89,6 +90,7 @@ public final class TermActors {
                   stopped -> {
                     shown.accept(null);
                     duties.close();
+                    dependencies.clock().follow();
                     return Behaviors.same();
                   })
               .build();
@@ -120,7 +122,8 @@ public final class TermActors {
             view,
             journal.log()::lastIndex,
             () -> journal.unavailable().map(Throwable::getMessage),
-            settings.limits()),
+            settings.limits(),
+            dependencies.clock()::stamp),
         managers -> journal.managers().isQuorum(member -> managers.test(new NodeId(member))),
         settings.maximumWaiting());
   }

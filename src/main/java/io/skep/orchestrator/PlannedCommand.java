@@ -69,8 +69,9 @@ public sealed interface PlannedCommand {
         return own;
       }
       return source.back()
-          ? new Meta(own.time(), own.principal(), source.cause())
-          : new Meta(own.time(), origin.principal(), source.cause(), origin.approved());
+          ? new Meta(own.time(), own.principal(), source.cause(), null, own.clockOffset())
+          : new Meta(
+              own.time(), origin.principal(), source.cause(), origin.approved(), own.clockOffset());
     }
   }
 }

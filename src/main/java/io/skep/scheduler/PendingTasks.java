@@ -4,6 +4,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.state.Versioned;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -118,5 +119,11 @@ final class PendingTasks {
     roomMayHaveCome = false;
     deadlines.clear();
     return due;
+  }
+
+  /** Follows a step of the clock, given the tasks with their moved times. */
+  void shift(Duration step, Map<TaskId, Versioned<Task>> moved) {
+    all.replaceAll(moved::getOrDefault);
+    deadlines.replaceAll((_, time) -> time.plus(step));
   }
 }

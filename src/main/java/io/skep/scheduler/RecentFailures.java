@@ -48,4 +48,9 @@ final class RecentFailures {
   void forget(NodeId node) {
     times.keySet().removeIf(place -> place.node().equals(node));
   }
+
+  void shift(Duration step) {
+    times.replaceAll(
+        (_, all) -> new ArrayDeque<>(all.stream().map(time -> time.plus(step)).toList()));
+  }
 }

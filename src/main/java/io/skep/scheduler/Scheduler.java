@@ -10,6 +10,7 @@ import io.skep.model.spec.node.GenericResource;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -42,7 +43,7 @@ public final class Scheduler {
   /** Tasks that keep their claim after their end, whose failure is counted already. */
   private final Set<TaskId> ended = new HashSet<>();
 
-  private final Instant leadsSince;
+  private Instant leadsSince;
   private SwarmView seen;
 
   private Scheduler(SwarmView view, Instant leadsSince) {
@@ -80,7 +81,7 @@ public final class Scheduler {
    * @param view the view after the events
    */
   public void follow(SwarmView view, List<LoggedEvent> events) {
-    seen = view;
+    see(view);
     for (LoggedEvent event : events) {
       switch (event.kind()) {
         case TASK -> refresh(view, new TaskId(event.id()));
@@ -98,11 +99,22 @@ public final class Scheduler {
     }
   }
 
+  /** Takes over the view. If that goes by another clock, the times that are kept here move too. */
+  private void see(SwarmView view) {
+    Duration step = Duration.ofMillis(view.clockOffset() - seen.clockOffset());
+    seen = view;
+    if (!step.isZero()) {
+      leadsSince = leadsSince.equals(Instant.MIN) ? leadsSince : leadsSince.plus(step);
+      failures.shift(step);
+      pending.shift(step, view.tasks());
+    }
+  }
+
   /** Updates a task to its state in the view, and releases resources that were reserved for it. */
   public void refresh(SwarmView view, TaskId id) {
     Versioned<Task> entry = view.tasks().get(id);
     Task task = entry == null ? null : entry.value();
-    seen = view;
+    see(view);
     Claim had = claims.get(id);
     boolean hadEnded = ended.remove(id);
     if (task != null) {

@@ -56,7 +56,8 @@ public final class DerivedStates {
         addresses.lastCut(),
         addresses.lastVxlan(),
         addresses.lastPorts(),
-        homes);
+        homes,
+        view.clockOffset());
   }
 
   private static DerivedState.Network network(NetworkId id, NetworkAddresses network) {
@@ -77,7 +78,8 @@ public final class DerivedStates {
   }
 
   /** Returns the view with these parts in place of its own. */
-  static SwarmView in(SwarmView view, DerivedState derived) {
+  static SwarmView in(SwarmView before, DerivedState derived) {
+    SwarmView view = ClockShift.to(before, derived.clockOffset());
     PMap<ServiceId, PMap<Slot, RestartHistory>> restarts = HashTreePMap.empty();
     for (DerivedState.Restarts each : derived.restarts()) {
       ServiceId service = each.service();

@@ -46,7 +46,8 @@ final class Fold {
 
   private Fold() {}
 
-  static SwarmView apply(SwarmView view, LoggedEvent logged) {
+  static SwarmView apply(SwarmView before, LoggedEvent logged) {
+    SwarmView view = ClockShift.forEvent(before, logged);
     SwarmView next =
         logged.recorded().event() instanceof EmptiedEvent || EmptiedFold.isLeftOver(view, logged)
             ? EmptiedFold.apply(view, logged)

@@ -34,6 +34,7 @@ import org.pcollections.PSet;
  * @param removedNodes removed nodes, whose certificates may still be valid
  * @param shared secrets, configs and networks
  * @param horizon from when on the history is complete
+ * @param clockOffset identifies the clock by which delays are given, see {@link ClockShift}
  */
 public record SwarmView(
     long index,
@@ -49,7 +50,8 @@ public record SwarmView(
     RemovedNodes removedNodes,
     SharedObjects shared,
     Horizon horizon,
-    Policy policy) {
+    Policy policy,
+    long clockOffset) {
   /** Returns the view before the first event. */
   public static SwarmView empty() {
     return new SwarmView(
@@ -66,7 +68,8 @@ public record SwarmView(
         RemovedNodes.NONE,
         SharedObjects.NONE,
         Horizon.NONE,
-        Policy.NONE);
+        Policy.NONE,
+        0);
   }
 
   /** Returns the service, if it exists. */
@@ -168,7 +171,8 @@ public record SwarmView(
         removedNodes,
         shared,
         horizon,
-        policy);
+        policy,
+        clockOffset);
   }
 
   SwarmView withCluster(Versioned<Cluster> next) {
@@ -186,7 +190,8 @@ public record SwarmView(
         removedNodes,
         shared,
         horizon,
-        policy);
+        policy,
+        clockOffset);
   }
 
   SwarmView withShared(long now, SharedObjects next) {
@@ -204,7 +209,8 @@ public record SwarmView(
         removedNodes,
         next,
         horizon,
-        policy);
+        policy,
+        clockOffset);
   }
 
   SwarmView withNodes(
@@ -226,7 +232,8 @@ public record SwarmView(
         nextRemoved,
         shared,
         horizon,
-        policy);
+        policy,
+        clockOffset);
   }
 
   SwarmView withServices(
@@ -249,7 +256,8 @@ public record SwarmView(
         removedNodes,
         shared,
         horizon,
-        policy);
+        policy,
+        clockOffset);
   }
 
   SwarmView withTasks(
@@ -273,7 +281,8 @@ public record SwarmView(
         removedNodes,
         shared,
         horizon,
-        policy);
+        policy,
+        clockOffset);
   }
 
   SwarmView withDerived(
@@ -294,7 +303,8 @@ public record SwarmView(
         removedNodes,
         next,
         horizon.ahead(false),
-        policy);
+        policy,
+        clockOffset);
   }
 
   SwarmView withPolicy(long now, Policy next) {
@@ -312,7 +322,8 @@ public record SwarmView(
         removedNodes,
         shared,
         horizon,
-        next);
+        next,
+        clockOffset);
   }
 
   SwarmView withHorizon(long now, Horizon next) {
@@ -330,7 +341,8 @@ public record SwarmView(
         removedNodes,
         shared,
         next,
-        policy);
+        policy,
+        clockOffset);
   }
 
   /** Returns all tasks by id. */

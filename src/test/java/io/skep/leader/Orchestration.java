@@ -1,6 +1,7 @@
 package io.skep.leader;
 
 import io.skep.command.Commands;
+import io.skep.command.SwarmClock;
 import io.skep.dispatcher.NodeMonitoring;
 import io.skep.model.IdSource;
 import io.skep.model.Sealed;
@@ -20,7 +21,7 @@ public final class Orchestration {
   /** Runs them for one term, and forwards all messages to the dispatcher. */
   public static Behavior<DispatcherMessage> create(
       LiveView live, Commands commands, IdSource ids, long number) {
-    InstantSource clock = InstantSource.system();
+    SwarmClock clock = new SwarmClock(InstantSource.system(), System::nanoTime);
     Term term =
         new Term(
             number,

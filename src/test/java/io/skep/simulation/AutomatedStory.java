@@ -313,9 +313,7 @@ final class AutomatedStory {
     surroundings.failure = 0;
     otherClock = 0;
     swarm.run(Duration.ofSeconds(chance.any(15, 15, 75)));
-    // Delays of restarts and updates end at a time of day, so they wait for a clock that went back.
-    setClock(swarm.clock().latest());
-    swarm.killLeader();
+
     Images.TRACKED.forEach(tag -> surroundings.push(tag, Images.GOOD_DIGESTS.getFirst()));
     for (ServiceId id : new TreeSet<>(swarm.view().services().keySet())) {
       StackFile file = deployments.file(id);

@@ -182,4 +182,8 @@ public final class CanaryStory {
   private CommandResult give(ServiceCommand command) {
     return swarm.users().service(id, command, swarm.user()).toCompletableFuture().join();
   }
+
+  SimulatedSwarm swarm() {
+    return swarm;
+  }
 }

@@ -1,6 +1,7 @@
 package io.skep.simulation;
 
 import io.skep.command.Commands;
+import io.skep.command.SwarmClock;
 import io.skep.entity.CommandResult;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
@@ -38,9 +39,11 @@ final class Concern<K> {
 
   private static final class Flight {
     final Deque<PlannedCommand> orders;
+    final long clockOffset;
     boolean changed;
 
-    Flight(Deque<PlannedCommand> orders) {
+    Flight(Deque<PlannedCommand> orders, long clockOffset) {
+      this.clockOffset = clockOffset;
       this.orders = orders;
     }
   }
@@ -49,7 +52,7 @@ final class Concern<K> {
   private final LiveView live;
   private final Commands commands;
   private final Timeline time;
-  private final WallClock clock;
+  private final SwarmClock clock;
   private final Chance chance;
   private final Laws laws;
   private final Set<K> dirty = new LinkedHashSet<>();
@@ -61,7 +64,7 @@ final class Concern<K> {
       LiveView live,
       Commands commands,
       Timeline time,
-      WallClock clock,
+      SwarmClock clock,
       Chance chance,
       Laws laws) {
     this.planner = planner;
@@ -104,14 +107,14 @@ final class Concern<K> {
   private void plan(K key) {
     dirty.remove(key);
     wakes.remove(key);
-    SwarmView view = live.current();
+    SwarmView view = clock.present(live.current());
     Plan plan = planner.plan(view, key, clock.instant());
     laws.plan(view, planner.name(), key, plan, clock.instant());
     if (plan.orders().isEmpty()) {
       if (plan.wakeAt() != null) {
         Instant latest = clock.instant().plus(Plan.LONGEST_WAIT);
         Instant at = plan.wakeAt().isAfter(latest) ? latest : plan.wakeAt();
-        wakes.put(key, clock.timerFor(at).plusMillis(1));
+        wakes.put(key, time.instant().plus(Duration.between(clock.instant(), at)).plusMillis(1));
       }
       return;
     }
@@ -123,14 +126,19 @@ final class Concern<K> {
     Collections.shuffle(rest, new Random(chance.random().nextLong()));
     Deque<PlannedCommand> orders = new ArrayDeque<>(creates);
     orders.addAll(rest);
-    inFlight.put(key, new Flight(orders));
+    inFlight.put(key, new Flight(orders, view.clockOffset()));
   }
 
   private void executeOne(K key) {
     Flight flight = inFlight.get(key);
     PlannedCommand plannedCommand = flight.orders.removeFirst();
     Meta meta =
-        new Meta(clock.instant(), Principal.system(planner.name()), plannedCommand.recordedCause());
+        new Meta(
+            clock.instant(flight.clockOffset),
+            Principal.system(planner.name()),
+            plannedCommand.recordedCause(),
+            null,
+            flight.clockOffset);
     CommandResult commandResult =
         PlannedCommands.send(commands, plannedCommand, meta).toCompletableFuture().join();
     flight.changed |= commandResult instanceof CommandResult.Done done && done.changed();

@@ -66,6 +66,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,10 +77,16 @@ public class InMemoryCommands implements Commands {
   private final Map<String, Object> states = new HashMap<>();
   private final List<LoggedEvent> log = new ArrayList<>();
   private final LiveView view;
+  private UnaryOperator<Meta> stamp = UnaryOperator.identity();
 
   /** Creates it for this view. */
   public InMemoryCommands(LiveView view) {
     this.view = view;
+  }
+
+  /** Has the metadata of all commands completed, as a leader does. */
+  void stampBy(UnaryOperator<Meta> leader) {
+    stamp = leader;
   }
 
   /** Returns all events. */
@@ -225,7 +232,8 @@ public class InMemoryCommands implements Commands {
     S state = (S) states.get(id);
     return CompletableFuture.completedFuture(
         switch (decider.decide(state, command)) {
-          case Decision.Accepted<E> accepted -> store(id, decider, state, accepted.events(), meta);
+          case Decision.Accepted<E> accepted ->
+              store(id, decider, state, accepted.events(), stamp.apply(meta));
           case Decision.Refused<E> refused -> new CommandResult.Refused(refused.why());
         });
   }

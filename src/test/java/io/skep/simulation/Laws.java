@@ -39,6 +39,12 @@ final class Laws {
   private final DataLaws data = new DataLaws();
   private final UpdateStatusLaws updates = new UpdateStatusLaws();
 
+  private final DelayLaws delays;
+
+  Laws(DelayLaws delays) {
+    this.delays = delays;
+  }
+
   static void hold(String law, boolean holds, Object... what) {
     if (!holds) {
       List<String> words = new ArrayList<>();
@@ -65,6 +71,7 @@ final class Laws {
                     logged));
     data.event(after, logged);
     updates.event(logged);
+    delays.event(before, after, logged);
     Instant now = logged.recorded().meta().time();
     switch (logged.recorded().event()) {
       case TaskEvent event -> task(before, after, logged, event, now);
@@ -135,6 +142,7 @@ final class Laws {
 
   /** Checks the plan of a planner. */
   void plan(SwarmView view, String planner, Object key, Plan plan, Instant now) {
+    delays.check(view, now);
     if (planner.equals("orchestrator") && key instanceof ServiceId service) {
       ServicePlanLaws.check(view, service, plan, now);
       data.planned(view, service, plan);
@@ -148,6 +156,7 @@ final class Laws {
     if (found.isEmpty()) {
       return;
     }
+    delays.check(view, now);
     List<Task> tasks = new ArrayList<>();
     view.tasks().values().forEach(entry -> tasks.add(entry.value()));
     NaiveScheduler naive = new NaiveScheduler(view.nodes(), tasks);

@@ -45,9 +45,13 @@ final class RestartLaws {
       return; // interrupted or lost with its node, which is no attempt
     }
     if (entry != null && policy != null && entry.value().spec().equals(created.spec())) {
-      check(entry.value(), policy, times, now);
+      check(
+          entry.value(),
+          policy,
+          times.stream().map(time -> time.plusMillis(before.clockOffset())).toList(),
+          now);
     }
-    times.add(now);
+    times.add(now.minusMillis(before.clockOffset()));
   }
 
   private static void check(Task old, RestartPolicy policy, List<Instant> times, Instant now) {

@@ -1,6 +1,7 @@
 package io.skep.simulation;
 
 import io.skep.command.Commands;
+import io.skep.command.SwarmClock;
 import io.skep.dispatcher.SteppedDispatcher;
 import io.skep.entity.CommandResult;
 import io.skep.entity.task.TaskCommand;
@@ -51,7 +52,7 @@ final class SimulatedLeader {
   private final LiveView live;
   private final Commands commands;
   private final Timeline time;
-  private final WallClock clock;
+  private final SwarmClock clock;
   private final Chance chance;
   private final List<Concern<?>> concerns = new ArrayList<>();
   private final Scheduler scheduler;
@@ -71,7 +72,7 @@ final class SimulatedLeader {
       LiveView live,
       Commands commands,
       Timeline time,
-      WallClock clock,
+      SwarmClock clock,
       Chance chance,
       IdSource ids,
       long term,
@@ -88,7 +89,7 @@ final class SimulatedLeader {
     this.unreachable = unreachable;
     this.listener = this::follow;
     this.seen = live.listen(listener);
-    this.scheduler = Scheduler.of(seen, clock.instant());
+    this.scheduler = Scheduler.of(seen, ofView());
     add(new ServicePlanner(() -> new TaskId(ids.next())), commands);
     add(new TaskReaper(), commands);
     add(new ConstraintEnforcer(), commands);
@@ -174,7 +175,10 @@ final class SimulatedLeader {
     Instant next =
         Stream.concat(
                 concerns.stream().map(Concern::nextWake),
-                Stream.of(scheduler.wakeAt().map(clock::timerFor)))
+                Stream.of(
+                    scheduler
+                        .wakeAt()
+                        .map(at -> time.instant().plus(Duration.between(ofView(), at)))))
             .flatMap(Optional::stream)
             .min(Instant::compareTo)
             .orElse(null);
@@ -182,6 +186,10 @@ final class SimulatedLeader {
       alarm = next;
       time.at(next, this::ring);
     }
+  }
+
+  private Instant ofView() {
+    return clock.instant(seen.clockOffset());
   }
 
   private void ring() {
@@ -212,11 +220,11 @@ final class SimulatedLeader {
       order.run();
       return true;
     }
-    if (!scheduler.hasWork() && scheduler.wakeAt().orElse(Instant.MAX).isAfter(clock.instant())) {
+    if (!scheduler.hasWork() && scheduler.wakeAt().orElse(Instant.MAX).isAfter(ofView())) {
       return false;
     }
-    Placements found = scheduler.place(clock.instant());
-    laws.placements(live.current(), found, clock.instant());
+    Placements found = scheduler.place(ofView());
+    laws.placements(live.current(), found, ofView());
     found.placed().forEach(placed -> placing.add(() -> assign(placed)));
     found.waiting().forEach(waiting -> placing.add(() -> explain(waiting)));
     return true;

@@ -1,6 +1,7 @@
 package io.skep.simulation;
 
 import io.skep.command.Commands;
+import io.skep.command.SwarmClock;
 import io.skep.entity.CommandResult;
 import io.skep.entity.node.NodeCommand;
 import io.skep.model.Cause;
@@ -11,6 +12,7 @@ import io.skep.model.Principal;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.orchestrator.TrialSwarm;
+import io.skep.state.ClockShift;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -23,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -44,6 +47,10 @@ final class SimulatedSwarm {
 
   private final Timeline time;
   private final WallClock clock;
+
+  /** Those of three managers, which lead in turn. */
+  private final List<SwarmClock> swarmClocks = new ArrayList<>();
+
   private final LiveView live = new LiveView();
   private final InMemoryCommands log = new InMemoryCommands(live);
   private final Set<Class<?>> given = new HashSet<>();
@@ -51,7 +58,7 @@ final class SimulatedSwarm {
   private final Chance chance;
   private final IdSource ids;
   private final Trace trace;
-  private final Laws laws = new Laws();
+  private final Laws laws;
   private final Wire.Weather weather = new Wire.Weather();
   private final Troubles troubles = new Troubles();
   private final Map<NodeId, SimulatedNode> nodes = new LinkedHashMap<>();
@@ -77,6 +84,17 @@ final class SimulatedSwarm {
   SimulatedSwarm(RandomGenerator random, int kept, Instant start) {
     this.time = new Timeline(start);
     this.clock = new WallClock(time);
+    this.laws = new Laws(new DelayLaws(time, clock));
+    for (int days = 0; days < 3; days++) {
+      Duration uptime = Duration.ofDays(days);
+      swarmClocks.add(
+          new SwarmClock(
+              clock,
+              () -> time.elapsed().plus(uptime).toNanos(),
+              OptionalLong.of(start.minus(uptime).toEpochMilli()),
+              _ -> {}));
+    }
+    log.stampBy(meta -> swarmClock().stamp(meta));
     this.trace = new Trace(time, kept);
     this.chance = new Chance(random);
     this.ids = new IdSource(random);
@@ -85,7 +103,8 @@ final class SimulatedSwarm {
   }
 
   private void watch(SwarmView view, List<LoggedEvent> events) {
-    SwarmView before = seen;
+    swarmClocks.forEach(each -> each.observe(events));
+    SwarmView before = ClockShift.to(seen, view.clockOffset());
     seen = view;
     for (LoggedEvent event : events) {
       trace.event(event);
@@ -98,14 +117,16 @@ final class SimulatedSwarm {
     if (!hasManagers) {
       return;
     }
+    swarmClock().follow();
     term++;
+    swarmClock().lead(live.current());
     trace.word("a leader takes office, term " + term);
     leader =
         new SimulatedLeader(
             live,
             commandsOfTerm(term),
             time,
-            clock,
+            swarmClock(),
             chance,
             ids,
             term,
@@ -114,6 +135,11 @@ final class SimulatedSwarm {
             this::unreachable);
     equipment.accept(leader);
     nodes.values().forEach(node -> node.follow(leader));
+  }
+
+  /** Returns the clock of the present leader, or of the last one. */
+  private SwarmClock swarmClock() {
+    return swarmClocks.get((int) (term % swarmClocks.size()));
   }
 
   /** Tells the listener of each event from now on. */

@@ -69,7 +69,7 @@ final class StackLawsTest {
         .hasStackTraceContaining(law);
   }
 
-  private static void story(StackBench bench) {
+  static void story(StackBench bench) {
     Chance chance = bench.swarm.chance();
     bench.swarm.troubles().deathAtEvent = chance.any(0.0, 0.02);
     bench.swarm.troubles().notStored = chance.any(0.0, 0.05);

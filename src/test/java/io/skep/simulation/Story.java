@@ -249,7 +249,7 @@ final class Story {
     Service service = swarm.view().service(id).map(Versioned::value).orElseThrow();
     UpdateStatus status =
         new UpdateStatus(
-            "rollback_started", swarm.time().instant(), null, "manually requested rollback");
+            "rollback_started", swarm.clock().instant(), null, "manually requested rollback");
     swarm
         .log()
         .service(id, new ServiceCommand.RollBackService(service.revision(), status), swarm.user());
@@ -278,5 +278,9 @@ final class Story {
                 : good;
           });
     }
+  }
+
+  SimulatedSwarm swarm() {
+    return swarm;
   }
 }

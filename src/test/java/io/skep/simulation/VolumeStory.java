@@ -270,4 +270,8 @@ public final class VolumeStory {
         .forEach(name -> bench.give(bench.id(name), new VolumeCommand.RemoveVolume(false)));
     await(FREED, () -> bench.volumes().names().keySet().stream().<Object>map(it -> it).findFirst());
   }
+
+  SimulatedSwarm swarm() {
+    return swarm;
+  }
 }

@@ -12,7 +12,7 @@ import java.time.InstantSource;
 final class WallClock implements InstantSource {
   private final Timeline time;
   private Duration ahead = Duration.ZERO;
-  private Instant latest = Instant.MIN;
+  private int steps;
 
   WallClock(Timeline time) {
     this.time = time;
@@ -25,17 +25,12 @@ final class WallClock implements InstantSource {
 
   /** Sets the clock; timers that are running do not notice. */
   void set(Instant shown) {
-    latest = latest();
+    steps++;
     ahead = Duration.between(time.instant(), shown);
   }
 
-  /** Returns the latest time that it has ever shown. */
-  Instant latest() {
-    return latest.isAfter(instant()) ? latest : instant();
-  }
-
-  /** Returns when, on the timeline, a timer rings that is started now for this time of day. */
-  Instant timerFor(Instant shown) {
-    return shown.minus(ahead);
+  /** Returns how often it has been set. */
+  int steps() {
+    return steps;
   }
 }

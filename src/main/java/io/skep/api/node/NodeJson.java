@@ -22,7 +22,12 @@ final class NodeJson {
       throws IOException {
     Node node = entry.value();
     json.writeStartObject();
-    MetaJson.write(json, id.value(), entry.index(), node.createdAt(), node.updatedAt());
+    MetaJson.write(
+        json,
+        id.value(),
+        entry.index(),
+        entry.shownCreatedAt(node.createdAt()),
+        entry.shownUpdatedAt(node.updatedAt()));
     json.writeObjectField("Spec", node.spec());
     json.writeFieldName("Description");
     if (node.description() == null) {

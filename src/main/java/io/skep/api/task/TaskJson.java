@@ -41,7 +41,12 @@ final class TaskJson {
       throws IOException {
     Task task = entry.value();
     json.writeStartObject();
-    MetaJson.write(json, id.value(), entry.index(), task.createdAt(), task.updatedAt());
+    MetaJson.write(
+        json,
+        id.value(),
+        entry.index(),
+        entry.shownCreatedAt(task.createdAt()),
+        entry.shownUpdatedAt(task.updatedAt()));
     json.writeObjectFieldStart("Labels");
     json.writeEndObject();
     json.writeObjectField("Spec", task.spec().withRuntime(null));

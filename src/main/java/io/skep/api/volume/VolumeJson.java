@@ -31,7 +31,7 @@ final class VolumeJson {
     ObjectNode cluster = json.putObject("ClusterVolume").put("ID", id.value());
     cluster.putObject("Version").put("Index", entry.index());
     cluster.put("CreatedAt", GoTime.format(volume.createdAt()));
-    cluster.put("UpdatedAt", GoTime.format(volume.updatedAt()));
+    cluster.put("UpdatedAt", GoTime.format(entry.shownUpdatedAt(volume.updatedAt())));
     cluster.set("Spec", DockerMapper.tree(spec.clusterVolumeSpec()));
     volume.attached().forEach(each -> cluster.withArrayProperty("PublishStatus").add(status(each)));
     VolumeInfo info = volume.info();

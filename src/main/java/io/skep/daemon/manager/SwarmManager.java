@@ -35,6 +35,7 @@ import io.skep.ca.control.ControlRoutes;
 import io.skep.ca.control.ControlServer;
 import io.skep.ca.control.JoinRoutes;
 import io.skep.command.RefusalLimit;
+import io.skep.command.SwarmClock;
 import io.skep.daemon.peers.EngineTunnels;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeContext;
@@ -127,6 +128,7 @@ public final class SwarmManager implements AutoCloseable {
   private final NodeAuthorizer nodeAuthorizer;
   private final NodeDisconnector nodeDisconnector;
   private final NodeClocks clocks = new NodeClocks();
+  private final SwarmClock clock;
   private final IdSource ids = new IdSource(new SecureRandom());
 
   /**
@@ -143,6 +145,7 @@ public final class SwarmManager implements AutoCloseable {
       Duties.Outside outside,
       GroupConfig.Start start) {
     this.box = ManagerFiles.box(context);
+    this.clock = ClockFile.open(context.folder(), context.clock());
     this.agents = new LateAgents(announcer.thenCombine(context.founded(), (ready, _) -> ready));
     this.nodeAuthorizer = new NodeAuthorizer(context.credentials());
     this.nodeDisconnector = new NodeDisconnector(context.credentials(), gossip, this::hasManager);
@@ -262,12 +265,7 @@ public final class SwarmManager implements AutoCloseable {
             output,
             questions());
     return new TermActors.Dependencies(
-        settings.leader(),
-        journal,
-        context.clock(),
-        ids,
-        box,
-        term -> Duties.all(term, manager, outside));
+        settings.leader(), journal, clock, ids, box, term -> Duties.all(term, manager, outside));
   }
 
   private LastOutput output(NodeContext context) {
@@ -303,6 +301,7 @@ public final class SwarmManager implements AutoCloseable {
 
   /** Handles new events before the view does: keys are destroyed and connections closed first. */
   private void follow(List<LoggedEvent> events) {
+    clock.observe(events);
     box.follow(events);
     nodeDisconnector.follow(events);
   }

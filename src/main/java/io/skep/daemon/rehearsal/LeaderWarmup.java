@@ -10,6 +10,7 @@ import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.audit.history.EventHistory;
+import io.skep.command.SwarmClock;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.settings.Settings;
 import io.skep.diagnosis.network.NetworkCheck;
@@ -136,7 +137,7 @@ final class LeaderWarmup implements AutoCloseable {
     return new TermActors.Dependencies(
         settings.leader(),
         journal,
-        InstantSource.system(),
+        new SwarmClock(InstantSource.system(), System::nanoTime),
         ids,
         box,
         term -> Duties.orchestration(term, monitoring, dispatcher -> {}));

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastVxlan the VXLAN network identifier that was allocated last
  * @param lastPorts the port that was assigned last, by protocol
  * @param homes where slots have their volumes; null in events of earlier versions
+ * @param clockOffset that of the clock by which the times of restarts are given
  */
 public record DerivedState(
     List<Restarts> restarts,
@@ -31,7 +32,8 @@ public record DerivedState(
     long lastSubnet,
     long lastVxlan,
     Map<String, Long> lastPorts,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Homes> homes) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Homes> homes,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long clockOffset) {
   /** Copies the lists and maps. */
   public DerivedState {
     restarts = List.copyOf(restarts);

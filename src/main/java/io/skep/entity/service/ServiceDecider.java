@@ -278,7 +278,12 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
               .waitingCanaries()
               .map(
                   phase ->
-                      same(before, promoted.status(), phase.promoted(meta.time()), meta, false))
+                      same(
+                          before,
+                          phase.status(String.valueOf(promoted.status().message())),
+                          phase.promoted(meta.time()),
+                          meta,
+                          false))
               .orElse(before);
       case UpdateStatusChanged changed ->
           same(before, changed.status(), before.canaries(), meta, false);

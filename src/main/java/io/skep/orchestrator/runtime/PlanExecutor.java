@@ -1,6 +1,7 @@
 package io.skep.orchestrator.runtime;
 
 import io.skep.command.Commands;
+import io.skep.command.SwarmClock;
 import io.skep.entity.CommandResult;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
@@ -13,7 +14,6 @@ import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -77,7 +77,8 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
 
   private record Retry<K>(K key) implements Message<K> {}
 
-  private record Created<K>(K key, Plan plan, boolean changed) implements Message<K> {}
+  private record Created<K>(K key, Plan plan, long clockOffset, boolean changed)
+      implements Message<K> {}
 
   private record Executed<K>(K key, boolean changed) implements Message<K> {}
 
@@ -85,7 +86,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   private final LiveView live;
   private final Commands commands;
   private final LongSupplier committed;
-  private final InstantSource clock;
+  private final SwarmClock clock;
   private final TimerScheduler<Message<K>> timers;
   private final ViewListener listener;
   private final Set<K> dirty = new LinkedHashSet<>();
@@ -106,7 +107,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
       LiveView live,
       Commands commands,
       LongSupplier committed,
-      InstantSource clock) {
+      SwarmClock clock) {
     super(context);
     this.planner = planner;
     this.live = live;
@@ -131,7 +132,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
       LiveView live,
       Commands commands,
       LongSupplier committed,
-      InstantSource clock) {
+      SwarmClock clock) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -198,10 +199,10 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   private void plan(K key) {
-    Instant now = clock.instant();
     timers.cancel(key);
     dirty.remove(key);
-    SwarmView view = live.current();
+    SwarmView view = clock.present(live.current());
+    Instant now = clock.instant(view.clockOffset());
     Plan plan;
     try {
       plan = planner.plan(view, key, now);
@@ -221,10 +222,10 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
       }
       return;
     }
-    execute(key, plan, planner.revision(view, key));
+    execute(key, plan, planner.revision(view, key), view.clockOffset());
   }
 
-  private void execute(K key, Plan plan, long revision) {
+  private void execute(K key, Plan plan, long revision, long clockOffset) {
     int batch = Math.min(plan.orders().size(), Batches.SIZE);
     if (batch > SMALL && underWay >= WINDOW) {
       postponed.add(key);
@@ -237,18 +238,18 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     BooleanSupplier isWanted = () -> planner.revision(live.current(), key) == revision;
     getContext()
         .pipeToSelf(
-            carryOut(creating, isWanted),
+            carryOut(creating, clockOffset, isWanted),
             (changes, failure) ->
                 changes != null && changes.size() < creating.size()
                     ? new Executed<>(key, true)
-                    : new Created<>(key, plan, hadEffect(changes)));
+                    : new Created<>(key, plan, clockOffset, hadEffect(changes)));
   }
 
   private void carryOutRest(Created<K> created) {
     List<PlannedCommand> rest = created.plan().orders().stream().filter(o -> !o.creates()).toList();
     getContext()
         .pipeToSelf(
-            carryOut(rest, () -> true),
+            carryOut(rest, created.clockOffset(), () -> true),
             (changes, failure) ->
                 new Executed<>(created.key(), created.changed() || hadEffect(changes)));
   }
@@ -286,17 +287,23 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
 
   /** Sends the commands; completes with whether each that was sent had an effect. */
   private CompletionStage<List<Boolean>> carryOut(
-      List<PlannedCommand> orders, BooleanSupplier goesOn) {
+      List<PlannedCommand> orders, long clockOffset, BooleanSupplier goesOn) {
     return Batches.send(
         orders,
         Batches.sizeFor(orders),
         goesOn,
-        order -> give(order).thenApply(result -> note(order, result)));
+        order -> give(order, clockOffset).thenApply(result -> note(order, result)));
   }
 
-  private CompletionStage<CommandResult> give(PlannedCommand plannedCommand) {
+  /** A command may have times in it, so it goes by the clock of its plan. */
+  private CompletionStage<CommandResult> give(PlannedCommand plannedCommand, long clockOffset) {
     Meta meta =
-        new Meta(clock.instant(), Principal.system(planner.name()), plannedCommand.recordedCause());
+        new Meta(
+            clock.instant(clockOffset),
+            Principal.system(planner.name()),
+            plannedCommand.recordedCause(),
+            null,
+            clockOffset);
     return PlannedCommands.send(commands, plannedCommand, meta);
   }
 

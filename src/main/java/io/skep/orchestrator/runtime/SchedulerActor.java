@@ -1,6 +1,7 @@
 package io.skep.orchestrator.runtime;
 
 import io.skep.command.Commands;
+import io.skep.command.SwarmClock;
 import io.skep.entity.CommandResult;
 import io.skep.entity.task.SchedulingRound;
 import io.skep.entity.task.TaskCommand;
@@ -25,7 +26,6 @@ import io.skep.state.Versioned;
 import io.skep.state.ViewListener;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -76,7 +76,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
 
   private final LiveView live;
   private final Commands commands;
-  private final InstantSource clock;
+  private final SwarmClock clock;
   private final TimerScheduler<Message> timers;
   private final ViewListener listener;
   private final Scheduler scheduler;
@@ -95,7 +95,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
       TimerScheduler<Message> timers,
       LiveView live,
       Commands commands,
-      InstantSource clock) {
+      SwarmClock clock) {
     super(context);
     this.timers = timers;
     this.live = live;
@@ -103,12 +103,12 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
     this.clock = clock;
     this.listener = (view, events) -> context.getSelf().tell(new Changed(view, events));
     this.seen = live.listen(listener);
-    this.scheduler = Scheduler.of(seen, clock.instant());
+    this.scheduler = Scheduler.of(seen, clock.instant(seen.clockOffset()));
     this.reasons = new UnreportedReasons(scheduler);
     flushSoon();
   }
 
-  public static Behavior<Message> create(LiveView live, Commands commands, InstantSource clock) {
+  public static Behavior<Message> create(LiveView live, Commands commands, SwarmClock clock) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -170,11 +170,12 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
       return;
     }
     Instant now = clock.instant();
-    Placements found = scheduler.place(now);
+    Instant ofView = clock.instant(seen.clockOffset());
+    Placements found = scheduler.place(ofView);
     due = false;
     scheduler
         .wakeAt()
-        .map(at -> Collections.min(List.of(Duration.between(now, at), LONGEST_SLEEP)))
+        .map(at -> Collections.min(List.of(Duration.between(ofView, at), LONGEST_SLEEP)))
         .ifPresent(wait -> timers.startSingleTimer(new Due(), wait.plusMillis(1)));
     reasons.add(found.waiting());
     List<Waiting> unplaceable = reasons.take(Batches.SIZE);

@@ -113,6 +113,7 @@ final class ReplayCheckTest {
         view.removedNodes(),
         view.shared(),
         view.horizon(),
-        view.policy());
+        view.policy(),
+        view.clockOffset());
   }
 }

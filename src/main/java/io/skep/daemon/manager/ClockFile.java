@@ -1,0 +1,53 @@
+package io.skep.daemon.manager;
+
+import io.skep.ca.AtomicFile;
+import io.skep.command.SwarmClock;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the base of a {@link SwarmClock} for the next daemon, which can then tell a clock that was
+ * set from time that has passed. The base is valid until the host boots, as the monotonic time is.
+ */
+final class ClockFile {
+  private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
+  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+  private ClockFile() {}
+
+  /** Returns the clock of the manager with this directory. */
+  static SwarmClock open(Path swarm, InstantSource wall) {
+    Path file = swarm.resolve("clock");
+    return new SwarmClock(wall, System::nanoTime, read(file), base -> write(file, base));
+  }
+
+  private static OptionalLong read(Path file) {
+    try {
+      String[] words = Files.readString(file).strip().split(" ", 2);
+      return words.length == 2 && words[0].equals(bootId())
+          ? OptionalLong.of(Long.parseLong(words[1]))
+          : OptionalLong.empty();
+    } catch (IOException | NumberFormatException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  private static void write(Path file, long base) {
+    try {
+      byte[] line = (bootId() + " " + base + "\n").getBytes(StandardCharsets.UTF_8);
+      AtomicFile.replace(file, line, AtomicFile.PRIVATE);
+    } catch (IOException e) {
+      LOG.debug("{} is not written, so the next daemon trusts the time of day", file, e);
+    }
+  }
+
+  private static String bootId() throws IOException {
+    return Files.readString(BOOT_ID).strip();
+  }
+}

@@ -1,0 +1,235 @@
+package io.skep.state;
+
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.node.Node;
+import io.skep.entity.service.CanaryPhase;
+import io.skep.entity.service.Service;
+import io.skep.entity.task.Task;
+import io.skep.entity.volume.Attachment;
+import io.skep.entity.volume.Volume;
+import io.skep.model.EmptiedEvent;
+import io.skep.model.EntityKind;
+import io.skep.model.Meta;
+import io.skep.model.spec.UpdateStatus;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
+
+/**
+ * Moves the times from which delays are counted when the leader's clock is set. Plans compare these
+ * times with the time of day, so a delay keeps its length if both move by the same step.
+ *
+ * <p>Each event names its clock by {@link Meta#clockOffset}, and the view is moved to that clock
+ * before the event is applied. Times of schedules and of expiry stay, as they mean a time of day. A
+ * new field from which a delay is counted must be added here.
+ */
+public final class ClockShift {
+  private final long millis;
+
+  private ClockShift(long millis) {
+    this.millis = millis;
+  }
+
+  /** Returns the view by the clock with this offset. Takes time in proportion to its size. */
+  public static SwarmView to(SwarmView view, long offset) {
+    return offset == view.clockOffset()
+        ? view
+        : new ClockShift(offset - view.clockOffset()).view(view);
+  }
+
+  /** Returns the view by the clock of its next event. */
+  static SwarmView forEvent(SwarmView view, LoggedEvent logged) {
+    Long offset = logged.recorded().meta().clockOffset();
+    long wanted = Objects.requireNonNullElse(offset, 0L);
+    if (wanted == view.clockOffset() || !hasClock(logged)) {
+      return view;
+    }
+    return switch (logged.kind()) {
+      // The retention removes these at any time, so no state may depend on them.
+      case REQUEST, REFUSAL, EXEC -> view;
+      default -> to(view, wanted);
+    };
+  }
+
+  /** Whether the event's time and offset are those of a leader's clock. */
+  public static boolean hasClock(LoggedEvent logged) {
+    return logged.kind() != EntityKind.TERM && !(logged.recorded().event() instanceof EmptiedEvent);
+  }
+
+  /** Returns the last time at which something happened from which a delay may be counted. */
+  public static Instant latest(SwarmView view) {
+    Deployments deployments = view.shared().deployments();
+    return Stream.of(
+            view.tasks().values().stream().map(each -> each.value().updatedAt()),
+            view.nodes().values().stream().map(each -> each.value().updatedAt()),
+            view.shared().volumes().all().values().stream().map(each -> each.value().updatedAt()),
+            deployments.underWay().keySet().stream()
+                .map(id -> deployments.get(id).orElseThrow().updatedAt()))
+        .flatMap(times -> times)
+        .max(Instant::compareTo)
+        .orElse(Instant.EPOCH);
+  }
+
+  private SwarmView view(SwarmView v) {
+    Volumes volumes = v.shared().volumes();
+    return new SwarmView(
+        v.index(),
+        v.cluster(),
+        entries(v.nodes(), this::node),
+        values(v.services(), each -> each.shifted(service(each.value()), 0)),
+        entries(v.tasks(), this::task),
+        v.serviceNames(),
+        v.tasksByService(),
+        v.tasksByNode(),
+        values(v.restarts(), slots -> values(slots, this::restarts)),
+        v.removals(),
+        v.removedNodes(),
+        v.shared()
+            .withDeployments(deployments(v.shared().deployments()))
+            .withVolumes(
+                new Volumes(
+                    entries(volumes.all(), this::volume), volumes.names(), volumes.users())),
+        v.horizon(),
+        v.policy(),
+        v.clockOffset() + millis);
+  }
+
+  private Task task(Task t) {
+    return new Task(
+        t.serviceId(),
+        t.serviceName(),
+        t.serviceLabels(),
+        t.slot(),
+        t.nodeId(),
+        t.revision(),
+        t.spec(),
+        t.endpoint(),
+        t.desired(),
+        optional(t.notBefore()),
+        t.replaces(),
+        t.status(),
+        t.resources(),
+        t.addresses(),
+        t.volumes(),
+        time(t.createdAt()),
+        time(t.updatedAt()),
+        optional(t.runningAt()),
+        optional(t.endedAt()),
+        t.removed());
+  }
+
+  private Node node(Node n) {
+    return new Node(
+        n.spec(),
+        n.description(),
+        n.status(),
+        n.managerStatus(),
+        n.revision(),
+        time(n.createdAt()),
+        time(n.updatedAt()),
+        optional(n.drainedAt()),
+        n.removed());
+  }
+
+  private Service service(Service s) {
+    UpdateStatus status = s.updateStatus();
+    CanaryPhase phase = s.canaries();
+    return new Service(
+        s.spec(),
+        s.previousSpec(),
+        s.revision(),
+        status == null || status.completedAt() != null
+            ? status
+            : new UpdateStatus(
+                status.state(), optional(status.startedAt()), null, status.message()),
+        s.createdAt(),
+        s.updatedAt(),
+        s.removed(),
+        s.registryAuth(),
+        s.previousRegistryAuth(),
+        s.automation(),
+        phase == null
+            ? null
+            : new CanaryPhase(
+                phase.stable(),
+                phase.since(),
+                time(phase.startedAt()),
+                optional(phase.promotedAt())));
+  }
+
+  private RestartHistory restarts(RestartHistory history) {
+    return new RestartHistory(
+        history.revision(), history.restarts().stream().map(this::time).toList());
+  }
+
+  private Volume volume(Volume v) {
+    return new Volume(
+        v.spec(),
+        v.info(),
+        v.detaches(),
+        v.stage(),
+        v.suspended(),
+        v.attachments().stream().map(this::attachment).toList(),
+        v.epochs(),
+        v.keepers(),
+        v.faults(),
+        v.createdAt(),
+        time(v.updatedAt()));
+  }
+
+  private Attachment attachment(Attachment a) {
+    return new Attachment(
+        a.host(), a.epoch(), a.phase(), time(a.since()), a.context(), a.grants(), a.presumed());
+  }
+
+  private Deployments deployments(Deployments before) {
+    return new Deployments(
+        values(
+            before.all(),
+            each ->
+                each.value().state().hasEnded() ? each : each.shifted(deployment(each.value()), 0)),
+        values(before.underWay(), changes -> values(changes, this::applied)));
+  }
+
+  private Deployment deployment(Deployment d) {
+    Meta origin = d.origin().at(time(d.origin().time()), d.origin().clockOffset());
+    return new Deployment(
+        d.spec(),
+        d.labels(),
+        d.changes(),
+        origin,
+        time(d.updatedAt()),
+        d.state(),
+        d.finished(),
+        d.failure(),
+        d.abandoned());
+  }
+
+  private Deployments.Applied applied(Deployments.Applied change) {
+    return new Deployments.Applied(change.revision(), time(change.time()), change.rolledBack());
+  }
+
+  private Instant time(Instant time) {
+    return time.plusMillis(millis);
+  }
+
+  private @Nullable Instant optional(@Nullable Instant time) {
+    return time == null ? null : time(time);
+  }
+
+  private <K, T> PMap<K, Versioned<T>> entries(PMap<K, Versioned<T>> map, UnaryOperator<T> move) {
+    return values(map, each -> each.shifted(move.apply(each.value()), millis));
+  }
+
+  private static <K, V> PMap<K, V> values(PMap<K, V> map, UnaryOperator<V> change) {
+    PMap<K, V> changed = map;
+    for (Map.Entry<K, V> each : map.entrySet()) {
+      changed = changed.plus(each.getKey(), change.apply(each.getValue()));
+    }
+    return changed;
+  }
+}
