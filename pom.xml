@@ -40,8 +40,11 @@
     <error.prone.off>-Xep:ArrayRecordComponent:OFF -Xep:SameNameButDifferent:OFF -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:CanonicalDuration:OFF</error.prone.off>
     <!-- Tags left out of a run, for example -DexcludedGroups=engine,exhaustive. -->
     <excludedGroups/>
-    <!-- How many JVMs run the tests of one host at a time. -->
+    <!-- How many JVMs run tests at a time. -->
     <skep.test.jvms>2</skep.test.jvms>
+    <skep.test.reports>${project.build.directory}/surefire-reports</skep.test.reports>
+    <!-- "./skep test" compiles with the checks in a directory of their own, beside the tests. -->
+    <skep.build.directory>${project.basedir}/target</skep.build.directory>
     <!-- Set by the profile "coverage". -->
     <coverage.agent/>
     <!-- What the product's and the tests' JVMs are started with; the launcher uses the same. -->
@@ -307,6 +310,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.vintage</groupId>
       <artifactId>junit-vintage-engine</artifactId>
       <scope>test</scope>
@@ -413,6 +421,7 @@
   </dependencies>
 
   <build>
+    <directory>${skep.build.directory}</directory>
     <finalName>skep</finalName>
     <resources>
       <resource>
@@ -504,6 +513,10 @@
         <configuration>
           <argLine>@{coverage.agent} ${skep.jvm.flags} -XX:TieredStopAtLevel=1 -Xmx1g -XX:+UseCompactObjectHeaders -Djava.io.tmpdir=${java.io.tmpdir} -Dpekko.test.timefactor=5</argLine>
           <excludedGroups>${excludedGroups}</excludedGroups>
+          <forkCount>${skep.test.jvms}</forkCount>
+          <!-- The simulations take longest, and so do not start last. -->
+          <runOrder>reversealphabetical</runOrder>
+          <reportsDirectory>${skep.test.reports}</reportsDirectory>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -511,11 +524,11 @@
           <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
           <forkedProcessExitTimeoutInSeconds>30</forkedProcessExitTimeoutInSeconds>
         </configuration>
+        <!-- These serve "mvn verify". "./skep test" builds first, and then calls the goal itself. -->
         <executions>
           <execution>
             <id>default-test</id>
             <configuration>
-              <forkCount>${skep.test.jvms}</forkCount>
               <excludes>
                 <exclude>io/skep/e2e/**</exclude>
                 <exclude>io/skep/multijvm/**</exclude>
@@ -523,32 +536,15 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Tests that start the daemon as users do need the jar, so they run after package. Each
-                 JVM has an engine and a network of its own, and waits most of the time. -->
+            <!-- Tests that start the daemon as users do need the jar, so they run after package. -->
             <id>end-to-end</id>
             <phase>integration-test</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
-              <forkCount>${skep.test.jvms}</forkCount>
-              <runOrder>alphabetical</runOrder>
               <includes>
                 <include>io/skep/e2e/**/*Test.java</include>
-              </includes>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Each swarm has a network of its own. Three at once would be too much for two cores. -->
-            <id>many-hosts</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <forkCount>2</forkCount>
-              <runOrder>alphabetical</runOrder>
-              <includes>
                 <include>io/skep/multijvm/**/*Test.java</include>
               </includes>
             </configuration>
@@ -818,55 +814,6 @@
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
-    </profile>
-    <profile>
-      <!-- Some tests a second time, on a current Docker Engine beside the system's own; "./skep test"
-           finds one and names its folder. -->
-      <id>modern-engine</id>
-      <activation>
-        <property>
-          <name>skep.modern.engine</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>modern-engine</id>
-                <phase>integration-test</phase>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <forkCount>${skep.test.jvms}</forkCount>
-                  <!-- So the longest class does not start last. -->
-                  <runOrder>reversealphabetical</runOrder>
-                  <reportNameSuffix>modern-engine</reportNameSuffix>
-                  <environmentVariables>
-                    <SKEP_TEST_ENGINE>${skep.modern.engine}</SKEP_TEST_ENGINE>
-                  </environmentVariables>
-                  <includes>
-                    <include>io/skep/agent/docker/ContainerOptionsTest.java</include>
-                    <include>**/EndingsTest.java</include>
-                    <include>io/skep/e2e/DevicesTest.java</include>
-                    <include>io/skep/e2e/DockerJavaTest.java</include>
-                    <include>io/skep/e2e/EngineRestartTest.java</include>
-                    <include>io/skep/e2e/ImageCleanupTest.java</include>
-                    <include>io/skep/e2e/OneNodeTest.java</include>
-                    <include>io/skep/e2e/SecretsTest.java</include>
-                    <include>io/skep/e2e/StackTest.java</include>
-                    <include>io/skep/testbed/csi/DriverUnderSwarmTest.java</include>
-                    <include>io/skep/multijvm/SecretDriversTest.java</include>
-                  </includes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -1,22 +1,26 @@
 # shellcheck shell=sh
-# "skep test": runs one tier of the tests. The launcher includes this file.
+# "skep test": builds, and runs a tier of the tests or a share of it. The launcher includes this file.
 : "${home:?}"
 
-# The commits of all releases, from which "all" upgrades.
+# The commits of all releases. The exhaustive tier upgrades from each.
 releases='72945a4e 3278b6cb 83e38dd4'
 
-# The JUnit tags that keep a test out of the fast tier, besides "exhaustive".
-heavy='engine | cassandra | integration'
+# The JUnit tags of the fast tier. The class io.skep.tiers.Tier has those of all tiers.
+fast_tags='!(engine|cassandra|integration|exhaustive)'
 
 test_usage() {
   cat <<'EOF'
-Usage: skep test [checks | integration | all] [MAVEN OPTION...]
+Usage: skep test [TIER] [--part K/N] [--list] [MAVEN OPTION...]
 
-  (no tier)     format, linters, unit tests, simulation and a smoke test; needs no root
+  (no tier)     the checks, unit tests, simulation and a smoke test; needs no root
   checks        only format, linters and the checks of the compiler
   integration   engines, Raft, Cassandra, browser, several hosts and some chaos faults
-  all           both of these and the exhaustive tests, on two engines; packages and upgrades
+  exhaustive    all other faults, stacks and seeds, a second engine, packages and upgrades
+  all           all of these
+  ci            like "all", but --part divides only the exhaustive tier
 
+  --part K/N    runs the Kth of N shares of about equal time, which together are the whole
+  --list        prints what would run, with the seconds that each piece is expected to take
   -Dtest=CLASS  runs this class, whatever its tier is
   -Dquick       leaves out what "checks" does
   -Pcoverage    writes a coverage report to target/site/jacoco
@@ -24,85 +28,187 @@ EOF
 }
 
 run_tests() {
-  tier=fast
+  tier=fast part='' is_listing=false goal=''
   case ${1:-} in
-    checks | integration | all) tier=$1 && shift ;;
-    -h | --help) test_usage && exit 0 ;;
-    '' | -* | *:* | clean | compile | test-compile | test | package | verify | install | site) ;;
-    *) die "tier: $1 (expected: checks, integration or all; see 'skep test --help')" ;;
+    checks | integration | exhaustive | all | ci) tier=$1 && shift ;;
+    '' | -*) ;;
+    *:* | clean | compile | test-compile | test | package | verify | install | site) goal=$1 && shift ;;
+    *) die "tier: $1 (expected: checks, integration, exhaustive, all or ci; see 'skep test --help')" ;;
   esac
+  # Leaves only Maven's options in "$@".
+  left=$#
+  while [ $left -gt 0 ]; do
+    argument=$1 && shift && left=$((left - 1))
+    case $argument in
+      -h | --help) test_usage && exit 0 ;;
+      --list) is_listing=true ;;
+      --part=*) set_part "${argument#*=}" ;;
+      --part)
+        [ $left -gt 0 ] || set_part ''
+        set_part "$1" && shift && left=$((left - 1))
+        ;;
+      *) set -- "$@" "$argument" ;;
+    esac
+  done
   case " $* " in *" -Dtest="* | *" -Dgroups="*) tier=chosen ;; esac
-  case $tier in fast | checks) want_build ;; *) want_tests ;; esac
-  if is_root; then
-    [ "$tier" != all ] || want sshd openssh-server
-    [ "$tier" != all ] || want dnsmasq dnsmasq-base
-    [ "$tier" != all ] || want docker-compose docker-compose
+  case $tier in
+    fast | checks | chosen)
+      if [ -n "$part" ] || $is_listing; then
+        die "--part and --list need the tier integration, exhaustive, all or ci, and no -Dtest or -Dgroups"
+      fi
+      ;;
+  esac
+
+  install_for_tier
+  find_java
+  # Several Mavens run at once, so none may continue a download of another.
+  export MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1 -Daether.connector.resumeDownloads=false"
+  [ -z "$goal" ] || maven --no-transfer-progress "$goal" "$@"
+  if [ "$tier" = checks ]; then
+    run_checks "$@"
+  elif $is_listing; then
+    build_with_tests "$@" -Dquick test-compile >&2
+    print_plan
+  else
+    run_tier "$@"
+  fi
+}
+
+set_part() {
+  part=$1
+  case $part in
+    [1-9]/[1-9] | [1-9]/[1-9][0-9] | [1-9][0-9]/[1-9][0-9]) [ "${part%/*}" -gt "${part#*/}" ] || return 0 ;;
+  esac
+  die "--part: '$part' (expected: K/N with 1 <= K <= N <= 99, for example 2/5)"
+}
+
+has_exhaustive() { case $tier in exhaustive | all | ci) ;; *) false ;; esac }
+
+install_for_tier() {
+  if $is_listing || [ "$tier" = fast ] || [ "$tier" = checks ]; then want_build; else want_tests; fi
+  if is_root && ! $is_listing; then
     want shellcheck shellcheck
     want npm npm
+    if has_exhaustive; then
+      want sshd openssh-server
+      want dnsmasq dnsmasq-base
+      [ -x /usr/bin/docker-compose ] || missing="${missing:-} docker-compose"
+      want cc gcc
+      want git git
+      want asciidoctor asciidoctor
+      want zip zip
+      want unzip unzip
+      want_fresh_machines
+    fi
   fi
   install_missing
-  find_java
-  rm -rf "$home/target/surefire-reports"
+}
 
-  linted=
-  case "$tier $* " in
-    *" -Dquick "*) ;;
-    fast* | checks* | all*)
-      linted=$("$home/.ci/lint" 2>&1) || die "the linters failed:
-$linted"
-      ;;
-  esac
-  if [ "$tier" = checks ]; then
-    echo "$linted"
-    maven --no-transfer-progress spotless:check test-compile "$@"
-    return
-  fi
-  if [ "$tier" != fast ] && modern=$("$home/.ci/modern-engine" "$home/target/modern-engine"); then
-    set -- "-Dskep.modern.engine=$modern" "$@"
-  elif [ "$tier" != fast ] && [ -n "${CI:-}" ]; then
-    die "CI needs the current Docker Engine"
-  fi
-  case $tier in
-    integration | all)
-      ! command -v micromamba >/dev/null || "$home/.ci/compose-tools" "$home/target/compose-tools" ||
-        die "Docker Compose could not be installed from conda-forge"
-      ;;
-  esac
-  case $tier in
-    fast) set -- "-Dgroups=!($heavy | exhaustive)" -Dskep.simulation.seeds=200 "$@" ;;
-    # These wait for clocks and processes so much that two cores serve three JVMs.
-    integration) set -- "-Dgroups=($heavy) & !exhaustive" -Dskep.crashes=6 -Dskep.test.jvms=3 "$@" ;;
-  esac
-
+run_checks() {
   status=0
-  maven --no-transfer-progress "-Djava.io.tmpdir=${TMPDIR:-/tmp}" spotless:check verify "$@" || status=$?
-  "$home/.ci/report" || status=1
-  [ -z "$linted" ] || echo "$linted"
-  case $tier in
-    fast) echo "left out: engines, Raft, Cassandra, browser and several hosts; run './skep test integration'" ;;
-    all) [ "$status" != 0 ] || try_releases ;;
-  esac
-  case $tier in
-    fast | integration)
-      echo "left out: most chaos faults, seeds and stacks, planted defects, packages and upgrades; run './skep test all'"
-      ;;
-  esac
+  "$home/.ci/lint" || status=1
+  maven -q "-Dskep.build.directory=$home/target/checks" spotless:check test-compile "$@" || status=1
+  [ "$status" != 0 ] || echo "format and the checks of the compiler pass"
   return "$status"
 }
 
-try_releases() {
-  is_root || die "the tests of packages and upgrades need root"
-  for release in $releases; do
-    old=$home/target/releases/$release
-    if [ ! -f "$old/skep" ]; then
-      mkdir -p "$old"
-      git -C "$home" archive "$release" | tar -x -C "$old"
-    fi
-    "$old/skep" --version # builds it
-    "$home/skep" try-upgrade "$old/skep"
-  done
-  "$home/skep" package tar deb image
-  "$home/skep" try-package
-  "$home/skep" try-tutorial
-  "$home/skep" compare --package
+# Prints the jobs of the tier, in the form that .ci/jobs reads.
+print_jobs() {
+  steps='package tutorial compare'
+  for release in $releases; do steps="$steps upgrade-$release"; done
+  # shellcheck disable=SC2086 # one word for each step
+  (cd "$home" && "${java:?}" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+    -cp "target/classes:target/test-classes:$(cat target/bench.classpath)" \
+    io.skep.tiers.Plan "$tier" "${part:-1/1}" $steps)
+}
+
+print_plan() {
+  plan=$(print_jobs)
+  echo "$plan" | awk 'NF { sum += $1; gsub(",", "\n          ", $4); printf "%6d s  %s\n", $1, $4 }
+    END { printf "%6d s  in all; up to three jobs run at once\n", sum }'
+}
+
+run_tier() {
+  reports=$home/target/surefire-reports
+  rm -rf "$reports"
+  mkdir -p "$reports"
+  case "$tier $* " in
+    *" -Dquick "* | integration* | exhaustive* | chosen*) checking='' ;;
+    *) start_checks "$@" ;;
+  esac
+  echo "building"
+  ! has_exhaustive || package_profile=-Ppackage
+  build_with_tests "$@" -Dquick ${package_profile:+"$package_profile"} package
+  mark_jar_current
+  [ "$tier" = fast ] || get_engine_and_compose
+
+  status=0
+  case $tier in
+    fast) run_fast "$@" || status=1 ;;
+    chosen) surefire "$@" || status=1 ;;
+    *)
+      print_jobs >"$reports/jobs"
+      ! grep -q '^[0-9]* host fast ' "$reports/jobs" || run_fast "$@" || status=1
+      sed -i '/^[0-9]* host fast /d' "$reports/jobs"
+      "$home/.ci/jobs" "$reports" "$@" || status=1
+      ;;
+  esac
+  case " $* " in *" -Pcoverage "*) maven -q "$@" jacoco:report@report || status=1 ;; esac
+  if [ -n "$checking" ]; then
+    wait "$checking" || { status=1 && echo "the checks failed:"; }
+    checking=''
+    cat "$reports/checks.log"
+  fi
+  case $tier in
+    fast) echo "left out: engines, Raft, Cassandra, browser and several hosts; run './skep test integration'" ;;
+    integration) echo "left out: most faults, stacks and seeds, packages and upgrades; run './skep test exhaustive'" ;;
+  esac
+  "$home/.ci/report" || status=1
+  return "$status"
+}
+
+# The checks keep one core busy for minutes, so they run beside the build and the tests. In a long
+# run they have the lowest priority, and use the time in which tests wait.
+start_checks() {
+  [ "$tier" = fast ] && priority=0 || priority=19
+  # "timeout" passes a signal on to all processes that it has started.
+  JAVA_HOME=${java_home:?} timeout 0 nice -n "$priority" "$home/skep" test checks "$@" \
+    </dev/null >"$reports/checks.log" 2>&1 &
+  checking=$!
+  trap '[ -z "$checking" ] || kill "$checking" 2>/dev/null' EXIT
+  trap 'exit 130' INT TERM
+}
+
+get_engine_and_compose() {
+  "$home/.ci/modern-engine" "$home/target/modern-engine" >/dev/null || [ -z "${CI:-}" ] ||
+    die "CI needs the current Docker Engine"
+  [ "$tier" = chosen ] || ! command -v micromamba >/dev/null ||
+    "$home/.ci/compose-tools" "$home/target/compose-tools" ||
+    die "Docker Compose could not be installed from conda-forge"
+}
+
+run_fast() {
+  began=$(date +%s) fast_status=0
+  surefire "-Dgroups=$fast_tags" -Dskep.simulation.seeds=200 "$@" || fast_status=1
+  echo "the fast tier took $(($(date +%s) - began)) s"
+  return "$fast_status"
+}
+
+# Runs tests of the last build.
+surefire() {
+  case " $* " in *" -Pcoverage "*) set -- "$@" jacoco:prepare-agent@record ;; esac
+  maven --no-transfer-progress "-Djava.io.tmpdir=${TMPDIR:-/tmp}" -Dquick "$@" surefire:test
+}
+
+test_again() {
+  [ $# -ge 1 ] || die "usage: skep test-again CLASS[,CLASS...] [modern-engine] [MAVEN OPTION...]"
+  classes=$1 && shift
+  if [ "${1:-}" = modern-engine ]; then
+    shift
+    SKEP_TEST_ENGINE=$("$home/.ci/modern-engine" "$home/target/modern-engine")
+    export SKEP_TEST_ENGINE
+    set -- -Dsurefire.reportNameSuffix=modern-engine "$@"
+  fi
+  find_java
+  surefire "-Dtest=$classes" "$@"
 }

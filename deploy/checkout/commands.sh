@@ -94,11 +94,9 @@ run_checkout_command() {
       run_tests "$@"
       ;;
     test-again)
-      # The second argument may be "modern-engine", for the Docker Engine that "test" has downloaded.
-      [ $# -ge 1 ] || die "usage: skep test-again CLASS[,CLASS...] [modern-engine]"
-      find_java
-      maven "-Djava.io.tmpdir=${TMPDIR:-/tmp}" "-Dskep.modern.engine=$home/target/modern-engine" \
-        "surefire:test@${2:-many-hosts}" "-Dtest=$1" "-Dsurefire.failIfNoSpecifiedTests=true"
+      # shellcheck source=/dev/null
+      . "$home/.ci/tiers.sh"
+      test_again "$@"
       ;;
     package)
       # shellcheck source=/dev/null
@@ -117,6 +115,19 @@ run_checkout_command() {
 want_fresh_machines() {
   want mmdebstrap mmdebstrap
   want systemd-nspawn systemd-container
+}
+
+# Builds up to the phase in the arguments, and writes the tests' class path to a file.
+build_with_tests() {
+  maven -q -DskipTests "$@" dependency:build-classpath \
+    -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=test
+}
+
+# The daemons of tests use the jar only if it is newer than all classes. A jar with a new time
+# needs new start-up caches, so it is touched only if necessary.
+mark_jar_current() {
+  [ -z "$(find "$home/target/classes" -type f -newer "$home/target/skep.jar" 2>/dev/null)" ] ||
+    touch "$home/target/skep.jar"
 }
 
 run_program() {
@@ -140,8 +151,7 @@ run_program() {
     *) phase=test-compile ;;
   esac
   # shellcheck disable=SC2086 # several words
-  maven -q -DskipTests $phase dependency:build-classpath \
-    -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=test
+  [ "${SKEP_NO_BUILD:-}" = 1 ] || build_with_tests $phase
   set -- -cp "$home/target/classes:$home/target/test-classes:$(cat "$home/target/bench.classpath")" "$program" "$@"
   native='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
   # shellcheck disable=SC2016,SC2046,SC2086 # lists of options, and a script for the inner shell
@@ -152,7 +162,7 @@ run_program() {
     *.DaemonBench) exec "$java" -Xmx512m "$@" ;;
     *.JournalBenchmark) exec "$java" $native "$@" ;;
     io.skep.multijvm.*)
-      touch "$home/target/skep.jar" # daemons use the jar only if it is newer than all classes
+      [ "${SKEP_NO_BUILD:-}" = 1 ] || mark_jar_current
       cd "$home" || exit 1
       exec "$java" --enable-native-access=ALL-UNNAMED -Xmx512m -XX:+UseSerialGC "$@"
       ;;

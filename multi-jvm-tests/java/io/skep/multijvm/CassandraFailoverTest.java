@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 @Tag("multihost")
 @Tag("cassandra")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("exhaustive")
 final class CassandraFailoverTest {
 
   private static final long SEED = Long.getLong("skep.seed", 20_261_101L);
@@ -60,12 +59,23 @@ final class CassandraFailoverTest {
     }
   }
 
+  @Order(0)
+  @Test
+  void theLawsHoldWhenTheLeaderDies() throws IOException {
+    check(Fault.LEADER_DIES);
+  }
+
   @Order(1)
+  @Tag("exhaustive")
   @ParameterizedTest
   @EnumSource(
       mode = Mode.INCLUDE,
-      names = {"LEADER_DIES", "LEADER_PAUSES_LONG", "CASSANDRA_SILENT"})
+      names = {"LEADER_PAUSES_LONG", "CASSANDRA_SILENT"})
   void theLawsHoldUnder(Fault fault) throws IOException {
+    check(fault);
+  }
+
+  private static void check(Fault fault) throws IOException {
     Result result = rounds.play(fault);
     System.out.println(result);
     RESULTS.put(fault, List.of(result));
@@ -77,6 +87,7 @@ final class CassandraFailoverTest {
   }
 
   @Order(2)
+  @Tag("exhaustive")
   @Test
   void aFollowerBecomesAWorkerAndAManagerAgain() {
     Member leader = swarm.leader();
@@ -90,6 +101,7 @@ final class CassandraFailoverTest {
   }
 
   @Order(3)
+  @Tag("exhaustive")
   @Test
   void aLockedFollowerReadsItsEventsOnceItIsUnlocked() throws IOException {
     Member leader = swarm.leader();
@@ -115,6 +127,7 @@ final class CassandraFailoverTest {
   }
 
   @Order(4)
+  @Tag("exhaustive")
   @Test
   void aClusterForcedAnewHasAllEventsAndLeadsAgainAfterARestart() {
     Member last = swarm.followers().getFirst();

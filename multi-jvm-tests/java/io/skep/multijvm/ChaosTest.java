@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skep.multijvm.laws.Violation;
 import io.skep.testbed.EngineTest;
+import io.skep.tiers.Divisible;
+import io.skep.tiers.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +17,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * One short round of each fault, on one swarm of three managers and two workers that is healed
@@ -54,11 +58,17 @@ final class ChaosTest {
   }
 
   /** The faults of a database are played by {@link CassandraFailoverTest}. */
+  static List<Fault> otherFaults() {
+    return Share.slice(
+        Stream.of(Fault.values())
+            .filter(fault -> !fault.name().matches("CASSANDRA_.*|" + CHOICE))
+            .toList());
+  }
+
   @Tag("exhaustive")
+  @Divisible(4)
   @ParameterizedTest
-  @EnumSource(
-      mode = EnumSource.Mode.MATCH_NONE,
-      names = {"CASSANDRA_.*", CHOICE})
+  @MethodSource("otherFaults")
   void theLawsAlsoHoldUnder(Fault fault) throws IOException {
     check(fault);
   }

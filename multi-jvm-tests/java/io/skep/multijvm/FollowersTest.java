@@ -24,12 +24,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one manager does alone, three do too, whichever of them is asked. */
 @EngineTest
+@Tag("exhaustive")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class FollowersTest {
   private static final Duration SOON = Duration.ofSeconds(90);

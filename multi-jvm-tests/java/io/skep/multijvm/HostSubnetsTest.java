@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The subnets of overlay networks keep clear of what real hosts and engines use. */
 @EngineTest
+@Tag("exhaustive")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class HostSubnetsTest {
   private static final Duration SOON = Duration.ofSeconds(120);

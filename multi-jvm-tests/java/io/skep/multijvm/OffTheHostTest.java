@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * of the hosts' LAN, and its gateway has the manager's address.
  */
 @EngineTest
+@Tag("exhaustive")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class OffTheHostTest {
   private static final Duration SOON = Duration.ofSeconds(90);

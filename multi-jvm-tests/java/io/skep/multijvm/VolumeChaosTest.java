@@ -7,6 +7,8 @@ import io.skep.multijvm.laws.History;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.csi.Rpc;
 import io.skep.testbed.csi.TestDriver;
+import io.skep.tiers.Divisible;
+import io.skep.tiers.Share;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +39,7 @@ final class VolumeChaosTest {
   private static final String LEFT_OUT = "CASSANDRA_.*|PROMOTION|JOIN_AND_LEAVE";
 
   @Test
+  @Divisible(3)
   void aVolumeNeverHasTwoNodesOrTwoWriters() throws IOException {
     TestDriver driver = TestDriver.start();
     SplittableRandom random = new SplittableRandom(SEED);
@@ -51,8 +55,10 @@ final class VolumeChaosTest {
       }
       Round round = new Round(swarm.swarm(), random, new History());
       Map<String, String> avoided = new HashMap<>();
-      for (Fault fault : Fault.values()) {
-        if (fault.name().matches(LEFT_OUT) || !fault.isPossible(swarm.swarm())) {
+      List<Fault> faults =
+          Stream.of(Fault.values()).filter(fault -> !fault.name().matches(LEFT_OUT)).toList();
+      for (Fault fault : Share.slice(faults)) {
+        if (!fault.isPossible(swarm.swarm())) {
           continue;
         }
         String moved = round.any(VOLUMES);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
+import io.skep.tiers.Divisible;
+import io.skep.tiers.Share;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Stack files as people run them on Docker Swarm work unchanged, and keep their data. */
 @EngineTest
+@Tag("exhaustive")
 @Timeout(value = 45, unit = TimeUnit.MINUTES) // the first run downloads packages
 class StacksTest {
 
@@ -47,8 +50,12 @@ class StacksTest {
   }
 
   @Test
-  @Tag("exhaustive")
+  @Divisible(2)
   void allStacksDifferFromDockerSwarmOnlyAsDocumented() {
-    assertThat(Compare.run()).as("the exit code; the output has the findings").isZero();
+    List<String> stacks = Share.slice(Stack.names());
+    int exit =
+        Compare.run(
+            "--stacks=" + String.join(",", stacks), "--out=target/compare-" + stacks.getFirst());
+    assertThat(exit).as("the exit code; the output has the findings").isZero();
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No command is lost when entities are passivated. */
-@Tag("exhaustive")
+@Tag("integration")
 final class PassivationTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -116,7 +116,6 @@ final class LastOutputTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void theLabelAndTheSettingSwitchItOffAndRemoveIt() throws IOException {
     LocalDaemon manager = start("manager");
     manager.init();
@@ -138,7 +137,6 @@ final class LastOutputTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void allManagersHaveItAndOneThatWasAwayLearnsOfItsRemoval() throws IOException {
     LocalDaemon first = start("first");
     String address = first.init();

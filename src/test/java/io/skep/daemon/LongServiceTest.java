@@ -85,7 +85,6 @@ final class LongServiceTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void afterTheRetentionARestartANewManagerAndARestoreAgree() throws IOException {
     JsonNode web = retained("");
     requireRestored(web);
@@ -106,7 +105,6 @@ final class LongServiceTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void theNextRunIsShownWhenTheLastOneIsBeforeTheHorizon() throws IOException {
     try (LocalDaemon daemon = daemon(RETENTION)) {
       daemon.post(

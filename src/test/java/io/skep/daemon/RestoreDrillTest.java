@@ -50,7 +50,6 @@ final class RestoreDrillTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void aTakeOverAndAForcedClusterKeepSendingUnderNewIds() throws IOException {
     try (Receiver receiver = Receiver.start(SECRET, 0)) {
       backUp(receiver);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A manager without a leader once saved its old data with success, and pruned good backups. */
-@Tag("exhaustive")
+@Tag("integration")
 final class StaleBackupTest {
   @TempDir Path folder;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * -Dskep.seed=N} sets the random seed, {@code -Dskep.crashes=N} the number of crashes.
  */
 @EngineTest
+@Tag("exhaustive")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class CrashTest {
 
@@ -51,7 +52,6 @@ final class CrashTest {
 
   @Test
   @Tag("cassandra")
-  @Tag("exhaustive")
   void theSameHoldsWithEventsInCassandra(EngineHost host) throws IOException {
     holds(host, TestJournal.CASSANDRA, CASSANDRA_CRASHES);
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Jazzer runs on this JDK, sees Skep's code, and finds its way to new parts of it. */
-@Tag("integration")
+@Tag("exhaustive")
 final class JazzerTest {
   @Test
   void aShortSeededRunGrowsTheCorpus(@TempDir Path folder) throws Exception {

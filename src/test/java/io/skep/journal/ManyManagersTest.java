@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The largest group of managers that is usual with Swarm. */
-@Tag("exhaustive")
+@Tag("integration")
 final class ManyManagersTest {
   private static final String[] SEVEN = {"m1", "m2", "m3", "m4", "m5", "m6", "m7"};
 

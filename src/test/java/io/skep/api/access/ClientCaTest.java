@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An export has no keys, so the swarm restored from it once could never serve remote clients. */
-@Tag("exhaustive")
+@Tag("integration")
 final class ClientCaTest {
   private final int port = FreePorts.next();
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What roles may do with cluster volumes, through a follower. No driver is installed. */
-@Tag("exhaustive")
+@Tag("integration")
 final class TeamVolumesTest {
   private static final EngineVolumes LOCAL = new EngineVolumes("plain");
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Docker's routes for volumes, through a follower. The literal answers are those of Swarm 28. */
-@Tag("exhaustive")
+@Tag("integration")
 final class VolumeRoutesTest {
   private static final String MODE =
       "'AccessMode':{'Scope':'single','Sharing':'none','MountVolume':{}}";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A worker whose only manager is away. It has no engine, so its requests fail and are recorded. */
-@Tag("exhaustive")
+@Tag("integration")
 final class LateRecordsTest {
   @TempDir Path folder;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A manager starts with the most extreme values that {@code skep config check} accepts. */
-@Tag("exhaustive")
+@Tag("integration")
 final class RangeTest {
   private static final Config DEFAULTS = ConfigFactory.defaultReference().withOnlyPath("skep");
 

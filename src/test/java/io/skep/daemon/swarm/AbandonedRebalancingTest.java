@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader learns that the client of a follower has left. */
-@Tag("exhaustive")
+@Tag("integration")
 final class AbandonedRebalancingTest {
   private static final String PATH = "/skep/v1/rebalance";
 

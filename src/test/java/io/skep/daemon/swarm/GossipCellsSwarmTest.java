@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More real nodes than one cell takes, each with its own gossip, in one JVM. */
-@Tag("exhaustive")
+@Tag("integration")
 final class GossipCellsSwarmTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Logs that are longer than the cache, a page and a partition. */
 @Tag("cassandra")
+@Tag("exhaustive")
 final class LongLogTest {
   private final TestKeyspace keyspace = new TestKeyspace();
 

@@ -1,0 +1,54 @@
+package io.skep.tiers;
+
+import java.util.Set;
+
+/** Every test runs in the first pass, and some classes run again in another way. */
+enum Pass {
+  FIRST,
+  /** On a current Docker Engine instead of the system's own. */
+  MODERN_ENGINE,
+  /** With all seeds, of which the fast tier runs a fifth. */
+  ALL_SEEDS;
+
+  /** Their second pass is in the integration tier; that of all other classes is exhaustive. */
+  static final Set<String> ALWAYS_ON_MODERN_ENGINE = Set.of("e2e.DevicesTest", "e2e.OneNodeTest");
+
+  static final Set<String> ON_MODERN_ENGINE =
+      Set.of(
+          "agent.docker.ContainerOptionsTest",
+          "agent.docker.EndingsTest",
+          "e2e.DockerJavaTest",
+          "e2e.EngineRestartTest",
+          "e2e.ImageCleanupTest",
+          "e2e.SecretsTest",
+          "e2e.StackTest",
+          "multijvm.SecretDriversTest",
+          "multijvm.VolumeMigrationTest",
+          "testbed.csi.DriverUnderSwarmTest");
+
+  static final Set<String> WITH_ALL_SEEDS =
+      Set.of("simulation.SimulationTest", "simulation.StackLawsTest");
+
+  boolean includes(Case test) {
+    String name = test.className();
+    return switch (this) {
+      case FIRST -> true;
+      case MODERN_ENGINE ->
+          ON_MODERN_ENGINE.contains(name) || ALWAYS_ON_MODERN_ENGINE.contains(name);
+      case ALL_SEEDS -> WITH_ALL_SEEDS.contains(name);
+    };
+  }
+
+  Tier tier(Case test) {
+    boolean keepsTier = this == FIRST || ALWAYS_ON_MODERN_ENGINE.contains(test.className());
+    return keepsTier ? test.tier() : Tier.EXHAUSTIVE;
+  }
+
+  String label(Tier tier) {
+    return switch (this) {
+      case FIRST -> tier.toString();
+      case MODERN_ENGINE -> tier + "+modern-engine";
+      case ALL_SEEDS -> tier + "+all-seeds";
+    };
+  }
+}
