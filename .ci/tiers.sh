@@ -82,14 +82,12 @@ set_part() {
   die "--part: '$part' (expected: K/N with 1 <= K <= N <= 99, for example 2/5)"
 }
 
-has_exhaustive() { case $tier in exhaustive | all | ci) ;; *) false ;; esac }
-
 install_for_tier() {
   if $is_listing || [ "$tier" = fast ] || [ "$tier" = checks ]; then want_build; else want_tests; fi
   if is_root && ! $is_listing; then
     want shellcheck shellcheck
     want npm npm
-    if has_exhaustive; then
+    if [ "$tier" = exhaustive ] || [ "$tier" = all ] || [ "$tier" = ci ]; then
       want sshd openssh-server
       want dnsmasq dnsmasq-base
       [ -x /usr/bin/docker-compose ] || missing="${missing:-} docker-compose"
@@ -137,8 +135,7 @@ run_tier() {
     *) start_checks "$@" ;;
   esac
   echo "building"
-  ! has_exhaustive || package_profile=-Ppackage
-  build_with_tests "$@" -Dquick ${package_profile:+"$package_profile"} package
+  build_with_tests "$@" -Dquick package
   mark_jar_current
   [ "$tier" = fast ] || get_engine_and_compose
 
@@ -148,6 +145,8 @@ run_tier() {
     chosen) surefire "$@" || status=1 ;;
     *)
       print_jobs >"$reports/jobs"
+      ! grep -qE ' step:(package|tutorial|compare) ' "$reports/jobs" ||
+        maven -q -Ppackage cyclonedx:makeBom@default dependency:copy@generator-of-manual-pages || status=1
       ! grep -q '^[0-9]* host fast ' "$reports/jobs" || run_fast "$@" || status=1
       sed -i '/^[0-9]* host fast /d' "$reports/jobs"
       "$home/.ci/jobs" "$reports" "$@" || status=1

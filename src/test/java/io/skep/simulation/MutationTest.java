@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.tiers.Divisible;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,18 +27,21 @@ final class MutationTest {
 
   @Test
   @Tag("exhaustive")
+  @Divisible(1)
   void everyPlantedDefectIsCaught() {
     assertThat(uncaught(Mutation.all())).isEmpty();
   }
 
   @Test
   @Tag("exhaustive")
+  @Divisible(1)
   void everyDefectPlantedBetweenObjectsIsCaught() {
     assertThat(uncaught(Mutation.ofRules())).isEmpty();
   }
 
   @Test
   @Tag("exhaustive")
+  @Divisible(1)
   void everyDefectOfAutomationIsCaughtByItsLaw() {
     assertThat(missed(AutomationDefect.all())).isEmpty();
   }

@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a long test method that {@code skep test} runs in slices, each in a JVM of its own. The
- * method must take its cases from {@link Share#slice}.
+ * Marks a long test method that {@code skep test} runs in slices, each in a JVM of its own. With
+ * more than one slice, the method must take its cases from {@link Share#slice}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

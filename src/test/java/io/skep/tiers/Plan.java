@@ -19,12 +19,12 @@ import java.util.stream.Stream;
  * Chooses what a run of {@code skep test} consists of, and packs it into jobs for {@code .ci/jobs}.
  *
  * @param units all that there is to run
- * @param times the measured seconds, by the name of a unit
+ * @param times the expected seconds, by the name of a unit
  */
 record Plan(List<Unit> units, Map<String, Integer> times) {
 
-  /** Short classes share a JVM up to this time, as its start and a Cassandra's take long. */
-  private static final int JOB_SECONDS = 300;
+  /** Short classes share a JVM for at least this time, as its start takes long. */
+  private static final int JOB_SECONDS = 240;
 
   /** Prints the jobs. The arguments are a tier, "all" or "ci", then the share and the steps. */
   public static void main(String[] arguments) throws IOException {
@@ -83,7 +83,10 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
         this::seconds);
   }
 
-  /** Returns the jobs, longest first, so that no long one is left for the end. */
+  /**
+   * Returns the jobs, longest first. A job takes a quarter of the units like it that are left, so
+   * there are few jobs, and those at the end are short.
+   */
   List<List<Unit>> jobs(List<Unit> chosen) {
     List<List<Unit>> jobs = new ArrayList<>();
     for (List<Unit> alike :
@@ -92,8 +95,10 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
             .collect(groupingBy(Plan::jobKey, LinkedHashMap::new, toList()))
             .values()) {
       jobs.add(new ArrayList<>());
+      int left = seconds(alike);
       for (Unit unit : alike) {
-        if (!jobs.getLast().isEmpty() && seconds(jobs.getLast()) + seconds(unit) > JOB_SECONDS) {
+        if (seconds(jobs.getLast()) >= Math.max(JOB_SECONDS, left / 4)) {
+          left -= seconds(jobs.getLast());
           jobs.add(new ArrayList<>());
         }
         jobs.getLast().add(unit);
