@@ -332,7 +332,7 @@ final class TaskWork {
 
   /** A container that was stopped from outside has failed, whatever its exit code is. */
   private TaskStatus ended(ContainerView container, String message) {
-    Ending ending = engine.ending(container.id()).orElse(null);
+    Ending ending = new ContainerEnds(engine).of(container.id()).orElse(null);
     if (ending != null && ending.cameFromOutside()) {
       return taskStatuses.interrupted(container).endedBy(ending);
     }

@@ -305,8 +305,22 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   @Override
   public Optional<Ending> ending(String container) {
     return api.find(path(container, "/json"))
-        .map(endings::of)
+        .map(this::endingOf)
         .orElseGet(() -> Optional.of(Ending.of(Ending.Kind.REMOVED)));
+  }
+
+  /** An engine that is stopping can tell later. One that fails twice while it listens cannot. */
+  private Optional<Ending> endingOf(JsonNode container) {
+    for (boolean last = false; ; last = true) {
+      try {
+        return endings.of(container);
+      } catch (EngineException e) {
+        api.requireListening();
+        if (last) {
+          throw EngineException.refused(e.words());
+        }
+      }
+    }
   }
 
   @Override
