@@ -19,6 +19,7 @@ import java.time.Duration;
  *     already on the node
  * @param calls most concurrent calls to the engine, not counting pulls and stops
  * @param longCalls most concurrent pulls and stops
+ * @param patience how long a task may take to run or to stop before it says what it waits for
  */
 public record AgentSettings(
     Duration heartbeat,
@@ -33,7 +34,40 @@ public record AgentSettings(
     Duration pull,
     Duration registry,
     int calls,
-    int longCalls) {
+    int longCalls,
+    Duration patience) {
+  /** Settings with a patience that lets a task's remark reach the managers within 30 seconds. */
+  public AgentSettings(
+      Duration heartbeat,
+      Duration resend,
+      int batch,
+      Duration describe,
+      Duration sweep,
+      Duration engineGrace,
+      Duration retryFirst,
+      Duration retryMost,
+      Duration call,
+      Duration pull,
+      Duration registry,
+      int calls,
+      int longCalls) {
+    this(
+        heartbeat,
+        resend,
+        batch,
+        describe,
+        sweep,
+        engineGrace,
+        retryFirst,
+        retryMost,
+        call,
+        pull,
+        registry,
+        calls,
+        longCalls,
+        Duration.ofSeconds(20));
+  }
+
   /** Checks that all counts are at least one. */
   public AgentSettings {
     if (batch < 1 || calls < 1 || longCalls < 1) {

@@ -10,19 +10,24 @@ import java.util.List;
  * <p>Failures that may be temporary are thrown as {@link EngineException} instead.
  *
  * @param unhealthy whether to stop the container because its health check failed
+ * @param waitsFor what the task waits for now; empty if nothing, or if only the leader knows
  */
-record StepResult(List<TaskStatus> statuses, boolean unhealthy) {
+record StepResult(List<TaskStatus> statuses, boolean unhealthy, String waitsFor) {
   /** Nothing has changed. */
-  static final StepResult NOTHING = new StepResult(List.of(), false);
+  static final StepResult NOTHING = new StepResult(List.of(), false, "");
 
   /** The container runs, but must be stopped because its health check failed. */
-  static final StepResult UNHEALTHY = new StepResult(List.of(), true);
+  static final StepResult UNHEALTHY = new StepResult(List.of(), true, "");
 
   StepResult {
     statuses = List.copyOf(statuses);
   }
 
   static StepResult of(TaskStatus... statuses) {
-    return new StepResult(List.of(statuses), false);
+    return new StepResult(List.of(statuses), false, "");
+  }
+
+  StepResult waitingFor(String what) {
+    return new StepResult(statuses, unhealthy, what);
   }
 }

@@ -2,6 +2,7 @@ package io.skep.agent;
 
 import io.skep.agent.TaskMessage.Assign;
 import io.skep.agent.TaskMessage.Done;
+import io.skep.agent.TaskMessage.Overdue;
 import io.skep.agent.TaskMessage.Persisted;
 import io.skep.agent.TaskMessage.Pulled;
 import io.skep.agent.TaskMessage.Reported;
@@ -51,6 +52,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   private final ActorRef<AgentMessage> agent;
   private final TimerScheduler<TaskMessage> timers;
   private final Backoff backoff;
+  private final TaskWait wait;
   private TaskRecord record;
 
   /** The desired state has changed and is not in the store yet. */
@@ -78,6 +80,12 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   private final AtomicBoolean dismissed = new AtomicBoolean();
 
   private boolean pulled;
+  private Optional<String> pullError = Optional.empty();
+
+  /** The error of the last step, so that a series of equal ones is logged once. */
+  private String lastError = "";
+
+  private boolean stoppingUnhealthy;
   private boolean dropped;
   private CompletableFuture<?> pulling = CompletableFuture.completedFuture(Word.LOOK);
 
@@ -93,6 +101,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     this.steps = steps;
     this.agent = agent;
     this.backoff = steps.backoff();
+    this.wait = new TaskWait(timers, agent, steps.statuses(), steps.patience());
     this.record = TaskRecord.of(stored);
     this.unsaved = origin != Origin.DISK;
     this.confirmed = origin != Origin.DISK;
@@ -128,6 +137,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         .onMessage(Reported.class, this::onReported)
         .onMessage(Persisted.class, this::onPersisted)
         .onMessage(Pulled.class, this::onPulled)
+        .onMessage(Overdue.class, _ -> onOverdue())
         .onMessage(Done.class, this::onDone)
         .onMessage(Trouble.class, this::onTrouble)
         .build();
@@ -168,7 +178,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       }
       case SLOW_DRIVERS -> {
         if (!busy && !dropped && DriverValues.areAwaited(record.task())) {
-          tellWhy("waiting for the leader to get its secrets from their drivers");
+          record = wait.sayAtOnce(record, WaitMessages.SECRET_DRIVERS);
         }
         return this;
       }
@@ -199,6 +209,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   /** Does the next step unless one is under way. */
   private void advance() {
+    wait.at(awaited());
     if (busy || pausing) {
       return;
     }
@@ -208,9 +219,12 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     } else if (unsaved) {
       write(List.of());
     } else {
-      switch (TaskPlan.next(task.desired(), record.state())) {
+      switch (plan()) {
         case TaskPlan.Rest rest -> {}
         case TaskPlan.Enter enter -> enter(enter);
+        case TaskPlan.Start _, TaskPlan.Look _
+            when stoppingUnhealthy || record.status().isUnhealthy() ->
+            stopUnhealthy();
         case TaskPlan.Prepare _, TaskPlan.Start _ when !confirmed -> {}
         case TaskPlan.Prepare _, TaskPlan.Start _ when record.state().isAfter(onDisk) ->
             awaitDisk();
@@ -219,8 +233,6 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         case TaskPlan.Prepare prepare -> {}
         case TaskPlan.Start start when due && !record.awaitsPayloads() ->
             step(steps.start(task, record.hasContainer(), dismissed::get));
-        case TaskPlan.Look look when TaskStatus.UNHEALTHY.equals(record.status().err()) ->
-            step(steps.stopUnhealthy(task, record.status()));
         case TaskPlan.Look look when due -> step(steps.look(task));
         case TaskPlan.Start start -> {}
         case TaskPlan.Look look -> {}
@@ -231,10 +243,33 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   /** Says why the task does not start, and writes it again after a pause. */
   private void awaitDisk() {
-    diskError.ifPresent(error -> tellWhy("waiting for the node's disk: " + error));
+    record =
+        wait.sayAtOnce(record, diskError.map("waiting for the node's disk: "::concat).orElse(""));
     unsaved = true;
+    retryLater();
+  }
+
+  private void retryLater() {
+    due = true;
     pausing = true;
     timers.startSingleTimer(Word.RETRY, Word.RETRY, backoff.next());
+  }
+
+  /** The step that the managers wait for; none once they have deleted the task. */
+  private TaskPlan awaited() {
+    if (dropped || record.state().isTerminal()) {
+      return new TaskPlan.Rest();
+    }
+    return stoppingUnhealthy ? new TaskPlan.ShutDown() : plan();
+  }
+
+  private Behavior<TaskMessage> onOverdue() {
+    record = wait.sayOverdue(record, pulled);
+    return this;
+  }
+
+  private TaskPlan plan() {
+    return TaskPlan.next(record.task().desired(), record.state());
   }
 
   private TaskId id() {
@@ -260,12 +295,16 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   private void prepare(AssignedTask task) {
     if (pulled && DriverValues.areAwaited(task)) {
+      wait.because(WaitMessages.SECRET_DRIVERS);
       if (record.status().err() == null && !timers.isTimerActive(Word.SLOW_DRIVERS)) {
         timers.startSingleTimer(Word.SLOW_DRIVERS, Duration.ofSeconds(3));
       }
       return;
     }
     if (pulled || DriverValues.failure(task).isPresent()) {
+      if (lastError.isEmpty()) {
+        wait.over();
+      }
       step(steps.create(task, dismissed::get));
     } else {
       CompletableFuture<TaskMessage> pull = steps.pull(task);
@@ -298,8 +337,12 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   private Behavior<TaskMessage> onPersisted(Persisted message) {
     busy = false;
     record = record.told(message.reports());
+    boolean wasRefused = diskError.isPresent() && record.state().isAfter(onDisk);
     diskError = message.error();
     if (diskError.isEmpty()) {
+      if (wasRefused) {
+        wait.over();
+      }
       onDisk = record.state();
       backoff.reset();
     }
@@ -318,7 +361,8 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   private Behavior<TaskMessage> onPulled(Pulled message) {
     // Not an error yet: the image may be on the node. If it is not, creating the container fails.
-    message.trouble().ifPresent(why -> LOG.debug("task {}: {}", id(), why));
+    pullError = message.trouble();
+    wait.over();
     busy = false;
     pulled = true;
     due = true;
@@ -329,18 +373,33 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   private Behavior<TaskMessage> onDone(Done message) {
     busy = false;
     backoff.reset();
+    lastError = "";
     StepResult result = message.result();
+    List<TaskStatus> seen = result.statuses().stream().map(this::withPullError).toList();
+    if (!dismissed.get()) {
+      wait.because(result.waitsFor());
+    }
     if (result.unhealthy() && record.status().runsWell() && TaskWork.isConnected(record.task())) {
       // The managers learn of it first, so that other tasks get the new connections.
       write(List.of(steps.statuses().waiting(record.status(), TaskStatus.UNHEALTHY)));
     } else if (result.unhealthy()) {
-      step(steps.stopUnhealthy(record.task(), record.status()));
-    } else if (record.news(result.statuses()).isEmpty()) {
+      stopUnhealthy();
+    } else if (record.news(seen).isEmpty()) {
       advance();
     } else {
-      write(result.statuses());
+      write(seen);
     }
     return this;
+  }
+
+  private void stopUnhealthy() {
+    stoppingUnhealthy = true;
+    wait.at(awaited());
+    step(steps.stopUnhealthy(record.task(), record.status()));
+  }
+
+  private TaskStatus withPullError(TaskStatus status) {
+    return pullError.map(error -> steps.statuses().afterFailedPull(status, error)).orElse(status);
   }
 
   private Behavior<TaskMessage> onTrouble(Trouble message) {
@@ -349,26 +408,22 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       advance();
       return this;
     }
-    due = true;
-    pausing = true;
-    Duration pause = backoff.next();
-    if (message.why() instanceof EngineException e) {
-      LOG.warn("task {}: retry in {}: {}", id(), pause, e.words());
-      if (e.words().startsWith(TaskStatus.AWAITS_NETWORKS)) {
-        tellWhy(e.words());
+    Throwable why = message.why();
+    String error = why instanceof EngineException e ? e.words() : String.valueOf(why);
+    if (!error.equals(lastError)) {
+      if (why instanceof EngineException) {
+        LOG.warn("task {}: will retry: {}", id(), error);
+      } else {
+        LOG.error("task {}: will retry", id(), why);
       }
+    }
+    lastError = error;
+    if (error.startsWith(TaskStatus.AWAITS_NETWORKS)) {
+      record = wait.sayAtOnce(record, error);
     } else {
-      LOG.error("task {}: retry in {}", id(), pause, message.why());
+      wait.failed(record, pulled, error);
     }
-    timers.startSingleTimer(Word.RETRY, Word.RETRY, pause);
+    retryLater();
     return this;
-  }
-
-  /** Shows users what the task waits for, once for each reason. */
-  private void tellWhy(String words) {
-    List<TaskStatus> waiting = List.of(steps.statuses().waiting(record.status(), words));
-    if (!record.news(waiting).isEmpty()) {
-      write(waiting);
-    }
   }
 }

@@ -64,10 +64,12 @@ record TaskRecord(
     if (state().isTerminal()) {
       return false;
     }
+    // A remark lasts until the task gets on. Each inspection would otherwise take it back.
+    boolean sameError =
+        Objects.equals(seen.err(), status.err()) || (seen.err() == null && status.isWaiting());
     return to.isAfter(state())
         || (to == state()
-            && !(Objects.equals(seen.containerStatus(), status.containerStatus())
-                && Objects.equals(seen.err(), status.err())));
+            && !(Objects.equals(seen.containerStatus(), status.containerStatus()) && sameError));
   }
 
   TaskRecord told(List<TaskReport> fresh) {

@@ -1,6 +1,7 @@
 package io.skep.agent;
 
 import io.skep.agent.engine.ContainerView;
+import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PortStatus;
@@ -8,6 +9,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +55,17 @@ final class TaskStatuses {
 
   /** The task stays as it is, for this reason. */
   TaskStatus waiting(TaskStatus now, String why) {
-    return new TaskStatus(
-        clock.instant(), now.state(), now.message(), why, now.containerStatus(), now.portStatus());
+    return now.withError(clock.instant(), why);
+  }
+
+  /** Adds the reason why the pull failed to a status that says only that the image is missing. */
+  TaskStatus afterFailedPull(TaskStatus status, String pullError) {
+    String error = status.err();
+    return status.state() == TaskState.REJECTED
+            && error != null
+            && error.toLowerCase(Locale.ROOT).contains("no such image")
+        ? waiting(status, error + PullFailure.SEPARATOR + WaitMessages.plain(pullError))
+        : status;
   }
 
   TaskStatus complete(ContainerView container) {

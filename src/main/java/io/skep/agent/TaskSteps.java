@@ -92,6 +92,10 @@ final class TaskSteps {
     return images;
   }
 
+  Duration patience() {
+    return settings.patience();
+  }
+
   Backoff backoff() {
     return new Backoff(settings.retryFirst(), settings.retryMost());
   }

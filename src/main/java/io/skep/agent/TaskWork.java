@@ -182,7 +182,7 @@ final class TaskWork {
       return create(task);
     }
     if (DriverValues.areAwaited(task)) {
-      return StepResult.NOTHING;
+      return StepResult.NOTHING.waitingFor(WaitMessages.SECRET_DRIVERS);
     }
     return volumes.create(
         task,
@@ -194,7 +194,7 @@ final class TaskWork {
     Optional<ContainerView> found = inspected;
     if (found.isPresent() && !found.get().started()) {
       if (DriverValues.areAwaited(task) && files.lacks(task)) {
-        return StepResult.NOTHING;
+        return StepResult.NOTHING.waitingFor(WaitMessages.SECRET_DRIVERS);
       }
       boolean connected = isConnected(task);
       if (connected) {
@@ -255,9 +255,12 @@ final class TaskWork {
         yield StepResult.of(running(task, container));
       }
       case HEALTHY -> StepResult.of(running(task, container));
-      case STARTING ->
-          StepResult.of(
-              new RemoteVolumes(engine).addTo(taskStatuses.starting("starting", container), task));
+      case STARTING -> {
+        String message = "starting" + WaitMessages.ignoredStartInterval(task, container);
+        yield StepResult.of(
+                new RemoteVolumes(engine).addTo(taskStatuses.starting(message, container), task))
+            .waitingFor(WaitMessages.healthCheck(task, container));
+      }
       case UNHEALTHY -> StepResult.UNHEALTHY;
     };
   }
@@ -316,7 +319,7 @@ final class TaskWork {
   StepResult stopUnhealthy(AssignedTask task, TaskStatus last) {
     Optional<ContainerView> found = engine.inspect(task.name());
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {
-      if (TaskStatus.UNHEALTHY.equals(last.err())) {
+      if (last.isUnhealthy()) {
         networks.withdraw(task.id().value(), grace(task));
       }
       halt(task, found.get().id());

@@ -248,7 +248,9 @@ final class TaskRunTest extends AgentBench {
     AssignedTask lost = Tasks.of("t1", "{\"Image\":\"nosuch/image:1\"}");
     try (TestDispatcher testDispatcher = dispatcher().open(lost)) {
       TaskStatus rejected = testDispatcher.until(lost, REJECTED);
-      assertThat(rejected.err()).isEqualTo("No such image: nosuch/image:1");
+      assertThat(rejected.err())
+          .isEqualTo(
+              "No such image: nosuch/image:1: the pull failed: pull access denied for nosuch/image:1");
       assertThat(rejected.message()).isEqualTo("preparing");
       assertThat(rejected.containerStatus().containerId()).isEmpty();
     }

@@ -1,20 +1,32 @@
 package io.skep.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.skep.agent.engine.ContainerView.Health;
+import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.memory.Call.Operation;
+import io.skep.agent.memory.Fault;
+import io.skep.agent.memory.Program;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AssignedTask;
+import io.skep.protocol.DispatcherMessage;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A task whose node could not apply its network settings stayed Starting, and did not say why. */
+/** A task that takes long to run or to stop says what it waits for. */
 final class WaitingTaskTest extends AgentBench {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final String WHY = TaskStatus.AWAITS_NETWORKS + "nft fails";
@@ -45,6 +57,140 @@ final class WaitingTaskTest extends AgentBench {
             });
   }
 
+  private TestDispatcher impatient(Engine with) {
+    AgentSettings q = TestDispatcher.QUICK;
+    AgentSettings settings =
+        new AgentSettings(
+            q.heartbeat(),
+            q.resend(),
+            q.batch(),
+            q.describe(),
+            q.sweep(),
+            q.engineGrace(),
+            q.retryFirst(),
+            q.retryMost(),
+            q.call(),
+            q.pull(),
+            q.registry(),
+            q.calls(),
+            q.longCalls(),
+            Duration.ofMillis(200));
+    return new TestDispatcher(KIT, with, folder, clock, settings);
+  }
+
+  /** The engine in memory, but with another answer to the calls of one method. */
+  private Engine answering(String name, Callable<?> answer) {
+    return (Engine)
+        Proxy.newProxyInstance(
+            Engine.class.getClassLoader(),
+            new Class<?>[] {Engine.class},
+            (proxy, method, arguments) -> {
+              try {
+                return method.getName().equals(name)
+                    ? answer.call()
+                    : method.invoke(engine, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PULL, to pull image app",
+    "CREATE, to create the container",
+    "START, to start the container"
+  })
+  void aCallThatHangsIsNamed(Operation operation, String step) {
+    engine.failNext(operation, Fault.HANGS);
+    try (TestDispatcher dispatcher = impatient(engine).open(task)) {
+      assertThat(dispatcher.untilError(task, step)).isEqualTo("waiting for the engine " + step);
+    }
+  }
+
+  @Test
+  void anErrorThatChangesWithEachRetryIsShownButNotEachTime() {
+    AtomicInteger tries = new AtomicInteger();
+    Engine failing =
+        answering(
+            "start",
+            () -> {
+              throw EngineException.unavailable("broken\npipe " + tries.incrementAndGet());
+            });
+    try (TestDispatcher dispatcher = impatient(failing).open(task)) {
+      dispatcher.untilError(task, "to start the container: broken\\npipe");
+      while (tries.get() < 20) {
+        dispatcher.await(DispatcherMessage.Heartbeat.class);
+      }
+      assertThat(dispatcher.errors(task)).filteredOn(it -> it.contains("pipe")).hasSizeLessThan(10);
+    }
+  }
+
+  @Test
+  void aHealthCheckIsNamedOnceWithTheStartIntervalThatTheEngineIgnores() {
+    engine.withImage("app", Program.checked(Duration.ofMinutes(10), true));
+    AssignedTask checked =
+        Tasks.of(
+            "t2",
+            "{\"Image\":\"app\",\"Healthcheck\":{\"Interval\":600000000000,\"StartInterval\":1000000000}}");
+    try (TestDispatcher dispatcher = impatient(engine).open(checked)) {
+      assertThat(dispatcher.untilError(checked, "health check"))
+          .contains("whose interval is 10m", "start interval is ignored");
+      int reports = dispatcher.states(checked).size();
+      long looks = heard(Operation.INSPECT, checked);
+      dispatcher.agent().tell(new AgentEvent.Happened(checked.id(), TaskMessage.Word.LOOK));
+      await().until(() -> heard(Operation.INSPECT, checked) > looks);
+      engine.health(checked.name(), Health.HEALTHY);
+      assertThat(dispatcher.until(checked, TaskState.RUNNING).err()).isNull();
+      assertThat(dispatcher.states(checked)).hasSize(reports + 1);
+    }
+  }
+
+  @Test
+  void aContainerThatCannotBeStoppedShowsTheEnginesAnswer() {
+    try (TestDispatcher dispatcher = impatient(engine).open(task)) {
+      dispatcher.until(task, TaskState.RUNNING);
+      engine.refuseToStop(task.name(), "no exit event");
+      assertThat(
+              dispatcher.assign(task.desiring(TaskState.SHUTDOWN)).untilError(task, "exit event"))
+          .isEqualTo("waiting for the container to stop (grace period 10s): no exit event");
+      engine.refuseToStop(task.name(), null);
+      assertThat(dispatcher.until(task, TaskState.SHUTDOWN).err()).isNull();
+    }
+  }
+
+  @Test
+  void anUnhealthyContainerThatCannotBeStoppedStaysUnhealthy() {
+    try (TestDispatcher dispatcher = impatient(engine).open(task)) {
+      dispatcher.until(task, TaskState.RUNNING);
+      engine.refuseToStop(task.name(), "no exit event");
+      engine.health(task.name(), Health.UNHEALTHY);
+      assertThat(dispatcher.untilError(task, "exit event")).startsWith(TaskStatus.UNHEALTHY);
+      engine.refuseToStop(task.name(), null);
+      dispatcher.until(task, TaskState.FAILED);
+    }
+  }
+
+  /** After a clock was set back, the engine refused the question, and the task stayed running. */
+  @Test
+  void aTaskEndsWithItsContainerThoughTheEngineCannotSayWhy() {
+    Engine clueless =
+        answering(
+            "ending",
+            () -> {
+              throw EngineException.refused("since cannot be after until");
+            });
+    try (TestDispatcher dispatcher = impatient(clueless).open(task)) {
+      dispatcher.until(task, TaskState.RUNNING);
+      engine.crash(task.name(), 3);
+      assertThat(dispatcher.until(task, TaskState.FAILED).err())
+          .isEqualTo("task: non-zero exit (3)");
+    }
+  }
+
+  /**
+   * A task whose node could not apply its network settings stayed Starting, and did not say why.
+   */
   @Test
   void itSaysWhyAndLosesTheErrorWhenItRuns() {
     AssignedTask web =

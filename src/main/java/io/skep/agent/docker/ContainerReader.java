@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Parses the engine's JSON descriptions of containers. */
 final class ContainerReader {
@@ -36,7 +37,8 @@ final class ContainerReader {
         config.path("Tty").asBoolean(),
         ports(json.path("NetworkSettings").path("Ports")),
         json.at("/HostConfig/LogConfig/Type").asText(),
-        failedCheck(state.at("/Health/Log")));
+        failedCheck(state.at("/Health/Log")),
+        config.at("/Healthcheck/StartInterval").asLong() > 0);
   }
 
   /** Of two failed checks, the earlier: the last may have failed because the container ended. */
@@ -57,7 +59,12 @@ final class ContainerReader {
     return new ContainerSummary(
         json.path("Id").asText(),
         labels(json.path("Labels")),
-        phase(json.path("State").asText()) == Phase.RUNNING);
+        phase(json.path("State").asText()) == Phase.RUNNING,
+        json.path("Mounts")
+            .valueStream()
+            .filter(mount -> mount.path("RW").asBoolean() && mount.hasNonNull("Name"))
+            .map(mount -> mount.path("Name").asText())
+            .collect(Collectors.toSet()));
   }
 
   /**

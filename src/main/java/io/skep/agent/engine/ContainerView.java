@@ -16,6 +16,7 @@ import java.util.Map;
  * @param hostPorts published ports, one entry for each address that a port is bound to
  * @param logDriver the name of its log driver; empty if it is not known
  * @param failedCheck what its health check wrote, if that was failing at last; else empty
+ * @param hasStartInterval whether the engine knows a start interval for its health check
  */
 public record ContainerView(
     String id,
@@ -30,7 +31,8 @@ public record ContainerView(
     boolean tty,
     List<PortConfig> hostPorts,
     String logDriver,
-    String failedCheck) {
+    String failedCheck,
+    boolean hasStartInterval) {
   /** Copies the collections. */
   public ContainerView {
     labels = Immutable.sortedOrEmpty(labels);

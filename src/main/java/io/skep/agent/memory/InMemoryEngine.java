@@ -40,6 +40,7 @@ public final class InMemoryEngine implements Engine {
   private final MemoryNetworks networks = new MemoryNetworks();
   private final CallLog log = new CallLog();
   private final EventFeed feed = new EventFeed();
+  private final Map<String, String> stuck = new HashMap<>();
   private boolean away;
   private long made;
 
@@ -91,6 +92,11 @@ public final class InMemoryEngine implements Engine {
   /** Ends a container unexpectedly, as a crash of its process would. */
   public synchronized void crash(String name, long exitCode) {
     find(name).ifPresent(container -> end(container, exitCode));
+  }
+
+  /** Refuses to stop or kill a container with this error; null lets it be stopped again. */
+  public synchronized void refuseToStop(String name, @Nullable String error) {
+    stuck.compute(name, (_, _) -> error);
   }
 
   /** Sets the health of a container. */
@@ -212,6 +218,10 @@ public final class InMemoryEngine implements Engine {
   }
 
   private void end(MemoryContainer container, long code) {
+    String error = stuck.get(container.request.name());
+    if (error != null) {
+      throw EngineException.refused(error);
+    }
     if (container.phase == Phase.RUNNING) {
       container.end(code);
       tell(container, "die");

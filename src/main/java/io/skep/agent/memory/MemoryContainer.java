@@ -8,12 +8,16 @@ import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
+import io.skep.model.spec.container.Mount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A container of an in-memory engine. Not thread-safe; the engine synchronizes access. */
@@ -115,7 +119,15 @@ final class MemoryContainer {
   }
 
   ContainerSummary summary() {
-    return new ContainerSummary(id, request.labels(), phase == Phase.RUNNING);
+    List<Mount> mounts = Objects.requireNonNullElse(request.spec().mounts(), List.of());
+    return new ContainerSummary(
+        id,
+        request.labels(),
+        phase == Phase.RUNNING,
+        mounts.stream()
+            .filter(mount -> "volume".equals(mount.type()) && !mount.readOnly())
+            .flatMap(mount -> Stream.ofNullable(mount.source()))
+            .collect(Collectors.toSet()));
   }
 
   ContainerView view() {
@@ -133,7 +145,8 @@ final class MemoryContainer {
         request.spec().tty(),
         running ? request.hostPorts().stream().map(MemoryContainer::bound).toList() : List.of(),
         "",
-        "");
+        "",
+        false);
   }
 
   private static PortConfig bound(PortConfig port) {

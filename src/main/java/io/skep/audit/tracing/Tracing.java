@@ -112,6 +112,7 @@ public final class Tracing implements ViewListener, AutoCloseable {
     if (event.recorded().event() instanceof TaskEvent.TaskStatusChanged changed) {
       span.updateName("task " + changed.status().state());
       Optional.ofNullable(changed.status().err())
+          .filter(_ -> !changed.status().isWaiting())
           .ifPresent(error -> span.setStatus(StatusCode.ERROR, error));
       TaskId id = new TaskId(event.id());
       view.task(id).ifPresent(task -> nameContainer(span, id, task.value()));

@@ -68,7 +68,7 @@ public record TaskStatus(
 
   /** Whether the task runs, and its health check has not failed since. */
   public boolean runsWell() {
-    return state == TaskState.RUNNING && !UNHEALTHY.equals(err) && !hasLostContainer();
+    return state == TaskState.RUNNING && !isUnhealthy() && !hasLostContainer();
   }
 
   /** Whether the task is in state running with the error {@link #CONTAINER_ENDED}. */
@@ -79,6 +79,16 @@ public record TaskStatus(
   /** Returns the same state at another time, with another error or none. */
   public TaskStatus withError(Instant time, @Nullable String error) {
     return new TaskStatus(time, state, message, error, containerStatus, portStatus, ending);
+  }
+
+  /** Whether its error is {@link #UNHEALTHY}, perhaps followed by why the stop takes long. */
+  public boolean isUnhealthy() {
+    return err != null && err.startsWith(UNHEALTHY);
+  }
+
+  /** Whether its error only says what the task waits for, which is no failure. */
+  public boolean isWaiting() {
+    return err != null && err.startsWith("waiting for ");
   }
 
   /** Whether it names a container. */

@@ -370,6 +370,7 @@ final class ServiceWatch {
     return wanted()
         .filter(task -> lacksNode(task) || VolumeWait.of(task).isPresent())
         .findFirst()
+        .or(() -> wanted().filter(task -> task.status().isWaiting()).findFirst())
         .map(task -> " (" + task.status().err() + ")")
         .orElseGet(this::lastError);
   }

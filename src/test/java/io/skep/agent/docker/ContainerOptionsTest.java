@@ -281,7 +281,7 @@ final class ContainerOptionsTest {
   void anImageThatIsNowhereIsRejectedInSwarmsWords() {
     AssignedTask task = Tasks.of("noimage", json("{'Image': 'nosuch/image:1'}"));
     TaskStatus rejected = testDispatcher.assign(task).until(task, REJECTED);
-    assertThat(rejected.err()).isEqualTo("No such image: nosuch/image:1");
+    assertThat(rejected.err()).startsWith("No such image: nosuch/image:1: the pull failed: ");
     assertThat(rejected.message()).isEqualTo("preparing");
   }
 

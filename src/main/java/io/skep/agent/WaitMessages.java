@@ -1,0 +1,69 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.ContainerView;
+import io.skep.model.display.PlainText;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.Healthcheck;
+import io.skep.protocol.AssignedTask;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The words with which a task says what it waits for on its node. */
+final class WaitMessages {
+  static final String SECRET_DRIVERS =
+      "waiting for the leader to get its secrets from their drivers";
+
+  /** Keeps the answer of an engine or a registry from filling the log of events. */
+  private static final int LONGEST = 1000;
+
+  private WaitMessages() {}
+
+  /**
+   * Returns what a step waits for as long as nothing more exact is known.
+   *
+   * @param pulled whether the attempt to pull the image is over
+   */
+  static String of(AssignedTask task, TaskPlan step, boolean pulled) {
+    return switch (step) {
+      case TaskPlan.Prepare _ when !pulled ->
+          "waiting for the engine to pull image " + TaskWork.image(task).replaceFirst("@.*", "");
+      case TaskPlan.Prepare _ -> "waiting for the engine to create the container";
+      case TaskPlan.Start _ -> "waiting for the engine to start the container";
+      case TaskPlan.ShutDown _ ->
+          "waiting for the container to stop (grace period " + text(TaskWork.grace(task)) + ")";
+      case TaskPlan.Enter _, TaskPlan.Look _, TaskPlan.Rest _ -> "";
+    };
+  }
+
+  static String healthCheck(AssignedTask task, ContainerView container) {
+    return "waiting for the health check to pass"
+        + check(task)
+            .filter(check -> check.interval() > 0)
+            .map(check -> ", whose interval is " + text(Duration.ofNanos(check.interval())))
+            .orElse("")
+        + ignoredStartInterval(task, container);
+  }
+
+  /** Text to append to a message if the engine has dropped the health check's start interval. */
+  static String ignoredStartInterval(AssignedTask task, ContainerView container) {
+    return check(task).filter(check -> check.startInterval() > 0).isPresent()
+            && !container.hasStartInterval()
+        ? " (the start interval is ignored: it needs Docker Engine 25 or later)"
+        : "";
+  }
+
+  private static Optional<Healthcheck> check(AssignedTask task) {
+    return Optional.ofNullable(task.spec().containerSpec()).map(ContainerSpec::healthcheck);
+  }
+
+  /** Returns the text as one line of limited length. */
+  static String plain(String text) {
+    String line = PlainText.line(text.strip());
+    return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + "...";
+  }
+
+  private static String text(Duration duration) {
+    return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
+  }
+}
