@@ -1,5 +1,7 @@
 package io.skep.agent;
 
+import java.util.function.Supplier;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.csi.VolumeDrivers;
@@ -88,7 +90,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final UsageSampler usage;
   private final NodeVolumes volumes;
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
-  private @Nullable Instant engineLost;
+  private final OwnConditions conditions;
 
   private Agent(
       ActorContext<AgentMessage> context,
@@ -101,8 +103,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       ContainerNetworks networks,
       UsageSampler usage,
       NodeVolumes volumes,
+      Supplier<List<NodeCondition>> hostCheck,
       ActorRef<EngineMonitor.Command> monitor) {
     super(context);
+    this.conditions = new OwnConditions(context, calls, hostCheck);
     this.volumes = volumes;
     this.usage = usage;
     this.networks = networks;
@@ -137,6 +141,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         null,
         new UsageSampler(UsageSettings.OFF, engine::usage, clock),
         new NodeVolumes(VolumeDrivers.NONE, engine, clock),
+        List::of,
         folder,
         clock);
   }
@@ -146,6 +151,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
    *
    * @param networks is not closed by the agent
    * @param api null if the engine cannot mount files of this host
+   * @param hostCheck finds the node's conditions other than that of the engine; may block
    * @param folder where the agent stores its tasks, used by nothing else; created if missing
    */
   public static Behavior<AgentMessage> create(
@@ -156,6 +162,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       @Nullable ApiSockets api,
       UsageSampler usage,
       NodeVolumes volumes,
+      Supplier<List<NodeCondition>> hostCheck,
       Path folder,
       InstantSource clock) {
     TaskStore store = new TaskStore(folder);
@@ -177,8 +184,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
                   "engine");
           Agent agent =
               new Agent(
-                  context, node, settings, calls, clock, steps, store, networks, usage, volumes,
-                  monitor);
+                  context, node, settings, calls, clock, steps, store, networks, usage, volumes, hostCheck, monitor);
           return Behaviors.withStash(
               STASH, stash -> Behaviors.withTimers(timers -> agent.loading(stash, timers)));
         });
@@ -192,6 +198,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
             message -> {
               begin(message.contents());
               timers.startTimerWithFixedDelay(Tick.HEARTBEAT, settings.heartbeat());
+              timers.startTimerWithFixedDelay(
+                  Tick.CHECK_HOST, Tick.CHECK_HOST, settings.heartbeat(), OwnConditions.CHECK_INTERVAL);
               timers.startTimerWithFixedDelay(Tick.RESEND, settings.resend());
               timers.startTimerWithFixedDelay(
                   Tick.REFRESH, settings.describe().multipliedBy(REFRESH));
@@ -248,6 +256,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         .onMessage(AgentEvent.Alone.class, alone -> left())
         .onMessage(AgentEvent.Described.class, it -> did(() -> managers.describe(it.description())))
         .onMessage(AgentEvent.EngineSeen.class, this::onEngine)
+        .onMessage(AgentEvent.EngineCondition.class, this::onEngineCondition)
+        .onMessage(AgentEvent.HostChecked.class, this::onHostChecked)
         .onMessage(AgentEvent.Happened.class, it -> did(() -> tasks.tell(it.task(), it.word())))
         .onMessage(
             AgentEvent.Listed.class,
@@ -309,6 +319,9 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     order.tasks().forEach(this::assign);
     order.dropped().forEach(id -> tasks.tell(id, Word.DROP));
     tasks.releaseNetworks();
+    if (!order.tasks().isEmpty()) {
+      monitor.tell(new EngineMonitor.Busy());
+    }
     if (order.complete()) {
       Set<TaskId> all = new HashSet<>();
       order.tasks().forEach(task -> all.add(task.id()));
@@ -438,21 +451,41 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> onEngine(AgentEvent.EngineSeen message) {
-    engineLost = message.there() ? null : clock.instant();
     tasks.tellAll(id -> message.there(), Word.LOOK);
     return this;
   }
 
+  private Behavior<AgentMessage> onEngineCondition(AgentEvent.EngineCondition message) {
+    boolean begins = !conditions.lacksEngine();
+    conditions.engineChecked(message.condition());
+    return Behaviors.withTimers(
+        timers -> {
+          if (begins) {
+            timers.startSingleTimer(Tick.ENGINE_GRACE, settings.engineGrace().minus(message.age()));
+          }
+          return onTick(Tick.HEARTBEAT);
+        });
+  }
+
+  /** In a large swarm, heartbeats are too rare for a sick node to wait for the next one. */
+  private Behavior<AgentMessage> onHostChecked(AgentEvent.HostChecked message) {
+    conditions.hostChecked(message.conditions());
+    return conditions.all().isEmpty() ? this : onTick(Tick.HEARTBEAT);
+  }
+
+  /**
+   * A node whose engine stays away counts as down, so that its volumes and slots can move, but not
+   * while one of its containers still serves.
+   */
+  private boolean isAlive() {
+    return !conditions.isPastEngineGrace();
+  }
+
   private Behavior<AgentMessage> onTick(Tick tick) {
     switch (tick) {
-      case HEARTBEAT -> {
-        Instant lost = engineLost;
-        // Without its engine the node cannot run tasks. The missing heartbeats make the managers
-        // treat it as down.
-        if (lost == null || clock.instant().isBefore(lost.plus(settings.engineGrace()))) {
-          managers.heartbeat(clock.instant());
-        }
-      }
+      case HEARTBEAT -> managers.heartbeat(clock.instant(), conditions.all(), isAlive());
+      case CHECK_HOST -> conditions.checkHost();
+      case ENGINE_GRACE -> conditions.endEngineGrace();
       case RELEASE -> managers.release();
       case RESEND -> managers.repeat();
       case REFRESH -> managers.refresh();

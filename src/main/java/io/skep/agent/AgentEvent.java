@@ -1,5 +1,7 @@
 package io.skep.agent;
 
+import java.time.Duration;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
@@ -48,6 +50,16 @@ sealed interface AgentEvent extends AgentMessage {
   /** The engine became reachable or unreachable. Containers may have changed in between. */
   record EngineSeen(boolean there) implements AgentEvent {}
 
+  /**
+   * The engine has stopped answering, or answers again.
+   *
+   * @param age how long ago it stopped
+   */
+  record EngineCondition(Optional<NodeCondition> condition, Duration age) implements AgentEvent {}
+
+  /** The host was checked, and has these conditions. */
+  record HostChecked(List<NodeCondition> conditions) implements AgentEvent {}
+
   /** Something happened to the task's container; {@code word} tells the controller what to do. */
   record Happened(TaskId task, TaskMessage.Word word) implements AgentEvent {}
 
@@ -62,6 +74,8 @@ sealed interface AgentEvent extends AgentMessage {
   /** Timers of the agent. */
   enum Tick implements AgentEvent {
     HEARTBEAT,
+    CHECK_HOST,
+    ENGINE_GRACE,
     RESEND,
     RELEASE,
     REFRESH

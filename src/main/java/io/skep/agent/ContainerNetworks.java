@@ -105,6 +105,11 @@ public interface ContainerNetworks extends AutoCloseable {
   /** Why this node cannot do any of this, in words; empty if it can. */
   Optional<String> trouble();
 
+  /** Why the last attempt to apply the networks has failed; empty if it has not. */
+  default Optional<String> failure() {
+    return Optional.empty();
+  }
+
   /** Why this node can carry other networks, but not this one, in words; empty if it can. */
   Optional<String> obstacle(OverlayNetwork network);
 

@@ -1,5 +1,6 @@
 package io.skep.agent;
 
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
@@ -152,11 +153,16 @@ final class DispatcherSession {
     }
   }
 
-  /** Sends a heartbeat with the time of this node's clock. */
-  void heartbeat(Instant at) {
+  /**
+   * Sends a heartbeat with the time of this node's clock and its conditions. A node that is not
+   * registered, or is to count as down, sends only the conditions.
+   */
+  void heartbeat(Instant at, List<NodeCondition> conditions, boolean isAlive) {
     ActorRef<DispatcherMessage> to = dispatcher;
-    if (to != null && registered) {
-      to.tell(new DispatcherMessage.Heartbeat(node, self, at));
+    if (to != null && registered && isAlive) {
+      to.tell(new DispatcherMessage.Heartbeat(node, self, at, conditions));
+    } else if (to != null && !conditions.isEmpty()) {
+      to.tell(new DispatcherMessage.Unwell(node, conditions));
     }
   }
 

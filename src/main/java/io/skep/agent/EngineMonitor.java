@@ -1,5 +1,8 @@
 package io.skep.agent;
 
+import java.util.Optional;
+import java.util.Objects;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.Engine;
@@ -30,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the engine for the agent: whether it is reachable, its description, and container events.
- * Also lists all containers at intervals, because events can be missed.
+ * Watches the engine for the agent: whether it is reachable and answers, its description, and
+ * container events. Also lists all containers at intervals, because events can be missed.
  */
 final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(EngineMonitor.class);
@@ -39,11 +42,23 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   /** How soon a driver of volumes that has not answered yet is asked again. */
   private static final Duration DRIVER_START = Duration.ofSeconds(2);
 
+  /**
+   * An engine hangs if it neither describes itself nor sends an event for this long. The description
+   * needs containerd too, and an engine that is only busy sends events.
+   */
+  static final Duration HANGS_AFTER = Duration.ofSeconds(20);
+
+  /** How soon the engine is asked when it has got work, or has failed to answer. */
+  private static final Duration CHECK_SOON = Duration.ofSeconds(5);
+
   /** Messages to the monitor. */
   sealed interface Command {}
 
   /** List the containers now. */
   record Sweep() implements Command {}
+
+  /** Tasks have got orders: check soon that the engine answers. */
+  record Busy() implements Command {}
 
   /** Stop and remove a container that belongs to no task. */
   record Clear(String container) implements Command {}
@@ -54,6 +69,9 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private record Kept(boolean all) implements Command {}
 
   private record Described(NodeDescription description) implements Command {}
+
+  /** The engine has described itself, or has failed to. */
+  private record Answered(@Nullable Throwable failure) implements Command {}
 
   private record Connected() implements Command {}
 
@@ -72,6 +90,8 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private enum Tick implements Command {
     WATCH,
     DESCRIBE,
+    CHECK,
+    SILENCE,
     SWEEP
   }
 
@@ -84,6 +104,11 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private final TimerScheduler<Command> timers;
   private @Nullable NodeDescription description;
   private boolean connected;
+
+  /** How many requests for the engine's description are open. */
+  private int unanswered;
+
+  private @Nullable NodeCondition condition;
 
   /** The networks to keep, as long as the removal of the others is not complete; else null. */
   private @Nullable Set<String> keeping;
@@ -123,6 +148,7 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
                           context, timers, node, engine, volumes, calls, settings, agent);
                   timers.startTimerWithFixedDelay(Tick.DESCRIBE, settings.describe());
                   timers.startTimerWithFixedDelay(Tick.SWEEP, settings.sweep());
+                  timers.startSingleTimer(Tick.CHECK, CHECK_SOON);
                   monitor.watch();
                   return monitor;
                 }));
@@ -137,6 +163,8 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
         .onMessage(Told.class, this::onTold)
         .onMessage(Broken.class, this::onBroken)
         .onMessage(Described.class, this::onDescribed)
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Busy.class, message -> checkSoon())
         .onMessage(Sweep.class, message -> list())
         .onMessage(Listed.class, this::onListed)
         .onMessage(Clear.class, this::onClear)
@@ -150,7 +178,8 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private Behavior<Command> onTick(Tick tick) {
     return switch (tick) {
       case WATCH -> watch();
-      case DESCRIBE -> describe();
+      case DESCRIBE, CHECK -> unanswered == 0 ? describe() : this;
+      case SILENCE -> onSilence();
       case SWEEP -> list();
     };
   }
@@ -192,6 +221,9 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   }
 
   private Behavior<Command> onTold(Told message) {
+    if (timers.isTimerActive(Tick.SILENCE)) {
+      timers.startSingleTimer(Tick.SILENCE, HANGS_AFTER);
+    }
     String task = message.event().task();
     if (!task.isEmpty()) {
       Word word = message.event().action().equals("destroy") ? Word.ABSENT : Word.LOOK;
@@ -204,18 +236,71 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
     if (connected) {
       LOG.warn("lost the connection to the engine: {}", message.why().toString());
       agent.tell(new AgentEvent.EngineSeen(false));
+      describe();
     }
     connected = false;
     timers.startSingleTimer(Tick.WATCH, settings.retryFirst());
     return this;
   }
 
+  private Behavior<Command> checkSoon() {
+    if (!timers.isTimerActive(Tick.CHECK)) {
+      timers.startSingleTimer(Tick.CHECK, CHECK_SOON);
+    }
+    return this;
+  }
+
+  /** A long call, since the time in the queue of short ones says nothing about the engine. */
   private Behavior<Command> describe() {
-    getContext()
-        .pipeToSelf(
-            calls.run(settings.call(), volumes::describe),
-            (seen, why) ->
-                why == null ? new Described(seen) : new Failed("cannot read its description", why));
+    if (unanswered++ == 0) {
+      timers.startSingleTimer(Tick.SILENCE, HANGS_AFTER);
+    }
+    ActorRef<Command> self = getContext().getSelf();
+    CompletableFuture<NodeDescription> described = calls.runLong(settings.call(), engine::describe);
+    getContext().pipeToSelf(described, (seen, why) -> new Answered(why));
+    var _ =
+        described
+            .thenCompose(seen -> calls.run(settings.call(), () -> volumes.withDrivers(seen)))
+            .thenAccept(all -> self.tell(new Described(all)));
+    return this;
+  }
+
+  private Behavior<Command> onAnswered(Answered message) {
+    Throwable failure = message.failure();
+    if (--unanswered == 0 || failure == null) {
+      timers.cancel(Tick.SILENCE);
+    }
+    if (failure == null) {
+      return setCondition(null, Duration.ZERO);
+    }
+    checkSoon();
+    // The first message stays: a hung engine ends in a timeout, which says less.
+    return condition != null
+        ? this
+        : setCondition(
+            unavailable(
+                "The Docker Engine cannot be reached (%s). Run \"systemctl start docker\" on the node."
+                    .formatted(Objects.requireNonNullElse(failure.getMessage(), "no answer"))),
+            Duration.ZERO);
+  }
+
+  private Behavior<Command> onSilence() {
+    return setCondition(
+        unavailable(
+            "The Docker Engine takes connections, but does not answer. Run \"systemctl restart"
+                + " docker\" on the node."),
+        HANGS_AFTER);
+  }
+
+  private static NodeCondition unavailable(String message) {
+    return NodeCondition.Type.ENGINE_UNAVAILABLE.because(message);
+  }
+
+  private Behavior<Command> setCondition(@Nullable NodeCondition next, Duration age) {
+    if (!Objects.equals(next, condition)) {
+      condition = next;
+      agent.tell(new AgentEvent.EngineCondition(Optional.ofNullable(next), age));
+    }
     return this;
   }
 

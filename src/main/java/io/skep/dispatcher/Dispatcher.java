@@ -190,6 +190,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(Register.class, this::register)
         .onMessage(Describe.class, this::describe)
         .onMessage(Heartbeat.class, this::heartbeat)
+        .onMessage(DispatcherMessage.Unwell.class, this::unwell)
         .onMessage(Reports.class, this::reports)
         .onMessage(NetworksApplied.class, this::applied)
         .onMessageEquals(Tick.CHANGED, this::changed)
@@ -255,10 +256,16 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
       if (there != null) {
         clocks.heard(heartbeat.node(), there, clock.instant());
       }
+      nodes.reported(seen, heartbeat.node(), heartbeat.conditions());
       return heard(heartbeat.node());
     }
     // The agent registered with an earlier dispatcher, or another session replaced this one.
     heartbeat.agent().tell(new Again(getContext().getSelf()));
+    return this;
+  }
+
+  private Behavior<DispatcherMessage> unwell(DispatcherMessage.Unwell unwell) {
+    nodes.reported(seen, unwell.node(), unwell.conditions());
     return this;
   }
 

@@ -1,5 +1,8 @@
 package io.skep.dispatcher;
 
+import io.skep.entity.node.NodeCommand.SetNodeConditions;
+import java.util.List;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.cluster.Cluster;
@@ -34,7 +37,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which nodes are ready and which are down. Not thread-safe; belongs to the dispatcher's
+ * Records which nodes are ready and which are down, and their conditions. Not thread-safe; belongs to the dispatcher's
  * actor.
  */
 final class NodeMonitor {
@@ -48,6 +51,7 @@ final class NodeMonitor {
   private final LongSupplier nanos;
   private final BiConsumer<Asked, CompletionStage<CommandResult>> asked;
   private final FailureDetector failureDetector;
+  private final ConditionDamper damper;
   private final Set<NodeId> leaving = new HashSet<>();
   private final Set<NodeId> stopping = new HashSet<>();
 
@@ -71,6 +75,7 @@ final class NodeMonitor {
     this.ids = ids;
     this.nanos = nanos;
     this.asked = asked;
+    this.damper = new ConditionDamper(settings);
     this.failureDetector = new FailureDetector(settings, nanos.getAsLong());
   }
 
@@ -102,6 +107,7 @@ final class NodeMonitor {
 
   private void forget(NodeId node) {
     failureDetector.forget(node);
+    damper.forget(node);
     leaving.remove(node);
     stopping.remove(node);
   }
@@ -143,6 +149,22 @@ final class NodeMonitor {
     } else if (!isHeld(known)) {
       status(node, Principal.system("dispatcher"), why, NodeState.DOWN, words(node, hold));
     }
+  }
+
+  /** Handles the conditions that a node says it has; it repeats them with each heartbeat. */
+  void reported(SwarmView view, NodeId id, List<NodeCondition> conditions) {
+    Node node = view.node(id).map(Versioned::value).orElse(null);
+    if (node == null || view.format() < NodeCondition.FORMAT) {
+      return;
+    }
+    List<NodeCondition> all =
+        conditions.stream()
+            .limit(NodeCondition.MAX_PER_NODE)
+            .map(NodeCondition::sanitized)
+            .toList();
+    damper
+        .report(id, node, all, nanos.getAsLong())
+        .ifPresent(next -> ask(id, Principal.node(id), "conditions", new SetNodeConditions(next)));
   }
 
   private String words(NodeId node, Duration hold) {

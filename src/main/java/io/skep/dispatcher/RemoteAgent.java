@@ -172,7 +172,11 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   /** Answers at once, so that both sides wake up once for the two heartbeats. */
   private Behavior<AgentMessage> onHeartbeat(Frame.Heartbeat heartbeat) {
     if (heartbeat.well()) {
-      pass(new DispatcherMessage.Heartbeat(node, getContext().getSelf(), heartbeat.at()));
+      pass(
+          new DispatcherMessage.Heartbeat(
+              node, getContext().getSelf(), heartbeat.at(), heartbeat.conditions()));
+    } else if (!heartbeat.conditions().isEmpty()) {
+      gate.tell(new SessionServer.Unwell(node, getContext().getSelf(), heartbeat.conditions()));
     }
     boolean due = System.nanoTime() - spokeAt >= interval.toNanos() / 4;
     return due ? send(new Frame.Heartbeat(true)) : this;

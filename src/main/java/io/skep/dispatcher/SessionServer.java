@@ -1,5 +1,6 @@
 package io.skep.dispatcher;
 
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.dispatcher.SessionEvent.Admitted;
 import io.skep.dispatcher.SessionEvent.End;
 import io.skep.dispatcher.SessionEvent.Reregister;
@@ -70,6 +71,10 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
       implements Message {}
 
   record Seen(NodeId node, Frame.Neighbours neighbours) implements Message {}
+
+  /** The conditions of a node whose session need not be admitted. */
+  record Unwell(NodeId node, ActorRef<AgentMessage> session, List<NodeCondition> conditions)
+      implements Message {}
 
   record Admit(NodeId node, ActorRef<AgentMessage> session) implements Message {}
 
@@ -149,6 +154,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return newReceiveBuilder()
         .onMessage(Open.class, this::open)
         .onMessage(Seen.class, this::seen)
+        .onMessage(Unwell.class, this::unwell)
         .onMessage(Ended.class, this::ended)
         .onMessage(Admit.class, this::admit)
         .onMessage(Settled.class, settled -> settled(settled.session()))
@@ -228,6 +234,13 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private Behavior<Message> seen(Seen seen) {
     if (dispatcher != null && GossipCells.fits(live.current(), seen.node(), seen.neighbours())) {
       cells.heard(seen.node(), seen.neighbours()).forEach(this::tellPlace);
+    }
+    return this;
+  }
+
+  private Behavior<Message> unwell(Unwell unwell) {
+    if (dispatcher != null && unwell.session().equals(sessions.get(unwell.node()))) {
+      dispatcher.tell(new DispatcherMessage.Unwell(unwell.node(), unwell.conditions()));
     }
     return this;
   }

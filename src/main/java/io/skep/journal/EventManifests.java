@@ -108,6 +108,7 @@ final class EventManifests {
               entry(NodeEvent.NodeStatusChanged.class, "node-status-changed", 1),
               entry(NodeEvent.ManagerStatusChanged.class, "manager-status-changed", 1),
               entry(NodeEvent.NodeUpdated.class, "node-updated", 1),
+              entry(NodeEvent.NodeConditionsChanged.class, "node-conditions-changed", 1),
               entry(NodeEvent.NetworksRepaired.class, "networks-repaired", 1),
               entry(NodeEvent.NodeRemoved.class, "node-removed", 1));
       case SERVICE ->

@@ -1,5 +1,6 @@
 package io.skep.protocol;
 
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
@@ -45,16 +46,34 @@ public interface DispatcherMessage {
   }
 
   /**
-   * The node can run tasks. There is no answer, except {@link AgentMessage.Again} if the dispatcher
-   * has no session with this agent.
+   * The node is alive. There is no answer, except {@link AgentMessage.Again} if the dispatcher has
+   * no session with this agent.
    *
    * @param at the time by the node's clock; null from a version that does not send it
+   * @param conditions all that the node has now
    */
-  record Heartbeat(NodeId node, ActorRef<AgentMessage> agent, @Nullable Instant at)
+  record Heartbeat(
+      NodeId node, ActorRef<AgentMessage> agent, @Nullable Instant at, List<NodeCondition> conditions)
       implements DispatcherMessage {
-    /** A heartbeat without the time. */
+    /** Copies the list. */
+    public Heartbeat {
+      conditions = List.copyOf(conditions);
+    }
+
+    /** A heartbeat of a healthy node, without the time. */
     public Heartbeat(NodeId node, ActorRef<AgentMessage> agent) {
-      this(node, agent, null);
+      this(node, agent, null, List.of());
+    }
+  }
+
+  /**
+   * The conditions of a node that sends no heartbeats, such as one that cannot register without its
+   * engine. This is no sign of life, and needs no registration.
+   */
+  record Unwell(NodeId node, List<NodeCondition> conditions) implements DispatcherMessage {
+    /** Copies the list. */
+    public Unwell {
+      conditions = List.copyOf(conditions);
     }
   }
 

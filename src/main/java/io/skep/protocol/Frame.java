@@ -1,5 +1,6 @@
 package io.skep.protocol;
 
+import io.skep.model.spec.node.NodeCondition;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -67,10 +68,25 @@ public sealed interface Frame {
   /**
    * From either side, about once a second: a heartbeat.
    *
-   * @param well whether the node can run tasks; false if its engine does not respond
+   * @param well whether it counts as a sign of life of the node
    * @param at the time by the node's clock; null from a node that is not well
+   * @param conditions what the node cannot do; none from earlier releases
    */
-  record Heartbeat(boolean well, @Nullable Instant at) implements Frame {
+  record Heartbeat(
+      boolean well,
+      @Nullable Instant at,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NodeCondition> conditions)
+      implements Frame {
+    /** Copies the list. */
+    public Heartbeat {
+      conditions = conditions == null ? List.of() : List.copyOf(conditions);
+    }
+
+    /** A heartbeat without conditions. */
+    public Heartbeat(boolean well, @Nullable Instant at) {
+      this(well, at, List.of());
+    }
+
     /** A heartbeat without the time. */
     public Heartbeat(boolean well) {
       this(well, null);

@@ -67,7 +67,7 @@ public final class FrameCodec {
    * @throws FrameException if it is larger than {@link #LARGEST}
    */
   public static String encode(Frame frame) {
-    if (frame instanceof Frame.Heartbeat beat && beat.well()) {
+    if (frame instanceof Frame.Heartbeat beat && beat.well() && beat.conditions().isEmpty()) {
       Instant at = beat.at();
       return at == null ? BEAT : BEAT_AT + IsoTimes.format(at) + BEAT_END;
     }

@@ -1,5 +1,6 @@
 package io.skep.agent;
 
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.EngineException;
@@ -136,8 +137,8 @@ public final class SteppedAgent {
   }
 
   /** Sends a heartbeat, and the reports that were held back. */
-  public void heartbeat() {
-    link.heartbeat(Instant.EPOCH);
+  public void heartbeat(List<NodeCondition> conditions) {
+    link.heartbeat(Instant.EPOCH, conditions, true);
     link.release();
   }
 

@@ -85,11 +85,13 @@ public final class SteppedDispatcher {
       }
       case DispatcherMessage.Heartbeat heartbeat -> {
         if (agentSessions.isWith(heartbeat.node(), heartbeat.agent())) {
+          nodes.reported(seen, heartbeat.node(), heartbeat.conditions());
           heard(heartbeat.node());
         } else {
           heartbeat.agent().tell(new AgentMessage.Again(self));
         }
       }
+      case DispatcherMessage.Unwell unwell -> nodes.reported(seen, unwell.node(), unwell.conditions());
       case DispatcherMessage.Describe describe -> {
         nodes.described(describe.node(), "describe", describe.description());
         heard(describe.node());

@@ -45,6 +45,7 @@ final class CommandTypes {
               NodeCommand.DescribeNode.class,
               NodeCommand.SetNodeAddress.class,
               NodeCommand.ReportRepairs.class,
+              NodeCommand.SetNodeConditions.class,
               NetworkCommand.ObserveContainer.class),
           "the leader's other duties",
           Set.of(

@@ -89,7 +89,7 @@ final class SimulatedNode {
       engine.tick();
       seekLeader();
       agent.look();
-      agent.heartbeat();
+      agent.heartbeat(List.of());
       ticks++;
       if (ticks % REPEAT == 0) {
         agent.repeat();

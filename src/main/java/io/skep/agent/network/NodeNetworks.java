@@ -162,6 +162,11 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
+  public Optional<String> failure() {
+    return Optional.of(rounds.problem()).filter(problem -> !problem.isEmpty());
+  }
+
+  @Override
   public Optional<String> obstacle(OverlayNetwork network) {
     return network.isEncrypted() && !keys.missing().isEmpty()
         ? Optional.of("network " + network.name() + " is encrypted, and " + keys.missing())

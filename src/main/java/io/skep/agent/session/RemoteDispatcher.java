@@ -137,7 +137,10 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
             Register.class,
             it -> send(new Frame.Register(it.node(), it.description(), it.lacking())))
         .onMessage(Describe.class, it -> send(new Frame.Describe(it.description())))
-        .onMessage(Heartbeat.class, it -> send(new Frame.Heartbeat(true, it.at())))
+        .onMessage(Heartbeat.class, it -> send(new Frame.Heartbeat(true, it.at(), it.conditions())))
+        .onMessage(
+            DispatcherMessage.Unwell.class,
+            it -> send(new Frame.Heartbeat(false, null, it.conditions())))
         .onMessage(Reports.class, it -> send(new Frame.Reports(it.batch(), it.reports())))
         .onMessage(
             NetworksApplied.class,

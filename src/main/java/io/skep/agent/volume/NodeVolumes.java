@@ -76,9 +76,9 @@ public final class NodeVolumes {
     this.descriptions = new DriverDescriptions(drivers);
   }
 
-  /** Returns the node's description with what its drivers say. */
-  public NodeDescription describe() {
-    return engine.describe().withDrivers(descriptions.read());
+  /** Returns the engine's description of the node with what its drivers say. */
+  public NodeDescription withDrivers(NodeDescription ofEngine) {
+    return ofEngine.withDrivers(descriptions.read());
   }
 
   /** Whether the next description may have a driver more. */

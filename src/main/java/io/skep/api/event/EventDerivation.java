@@ -172,6 +172,7 @@ final class EventDerivation {
           case NodeEvent.ManagerStatusChanged changed -> "update";
           case NodeEvent.NodeUpdated updated -> "update";
           case NodeEvent.NetworksRepaired repaired -> "update";
+          case NodeEvent.NodeConditionsChanged changed -> "update";
         };
     return event("node", action, logged, attributes);
   }

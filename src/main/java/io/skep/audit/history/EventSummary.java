@@ -1,5 +1,7 @@
 package io.skep.audit.history;
 
+import static io.skep.audit.history.ConditionSummary.summary;
+import static io.skep.audit.history.ConditionSummary.news;
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
 import io.skep.entity.access.AccessEvent;
@@ -262,6 +264,9 @@ public record EventSummary(
       case NodeEvent.NetworksRepaired repaired ->
           new EventSummary(
               by, subject, "repaired its networks", String.join("; ", repaired.repairs()));
+      case NodeEvent.NodeConditionsChanged changed ->
+          change(by, subject, summary(old.conditions()), summary(changed.conditions()))
+              .because(news(old.conditions(), changed.conditions()));
       case NodeEvent.NodeJoined joined -> new EventSummary(by, subject, "joined", "");
       case NodeEvent.NodeRemoved removed -> new EventSummary(by, subject, "removed", "");
     };

@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import java.nio.file.Path;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
@@ -38,6 +39,7 @@ final class CertifiedEngine implements Engine {
   private final ContainerNetworks networks;
   private final NodeImages images;
   private volatile @Nullable EngineWatcher watcher;
+  private volatile Optional<String> root = Optional.empty();
 
   /**
    * Wraps an engine.
@@ -70,6 +72,9 @@ final class CertifiedEngine implements Engine {
   @Override
   public NodeDescription describe() {
     NodeDescription said = engine.describe();
+    if (root.isEmpty()) {
+      root = Optional.of(engine.dataRoot());
+    }
     return new NodeDescription(
         said.hostname(),
         said.platform(),
@@ -81,6 +86,11 @@ final class CertifiedEngine implements Engine {
         Release.CURRENT,
         said.routes(),
         said.csiInfo());
+  }
+
+  /** The engine's directory, without a call that could hang; empty until it has described itself. */
+  Optional<Path> knownRoot() {
+    return root.filter(path -> path.startsWith("/")).map(Path::of);
   }
 
   /** Tells users and the other nodes why this node is not connected to them. */
@@ -179,6 +189,7 @@ final class CertifiedEngine implements Engine {
   @Override
   public void watch(EngineWatcher watcher) {
     this.watcher = watcher;
+    root = Optional.empty(); // The engine may have been restarted with another one.
     engine.watch(watcher);
   }
 }

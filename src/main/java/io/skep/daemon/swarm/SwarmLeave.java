@@ -1,5 +1,6 @@
 package io.skep.daemon.swarm;
 
+import java.util.List;
 import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.csi.VolumeDrivers;
@@ -121,6 +122,7 @@ final class SwarmLeave {
                       UsageSettings.OFF, around.options().containers()::usage, around.clock()),
                   new NodeVolumes(
                       VolumeDrivers.NONE, around.options().containers(), around.clock()),
+                  List::of,
                   around.folder().resolve("agent"),
                   around.clock()));
       removeContainers(agent, node.actors());

@@ -1,5 +1,7 @@
 package io.skep.daemon.swarm;
 
+import io.skep.model.spec.node.NodeCondition;
+import io.skep.diagnosis.health.HostConditions;
 import io.skep.agent.Agent;
 import io.skep.agent.ApiSockets;
 import io.skep.agent.ContainerNetworks;
@@ -77,6 +79,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
   private final EngineCalls calls;
   private final ContainerNetworks networks;
   private final NodeVolumes volumes;
+  private final CertifiedEngine certified;
   private final NodeContext context;
   private final CompletableFuture<Void> founded;
   private final Surroundings surroundings;
@@ -130,7 +133,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     this.networks = NodeNetworks.start(state.nodeId(), engine);
     try {
       Credentials credentials = nodeKeys.credentials();
-      Engine certified =
+      this.certified =
           new CertifiedEngine(
               engine, credentials, state.dataPathAddress(), networks, around.images());
       this.volumes = new NodeVolumes(around.options().drivers(), certified, around.clock());
@@ -144,6 +147,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
                   around.sockets(),
                   new UsageSampler(UsageSettings.of(settings.all()), engine::usage, around.clock()),
                   volumes,
+                  this::hostConditions,
                   around.folder().resolve("agent"),
                   around.clock()));
       this.context =
@@ -363,6 +367,31 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
   @Override
   public Optional<String> networkTrouble() {
     return networks.trouble();
+  }
+
+  /** The agent starts while this node is still being constructed. */
+  private List<NodeCondition> hostConditions() {
+    return founded.isDone() ? HostConditions.of(this, surroundings.clock().instant()) : List.of();
+  }
+
+  @Override
+  public Optional<String> networkFailure() {
+    return networks.failure();
+  }
+
+  @Override
+  public Optional<String> addressTrouble() {
+    return address.trouble();
+  }
+
+  @Override
+  public Path dataDirectory() {
+    return surroundings.folder();
+  }
+
+  @Override
+  public Optional<Path> engineRoot() {
+    return certified.knownRoot().filter(_ -> surroundings.options().engineIsLocal());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.skep.diagnosis.health;
 
+import java.util.stream.Stream;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.audit.history.DisplayNames;
 import io.skep.entity.node.Node;
 import io.skep.leader.DutyStatus;
@@ -29,18 +31,18 @@ public final class ComponentHealth {
     Map<String, String> parts = new TreeMap<>();
     in.ifPresent(
         swarmNode -> {
-          parts.put("certificate", CertificateHealth.message(swarmNode, now).orElse(OK));
-          parts.put("clock", clock(swarmNode));
-          List<String> drivers = swarmNode.driverTroubles();
-          if (!drivers.isEmpty()) {
-            parts.put(
-                "drivers",
-                "A CSI driver of this node does not answer: " + String.join("; ", drivers));
+          Stream.of("certificate", "clock", "disk").forEach(part -> parts.put(part, OK));
+          for (NodeCondition condition : HostConditions.of(swarmNode, now)) {
+            condition
+                .knownType()
+                .flatMap(ComponentHealth::part)
+                .ifPresent(part -> parts.put(part, condition.message()));
           }
           swarmNode
               .asManager()
               .ifPresent(
                   manager -> {
+                    parts.put("clock", clocks(swarmNode));
                     parts.put("journal", journal(manager));
                     parts.put("proof", proof(manager));
                     parts.put("managers", managers(manager.view(), now));
@@ -58,16 +60,22 @@ public final class ComponentHealth {
     return parts;
   }
 
-  /** Managers report the clocks of all nodes, workers only their own. */
-  private static String clock(ExaminedNode swarmNode) {
-    String wrong =
-        swarmNode.clocks().stream()
-            .filter(
-                each ->
-                    swarmNode.asManager().isPresent()
-                        || each.node().equals(swarmNode.state().nodeId()))
-            .map(WrongClocks::words)
-            .collect(Collectors.joining(" "));
+  /** Returns the component that a condition makes unhealthy; empty if another check shows it. */
+  private static Optional<String> part(NodeCondition.Type type) {
+    return switch (type) {
+      case DISK_FULL, DISK_READ_ONLY -> Optional.of("disk");
+      case NETWORK_UNAVAILABLE -> Optional.of("networks");
+      case CERTIFICATE_INVALID -> Optional.of("certificate");
+      case CLOCK_WRONG -> Optional.of("clock");
+      case DRIVER_UNAVAILABLE -> Optional.of("drivers");
+      case ENGINE_UNAVAILABLE, ADDRESS_CHANGED, DUPLICATE_IDENTITY, NETWORK_UNSUPPORTED ->
+          Optional.empty();
+    };
+  }
+
+  /** A manager reports the clocks of all nodes. */
+  private static String clocks(ExaminedNode manager) {
+    String wrong = manager.clocks().stream().map(WrongClocks::words).collect(Collectors.joining(" "));
     return wrong.isEmpty() ? OK : wrong;
   }
 

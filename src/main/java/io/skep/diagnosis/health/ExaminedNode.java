@@ -1,5 +1,6 @@
 package io.skep.diagnosis.health;
 
+import java.nio.file.Path;
 import io.skep.agent.csi.DriverPlace;
 import io.skep.ca.Credentials;
 import io.skep.model.NodeId;
@@ -25,6 +26,18 @@ public interface ExaminedNode {
 
   /** What this host lacks to connect its containers to others; empty if nothing. */
   Optional<String> networkTrouble();
+
+  /** Why the last attempt to apply the swarm's networks has failed; empty if it has not. */
+  Optional<String> networkFailure();
+
+  /** How this host has lost its advertised address, with the remedy; empty if it has it. */
+  Optional<String> addressTrouble();
+
+  /** The directory with this node's files. */
+  Path dataDirectory();
+
+  /** The directory with the engine's files; empty if it is not known, or on another host. */
+  Optional<Path> engineRoot();
 
   /** What is wrong with the CSI drivers of this host that did not answer the last time. */
   List<String> driverTroubles();

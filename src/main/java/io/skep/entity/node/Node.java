@@ -1,5 +1,8 @@
 package io.skep.entity.node;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.spec.node.NodeDescription;
@@ -14,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision counts the changes of its spec, from 1
  * @param drainedAt since when its availability is drain; null if it is another
+ * @param conditions what it cannot do, the most serious first; a node that is not ready keeps the
+ *     last ones that it has reported
  */
 public record Node(
     NodeSpec spec,
@@ -24,7 +29,18 @@ public record Node(
     Instant createdAt,
     Instant updatedAt,
     @Nullable Instant drainedAt,
-    boolean removed) {
+    boolean removed,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NodeCondition> conditions) {
+
+  /** Copies the list, which snapshots of earlier releases lack. */
+  public Node {
+    conditions = conditions == null ? List.of() : List.copyOf(conditions);
+  }
+
+  /** Returns its condition of this type, if it has one. */
+  public Optional<NodeCondition> condition(NodeCondition.Type type) {
+    return conditions.stream().filter(each -> type.is(each.type())).findFirst();
+  }
   /** Whether the node is ready: it responds and can run tasks. */
   public boolean isReady() {
     return NodeState.READY.is(status.state());
@@ -62,16 +78,16 @@ public record Node(
 
   Node describedAs(NodeDescription now, Instant time) {
     return new Node(
-        spec, now, status, managerStatus, revision, createdAt, time, drainedAt, removed);
+        spec, now, status, managerStatus, revision, createdAt, time, drainedAt, removed, conditions);
   }
 
   Node seenAs(NodeStatus now, Instant time) {
     return new Node(
-        spec, description, now, managerStatus, revision, createdAt, time, drainedAt, removed);
+        spec, description, now, managerStatus, revision, createdAt, time, drainedAt, removed, conditions);
   }
 
   Node managing(@Nullable ManagerStatus now, Instant time) {
-    return new Node(spec, description, status, now, revision, createdAt, time, drainedAt, removed);
+    return new Node(spec, description, status, now, revision, createdAt, time, drainedAt, removed, conditions);
   }
 
   Node specifiedAs(NodeSpec now, Instant time) {
@@ -80,11 +96,26 @@ public record Node(
             ? Objects.requireNonNullElse(drainedAt, time)
             : null;
     return new Node(
-        now, description, status, managerStatus, revision + 1, createdAt, time, since, removed);
+        now, description, status, managerStatus, revision + 1, createdAt, time, since, removed, conditions);
+  }
+
+  /** A condition that goes on keeps the time of its beginning. */
+  Node withConditions(List<NodeCondition> reported, Instant time) {
+    List<NodeCondition> dated =
+        reported.stream().map(each -> each.withSince(beginning(each.type()).orElse(time))).toList();
+    return new Node(
+        spec, description, status, managerStatus, revision, createdAt, time, drainedAt, removed, dated);
+  }
+
+  private Optional<Instant> beginning(String type) {
+    return conditions.stream()
+        .filter(each -> each.type().equals(type))
+        .findFirst()
+        .map(NodeCondition::since);
   }
 
   Node gone(Instant time) {
     return new Node(
-        spec, description, status, managerStatus, revision, createdAt, time, drainedAt, true);
+        spec, description, status, managerStatus, revision, createdAt, time, drainedAt, true, conditions);
   }
 }

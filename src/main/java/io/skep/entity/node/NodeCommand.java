@@ -1,5 +1,6 @@
 package io.skep.entity.node;
 
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
 import java.util.List;
@@ -39,6 +40,14 @@ public sealed interface NodeCommand {
     /** Copies the list. */
     public ReportRepairs {
       repairs = List.copyOf(repairs);
+    }
+  }
+
+  /** Replaces the node's conditions. */
+  record SetNodeConditions(List<NodeCondition> conditions) implements NodeCommand {
+    /** Copies the list. */
+    public SetNodeConditions {
+      conditions = List.copyOf(conditions);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.skep.entity.node;
 
+import java.util.List;
+import io.skep.entity.node.NodeEvent.NodeConditionsChanged;
+import io.skep.entity.node.NodeCommand.SetNodeConditions;
 import io.skep.entity.Decider;
 import io.skep.entity.node.NodeCommand.DescribeNode;
 import io.skep.entity.node.NodeCommand.JoinNode;
@@ -66,6 +69,11 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
               ? Decision.accept(new NodeUpdated(DrainDeadline.withoutSpent(update.spec())))
               : Decision.refuse(new OutOfSequence());
       case ReportRepairs report -> Decision.accept(new NetworksRepaired(report.repairs()));
+      case SetNodeConditions set ->
+          change(
+              set.conditions(),
+              state.conditions().stream().map(each -> each.withSince(null)).toList(),
+              new NodeConditionsChanged(set.conditions()));
       case RemoveNode remove -> remove(state, remove.force());
     };
   }
@@ -106,6 +114,7 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
       case ManagerStatusChanged e -> state.managing(e.managerStatus(), now);
       case NodeUpdated e -> state.specifiedAs(e.spec(), now);
       case NetworksRepaired e -> state;
+      case NodeConditionsChanged e -> state.withConditions(e.conditions(), now);
       case NodeRemoved e -> state.gone(now);
     };
   }
@@ -123,6 +132,7 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
         meta.time(),
         meta.time(),
         Availability.DRAIN.is(joined.spec().availability()) ? meta.time() : null,
-        false);
+        false,
+        List.of());
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.entity.node;
 
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
 import java.util.List;
@@ -36,6 +37,18 @@ public sealed interface NodeEvent {
     /** Copies the list. */
     public NetworksRepaired {
       repairs = List.copyOf(repairs);
+    }
+  }
+
+  /**
+   * A condition of the node has begun, changed or ended.
+   *
+   * @param conditions all that it has now
+   */
+  record NodeConditionsChanged(List<NodeCondition> conditions) implements NodeEvent {
+    /** Copies the list. */
+    public NodeConditionsChanged {
+      conditions = List.copyOf(conditions);
     }
   }
 

@@ -34,6 +34,10 @@ components:
     NodeUpdatedData: { description: "The role, availability or labels of a node were changed." }
     NetworksRepairedData:
       description: A node has restored network settings that another program had changed.
+    NodeConditionsChangedData:
+      description: A node can no longer do something, or can do it again.
+      properties:
+        conditions: { description: all conditions that the node has now }
     NodeRemovedData: { description: A node was removed. }
     ServiceCreatedData: { description: "A service was created, with revision 1." }
     ServiceUpdatedData:

@@ -1,5 +1,6 @@
 package io.skep.entity.node;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +56,7 @@ final class NodeDeciderTest {
         .isEqualTo(accepted(new NodeJoined(ACTIVE, null, READY, null)));
 
     assertThat(node.state())
-        .isEqualTo(new Node(ACTIVE, null, READY, null, 1, Life.START, Life.START, null, false));
+        .isEqualTo(new Node(ACTIVE, null, READY, null, 1, Life.START, Life.START, null, false, List.of()));
     assertThat(node.state().isReady()).isTrue();
     assertThat(node.state().isDown()).isFalse();
     assertThat(node.state().isActive()).isTrue();
@@ -116,7 +117,7 @@ final class NodeDeciderTest {
     assertThat(node.state())
         .isEqualTo(
             new Node(
-                ACTIVE, HOST, DOWN, null, 1, Life.START, Life.START.plusSeconds(4), null, false));
+                ACTIVE, HOST, DOWN, null, 1, Life.START, Life.START.plusSeconds(4), null, false, List.of()));
   }
 
   @Test

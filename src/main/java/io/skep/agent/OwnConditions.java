@@ -1,0 +1,105 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.EngineCalls;
+import io.skep.model.spec.node.NodeCondition;
+import io.skep.protocol.AgentMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The conditions of this node, which its heartbeats carry: that of the engine, and those that a
+ * check of the host finds. Not thread-safe; used by the agent only.
+ */
+final class OwnConditions {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnConditions.class);
+
+  /** How often the host is checked. */
+  static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+
+  private final ActorContext<AgentMessage> context;
+  private final EngineCalls calls;
+  private final Supplier<List<NodeCondition>> hostCheck;
+
+  private Optional<NodeCondition> ofEngine = Optional.empty();
+  private List<NodeCondition> ofHost = List.of();
+  private List<NodeCondition> all = List.of();
+  private boolean isChecking;
+  private boolean isPastEngineGrace;
+
+  OwnConditions(
+      ActorContext<AgentMessage> context,
+      EngineCalls calls,
+      Supplier<List<NodeCondition>> hostCheck) {
+    this.context = context;
+    this.calls = calls;
+    this.hostCheck = hostCheck;
+  }
+
+  List<NodeCondition> all() {
+    return all;
+  }
+
+  /** Starts a check of the host, unless the last one still waits, as for a disk. */
+  void checkHost() {
+    if (!isChecking) {
+      isChecking = true;
+      List<NodeCondition> before = ofHost;
+      context.pipeToSelf(
+          calls.free(hostCheck::get),
+          (found, failure) -> {
+            if (failure != null) {
+              LOG.debug("the check of this host has failed", failure);
+            }
+            return new AgentEvent.HostChecked(failure == null ? found : before);
+          });
+    }
+  }
+
+  void hostChecked(List<NodeCondition> found) {
+    isChecking = false;
+    ofHost = found;
+    combine();
+  }
+
+  void engineChecked(Optional<NodeCondition> found) {
+    ofEngine = found;
+    isPastEngineGrace &= found.isPresent();
+    combine();
+  }
+
+  boolean lacksEngine() {
+    return ofEngine.isPresent();
+  }
+
+  void endEngineGrace() {
+    isPastEngineGrace = lacksEngine();
+  }
+
+  /** Whether the engine has been unavailable for longer than its grace. */
+  boolean isPastEngineGrace() {
+    return isPastEngineGrace;
+  }
+
+  /** Networks cannot be applied without the engine, so only the engine is named then. */
+  private void combine() {
+    List<NodeCondition> before = all;
+    Stream<NodeCondition> others =
+        ofHost.stream()
+            .filter(each -> !lacksEngine() || !NodeCondition.Type.NETWORK_UNAVAILABLE.is(each.type()));
+    all = Stream.concat(ofEngine.stream(), others).toList();
+    missingFrom(before, all).forEach(each -> LOG.warn("{}: {}", each.summary(), each.message()));
+    missingFrom(all, before).forEach(each -> LOG.info("{}: this has ended", each.summary()));
+  }
+
+  private static Stream<NodeCondition> missingFrom(
+      List<NodeCondition> these, List<NodeCondition> candidates) {
+    return candidates.stream()
+        .filter(each -> these.stream().noneMatch(other -> other.type().equals(each.type())));
+  }
+}

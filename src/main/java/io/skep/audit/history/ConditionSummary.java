@@ -1,0 +1,25 @@
+package io.skep.audit.history;
+
+import io.skep.model.spec.node.NodeCondition;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Describes a change of a node's conditions for {@link EventSummary}. */
+final class ConditionSummary {
+  private ConditionSummary() {}
+
+  /** Returns a few words for each condition, or {@code healthy}. */
+  static String summary(List<NodeCondition> conditions) {
+    return conditions.isEmpty()
+        ? "healthy"
+        : conditions.stream().map(NodeCondition::summary).collect(Collectors.joining(", "));
+  }
+
+  /** Returns the messages that the node did not have before. */
+  static String news(List<NodeCondition> before, List<NodeCondition> after) {
+    return after.stream()
+        .map(NodeCondition::message)
+        .filter(message -> before.stream().noneMatch(old -> old.message().equals(message)))
+        .collect(Collectors.joining(" "));
+  }
+}

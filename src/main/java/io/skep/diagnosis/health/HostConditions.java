@@ -1,0 +1,64 @@
+package io.skep.diagnosis.health;
+
+import io.skep.leader.WrongClocks;
+import io.skep.model.spec.node.NodeCondition;
+import io.skep.model.spec.node.NodeCondition.Type;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the conditions of this node. The agent adds that of the engine and reports them to the
+ * leader; {@code skep health} and {@code skep doctor} show them on the node itself.
+ */
+public final class HostConditions {
+  private HostConditions() {}
+
+  /** Checks the host; blocks. */
+  public static List<NodeCondition> of(ExaminedNode node, Instant now) {
+    return Stream.of(
+            disks(node.dataDirectory(), node.engineRoot()),
+            node.addressTrouble().map(Type.ADDRESS_CHANGED::because),
+            node.networkFailure().map(HostConditions::networksFail),
+            CertificateHealth.message(node, now).map(Type.CERTIFICATE_INVALID::because),
+            clock(node),
+            drivers(node.driverTroubles()),
+            node.networkTrouble().map(HostConditions::networksUnsupported))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<NodeCondition> disks(Path own, Optional<Path> engineRoot) {
+    return DiskConditions.ofDataDirectory(own)
+        .or(() -> engineRoot.flatMap(DiskConditions::ofEngineRoot));
+  }
+
+  private static NodeCondition networksFail(String why) {
+    return Type.NETWORK_UNAVAILABLE.because(
+        "The node cannot apply its network settings (%s). Run \"skep net check\" on a manager."
+            .formatted(why));
+  }
+
+  private static NodeCondition networksUnsupported(String why) {
+    return Type.NETWORK_UNSUPPORTED.because(
+        "The node has no overlay networks and no routing mesh: %s. Run \"skep doctor\" on it."
+            .formatted(why));
+  }
+
+  private static Optional<NodeCondition> clock(ExaminedNode node) {
+    return node.clocks().stream()
+        .filter(each -> each.node().equals(node.state().nodeId()))
+        .findFirst()
+        .map(own -> Type.CLOCK_WRONG.because(WrongClocks.words(own)));
+  }
+
+  private static Optional<NodeCondition> drivers(List<String> troubles) {
+    return troubles.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Type.DRIVER_UNAVAILABLE.because(
+                "A CSI driver of this node does not answer: " + String.join("; ", troubles)));
+  }
+}

@@ -1,0 +1,98 @@
+package io.skep.dispatcher;
+
+import io.skep.entity.node.Node;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides when the conditions that a node reports become an event. A condition begins when it has
+ * been reported for three seconds. It ends, or gets another message, after five; that time grows
+ * for a node whose conditions keep changing, as the hold time of one that keeps failing does. All
+ * times are nanoseconds of a monotonic clock. Not thread-safe.
+ */
+final class ConditionDamper {
+  private static final Duration BEGIN = Duration.ofSeconds(3);
+  private static final Duration END = Duration.ofSeconds(5);
+
+  private static final Comparator<NodeCondition> MOST_SERIOUS_FIRST =
+      Comparator.comparing(
+              (NodeCondition each) -> each.knownType().map(Enum::ordinal).orElse(Integer.MAX_VALUE))
+          .thenComparing(NodeCondition::type);
+
+  /** A difference between what is recorded and what is reported. */
+  private record Change(String type, boolean isReported) {}
+
+  /** Since when each difference has been there without a break. */
+  private final Map<NodeId, Map<Change, Long>> pending = new HashMap<>();
+
+  private final RecentFalls recent;
+
+  ConditionDamper(FailureDetectorSettings settings) {
+    this.recent = new RecentFalls(settings);
+  }
+
+  /** Takes a report, and returns the conditions to record now; empty if no change is due. */
+  Optional<List<NodeCondition>> report(
+      NodeId id, Node node, List<NodeCondition> conditions, long now) {
+    Map<Change, Long> before = Objects.requireNonNullElse(pending.remove(id), Map.of());
+    if (conditions.isEmpty() && node.conditions().isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, NodeCondition> recorded = byType(node.conditions());
+    Map<String, NodeCondition> reported = byType(conditions);
+    Map<String, NodeCondition> next = new HashMap<>(recorded);
+    Set<String> types = new HashSet<>(recorded.keySet());
+    types.addAll(reported.keySet());
+    boolean worsens = false;
+    for (String type : types) {
+      NodeCondition is = reported.get(type);
+      // A node that is not ready keeps its conditions: they may be why, and slots wait by them.
+      if (Objects.equals(recorded.get(type), is) || (is == null && !node.isReady())) {
+        continue;
+      }
+      Change change = new Change(type, is != null);
+      long since = before.getOrDefault(change, now);
+      if (now - since < (recorded.containsKey(type) ? hold(id, now) : BEGIN).toNanos()) {
+        pending.computeIfAbsent(id, _ -> new HashMap<>()).put(change, since);
+      } else if (is == null) {
+        next.remove(type);
+      } else if (recorded.containsKey(type) || next.size() < NodeCondition.MAX_PER_NODE) {
+        next.put(type, is);
+        worsens = true;
+      }
+    }
+    if (worsens) {
+      recent.add(id, now);
+    }
+    return next.equals(recorded)
+        ? Optional.empty()
+        : Optional.of(next.values().stream().sorted(MOST_SERIOUS_FIRST).toList());
+  }
+
+  private Duration hold(NodeId id, long now) {
+    int times = recent.count(id, now);
+    return times < 2 ? END : recent.hold(times);
+  }
+
+  private static Map<String, NodeCondition> byType(List<NodeCondition> conditions) {
+    return conditions.stream()
+        .collect(
+            Collectors.toMap(
+                NodeCondition::type, each -> each.withSince(null), (first, second) -> first));
+  }
+
+  /** Forgets a node that has left the swarm. */
+  void forget(NodeId id) {
+    pending.remove(id);
+  }
+}
