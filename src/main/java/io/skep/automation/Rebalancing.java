@@ -1,5 +1,6 @@
 package io.skep.automation;
 
+import io.skep.state.SickNodes;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
@@ -166,6 +167,7 @@ public record Rebalancing(
             (node, entry) -> {
               if (entry.value().isReady()
                   && entry.value().isActive()
+                  && entry.value().conditions().stream().noneMatch(each -> each.blocks(true))
                   && Eligibility.meets(node, entry.value(), placement)) {
                 loads.put(node, load(view, id, node));
               }

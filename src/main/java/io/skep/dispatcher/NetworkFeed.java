@@ -1,5 +1,6 @@
 package io.skep.dispatcher;
 
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.network.Network;
 import io.skep.entity.node.Node;
@@ -206,7 +207,7 @@ public final class NetworkFeed {
             number.get(),
             node.isDown() || apart,
             text(description == null ? null : description.tunnelKey()),
-            node.isSilent()));
+            node.isSilent() || node.condition(NodeCondition.Type.ADDRESS_CHANGED).isPresent()));
   }
 
   /** Writes an IPv6 address as the kernel does; empty for one that only its own host can use. */

@@ -1,5 +1,8 @@
 package io.skep.orchestrator;
 
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.function.Function;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
@@ -21,7 +24,7 @@ import java.util.function.BiFunction;
 
 /**
  * Sets the status of tasks whose node cannot report it. Rejects tasks if their node no longer meets
- * the constraints, and marks tasks as orphaned if their node was removed or has been down for a
+ * the constraints or is too sick to start them, and marks tasks as orphaned if their node was removed or has been down for a
  * day.
  */
 public final class ConstraintEnforcer implements Planner<NodeId> {
@@ -38,24 +41,25 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     Versioned<Node> node = view.nodes().get(id);
     if (node == null) {
       long removal = view.removalOf("node", id.value()).orElse(view.index());
-      settle(view, id, draft, removal, (task, status) -> orphaned(now, status));
+      settle(view, id, draft, removal, task -> orphaned(now, task.value().status()));
     } else if (node.value().isDown()) {
       Instant giveUp = node.value().updatedAt().plus(GIVE_UP);
       if (now.isBefore(giveUp)) {
         draft.wakeAt(giveUp);
       } else {
-        settle(view, id, draft, node.index(), (task, status) -> orphaned(now, status));
+        settle(view, id, draft, node.index(), task -> orphaned(now, task.value().status()));
       }
-    } else if (!node.value().isDrained()) {
+    } else {
+      TaskWithdrawal withdrawal = new TaskWithdrawal(view, node);
       settle(
           view,
           id,
           draft,
           Math.max(node.createdIndex(), node.index()),
-          (task, status) ->
-              Eligibility.meets(id, node.value(), task.spec().placement()) || !isWanted(task)
-                  ? status
-                  : rejected(now, status));
+          task ->
+              isEvicted(id, node.value(), task.value())
+                  ? rejected(now, task.value().status())
+                  : withdrawal.of(task, now).orElse(task.value().status()));
     }
     return draft.done();
   }
@@ -65,7 +69,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
       NodeId id,
       Plan.Draft draft,
       long cause,
-      BiFunction<Task, TaskStatus, TaskStatus> rule) {
+      Function<Versioned<Task>, TaskStatus> rule) {
     for (TaskId task : view.tasksOn(id)) {
       Versioned<Task> entry = view.tasks().get(task);
       if (entry == null
@@ -74,15 +78,17 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
         continue;
       }
       TaskStatus before = entry.value().status();
-      TaskStatus after = rule.apply(entry.value(), before);
+      TaskStatus after = rule.apply(entry);
       if (!after.equals(before)) {
         draft.tell(task, new SettleTaskStatus(after), cause);
       }
     }
   }
 
-  private static boolean isWanted(Task task) {
-    return !task.desired().isAfter(TaskState.COMPLETE);
+  private static boolean isEvicted(NodeId id, Node node, Task task) {
+    return !node.isDrained()
+        && task.isRunnable()
+        && !Eligibility.meets(id, node, task.spec().placement());
   }
 
   private static TaskStatus rejected(Instant now, TaskStatus before) {
@@ -110,6 +116,12 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     return switch (event.recorded().event()) {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
+      // One node more or less decides whether most share a condition.
+      case NodeEvent.NodeConditionsChanged changed ->
+          after.nodes().entrySet().stream()
+              .filter(each -> !each.getValue().value().conditions().isEmpty())
+              .map(Map.Entry::getKey)
+              .collect(Collectors.toSet());
       case NodeEvent changed -> Set.of(new NodeId(event.id()));
       case TaskEvent.TaskAssigned assigned ->
           Eligibility.isOutdated(after, assigned) ? Set.of(assigned.nodeId()) : Set.of();

@@ -1,5 +1,6 @@
 package io.skep.orchestrator;
 
+import io.skep.state.SickNodes;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.spec.TaskState;
@@ -16,9 +17,11 @@ final class GlobalPlan {
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
   private final RollingUpdate rollingUpdate;
+  private final SickNodes sickNodes;
 
   GlobalPlan(ServiceContext service) {
     this.service = service;
+    this.sickNodes = new SickNodes(service.view());
     this.restartSupervisor = new RestartSupervisor(service);
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
@@ -45,15 +48,15 @@ final class GlobalPlan {
       } else if (rollingUpdate.isOccupied(slot)) {
         filled.add(id);
         restartSupervisor.tend(slot, rollingUpdate.isStartFirst());
-        (node.isActive() ? kept : paused).add(slot);
-      } else if (node.isActive()) {
+        (takesTasks(node) ? kept : paused).add(slot);
+      } else if (takesTasks(node)) {
         refilled.add(slot);
       }
     }
     Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(service.view().nodes());
     nodes.forEach(
         (id, node) -> {
-          if (!filled.contains(id) && node.value().isActive() && mayStay(id, node.value())) {
+          if (!filled.contains(id) && takesTasks(node.value()) && mayStay(id, node.value())) {
             long cause = Math.max(service.desiredIndex(), node.index());
             service.createFirst(0, id, cause);
           }
@@ -67,6 +70,11 @@ final class GlobalPlan {
             .flatMap(slot -> slot.wanted().stream())
             .anyMatch(task -> task.task().desired() == TaskState.READY);
     return starts || leaves ? List.of() : kept;
+  }
+
+  /** A sick node counts as paused: an update would stop its task, and could not start another. */
+  private boolean takesTasks(Node node) {
+    return node.isActive() && sickNodes.blocking(node, service.service().spec()).isEmpty();
   }
 
   /**

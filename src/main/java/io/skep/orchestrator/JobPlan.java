@@ -1,5 +1,6 @@
 package io.skep.orchestrator;
 
+import io.skep.state.SickNodes;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.limit.Limit;
@@ -92,9 +93,13 @@ final class JobPlan {
       return;
     }
     Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(service.view().nodes());
+    SickNodes sickNodes = new SickNodes(service.view());
     nodes.forEach(
         (id, node) -> {
-          if (!filled.contains(id) && node.value().isReady() && isEligible(id, node.value())) {
+          if (!filled.contains(id)
+              && node.value().isReady()
+              && isEligible(id, node.value())
+              && sickNodes.blocking(node.value(), service.service().spec()).isEmpty()) {
             service.createFirst(0, id, Math.max(service.desiredIndex(), node.index()));
           }
         });
@@ -106,7 +111,7 @@ final class JobPlan {
    */
   private static boolean isFilled(SlotTasks slot) {
     return slot.tasks().stream()
-        .anyMatch(task -> task.isWanted() || ENDED_BY_ITSELF.contains(task.task().state()));
+        .anyMatch(task -> task.isWanted() || (ENDED_BY_ITSELF.contains(task.task().state()) && !task.task().isWithdrawn()));
   }
 
   private boolean isEligible(NodeId id, Node node) {

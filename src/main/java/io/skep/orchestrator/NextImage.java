@@ -1,5 +1,6 @@
 package io.skep.orchestrator;
 
+import io.skep.state.SickNodes;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
@@ -67,6 +68,7 @@ public record NextImage(String image, List<NodeId> nodes) {
     return view.node(id)
         .map(Versioned::value)
         .filter(node -> node.isReady() && node.isActive())
+        .filter(node -> SickNodes.hindering(node, false).findAny().isEmpty())
         .filter(node -> Eligibility.meets(id, node, template.placement()))
         .isPresent();
   }

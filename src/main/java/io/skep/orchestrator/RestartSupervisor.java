@@ -91,6 +91,9 @@ final class RestartSupervisor {
    * itself.
    */
   boolean mayRestart(SlotTasks slot, SlotTask task) {
+    if (task.task().isWithdrawn()) {
+      return true; // It has not had its first run.
+    }
     RestartPolicy policy = policy(task);
     if (RestartCondition.NONE.is(policy.condition())
         || (isOnlyAfterFailure(policy) && task.task().state() == TaskState.COMPLETE)) {

@@ -1,5 +1,8 @@
 package io.skep.orchestrator;
 
+import io.skep.model.spec.LocalVolumes;
+import io.skep.entity.node.Node;
+import io.skep.state.SickNodes;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.FallBackService;
@@ -35,10 +38,12 @@ final class RollingUpdate {
   private final @Nullable UpdateStatus status;
   private final UpdateTimeout limit;
   private final UpdateFailures failures;
+  private final SickNodes sickNodes;
 
   RollingUpdate(ServiceContext service, RestartSupervisor restartSupervisor) {
     this.service = service;
     this.restartSupervisor = restartSupervisor;
+    this.sickNodes = new SickNodes(service.view());
     this.specDrift = new SpecDrift(service);
     this.status = service.service().updateStatus();
     UpdateConfig chosen = service.service().rolloutConfig();
@@ -222,12 +227,26 @@ final class RollingUpdate {
     SlotTask keep = fresh(slot).orElse(running == null ? judged(slot).getLast() : running);
     boolean runs = keep.task().state() == TaskState.RUNNING && !isOver(keep);
     boolean needsRoom = TaskStatus.NEEDS_ROOM.equals(keep.task().status().err());
-    boolean keepsOld = isStartFirst() && !runs && !needsRoom;
+    boolean waitsForData = keep.task().state() == TaskState.PENDING && servesDataOnSickNode(slot);
+    boolean keepsOld = (isStartFirst() || waitsForData) && !runs && !needsRoom;
     long cause = isStartFirst() && runs ? keep.entry().index() : service.desiredIndex();
     slot.wanted().stream()
         .filter(task -> !task.equals(keep) && !(keepsOld && task.equals(running)))
         .filter(task -> !keepsOld || running != null || task.task().state() == TaskState.PENDING)
         .forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));
+  }
+
+  /**
+   * Whether the slot runs with local volumes on a node that cannot start its next task. The running
+   * one then stays until that has a node, whatever the order of the update.
+   */
+  private boolean servesDataOnSickNode(SlotTasks slot) {
+    SlotTask running = running(slot);
+    Node node = running == null ? null : service.node(running.task().nodeId());
+    return running != null
+        && node != null
+        && sickNodes.blocking(node, service.service().spec()).isPresent()
+        && !LocalVolumes.of(running.task().spec()).isEmpty();
   }
 
   /** Returns the task of the present spec that stays. */
@@ -264,7 +283,7 @@ final class RollingUpdate {
       }
       service.createWaiting(
           slot.slot().number(), slot.slot().node(), service.now(), null, service.desiredIndex());
-      if (!isStartFirst()) {
+      if (!isStartFirst() && !servesDataOnSickNode(slot)) {
         slot.wanted()
             .forEach(
                 task -> service.draft().desire(task, TaskState.SHUTDOWN, service.desiredIndex()));

@@ -1,5 +1,6 @@
 package io.skep.orchestrator;
 
+import io.skep.model.spec.LocalVolumes;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
@@ -112,7 +113,9 @@ public final class ServicePlanner implements Planner<ServiceId> {
       case ServiceEvent changed -> Set.of(new ServiceId(event.id()));
       case TaskEvent.TaskCreated created -> Set.of(created.serviceId());
       case TaskEvent.TaskAssigned assigned ->
-          Eligibility.isOutdated(after, assigned) ? serviceOf(before, after, event) : Set.of();
+          Eligibility.isOutdated(after, assigned) || updatesData(after, new TaskId(event.id()))
+              ? serviceOf(before, after, event)
+              : Set.of();
       case TaskEvent.TaskStatusChanged changed -> byStatus(before, after, event, changed);
       case TaskEvent changed -> serviceOf(before, after, event);
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
@@ -120,6 +123,14 @@ public final class ServicePlanner implements Planner<ServiceId> {
       case NodeEvent changed -> onNode(before, after, new NodeId(event.id()));
       default -> Set.of();
     };
+  }
+
+  /** Whether the task is part of an update that may wait for a sick node with the slot's data. */
+  private static boolean updatesData(SwarmView view, TaskId id) {
+    return view.task(id)
+        .map(Versioned::value)
+        .filter(task -> task.isMadeByUpdate() && !view.shared().homes().of(task).homes().isEmpty())
+        .isPresent();
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.skep.scheduler;
 
+import java.util.List;
+
 /** A condition that a node must meet to run the tasks of a {@link TaskGroup}. */
 interface Filter {
   /** Returns a short name for reports, such as {@code resources}. */
@@ -17,6 +19,11 @@ interface Filter {
   /** Returns why the filter refuses this node. */
   default String explain(NodeInfo node) {
     return explain(1);
+  }
+
+  /** Returns the message for these nodes, which this filter has refused. */
+  default String explain(List<NodeInfo> refused) {
+    return explain(refused.size());
   }
 
   /** Formats {@code WORDS on N nodes}. */

@@ -86,6 +86,10 @@ record Homing(
       // The slot still serves, so nothing is gained by giving up its data.
       return new Wait(node.id(), waiting(home, refusal.get()) + "the previous task runs on", null);
     }
+    if (refusal.isPresent() && node.node().isReady() && !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node)) {
+      // The data is intact, and the node says how to repair it.
+      return new Wait(node.id(), waiting(home, refusal.get()) + "see skep why " + home.hostname(), null);
+    }
     if (refusal.isPresent()) {
       return policy instanceof DataPolicy.After(Duration patience)
           ? waitAtMost(patience, task, node, home, refusal.get())
@@ -172,8 +176,12 @@ record Homing(
 
   private Choice waitAtMost(Duration patience, Task task, NodeInfo node, Home home, String why) {
     Instant changed = node.node().updatedAt();
+    // The time in which a sick node was ready does not count: its reboot must not cost the data.
+    boolean wasSick = !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node);
     Instant since =
-        node.node().isDown() && changed.isBefore(task.createdAt()) ? changed : task.createdAt();
+        wasSick || (node.node().isDown() && changed.isBefore(task.createdAt()))
+            ? changed
+            : task.createdAt();
     // If the time ran out while nobody led, as in a power cut, the node may be about to start.
     Instant until = (since.plus(patience).isBefore(leadsSince) ? leadsSince : since).plus(patience);
     String end = "starts elsewhere without it at " + until.truncatedTo(ChronoUnit.SECONDS);

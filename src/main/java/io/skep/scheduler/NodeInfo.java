@@ -1,5 +1,9 @@
 package io.skep.scheduler;
 
+import java.util.function.Supplier;
+import java.util.Optional;
+import io.skep.state.SickNodes;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
@@ -12,6 +16,7 @@ import java.util.Map;
 /** A node with its free resources. Mutable; belongs to one {@link Scheduler}. */
 final class NodeInfo {
   private final NodeId id;
+  private final Supplier<SickNodes> sickNodes;
   private Node node;
   private boolean available;
   private ConstrainedNode facts;
@@ -22,7 +27,8 @@ final class NodeInfo {
   private final Map<ServiceId, Integer> activeByService = new HashMap<>();
   private final Map<HostModePort, Integer> ports = new HashMap<>();
 
-  NodeInfo(NodeId id, Node node) {
+  NodeInfo(NodeId id, Node node, Supplier<SickNodes> sickNodes) {
+    this.sickNodes = sickNodes;
     this.id = id;
     this.node = node;
     this.available = isAvailable(node);
@@ -66,6 +72,11 @@ final class NodeInfo {
   /** Whether the node is ready, and its availability is active. */
   boolean isAvailable() {
     return available;
+  }
+
+  /** See {@link SickNodes#blocking(Node, boolean)}. */
+  Optional<NodeCondition> blockingCondition(boolean usesNetworks) {
+    return sickNodes.get().blocking(node, usesNetworks);
   }
 
   ConstrainedNode facts() {

@@ -1,5 +1,7 @@
 package io.skep.scheduler;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import io.skep.model.LeftData;
 import io.skep.model.spec.Placement;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ final class Pipeline {
     return new Pipeline(
         Stream.<Filter>of(
                 new ReadyFilter(),
+                ConditionFilter.of(group),
                 new ResourceFilter(Reservation.of(group.spec())),
                 PluginFilter.of(group.spec()),
                 ConstraintFilter.of(placement),
@@ -65,9 +68,10 @@ final class Pipeline {
         .map(filter -> filter.explain(node).replace(Filter.on("", 1), ""));
   }
 
-  /** Returns the result of each filter for the node. */
+  /** Returns the result of each filter for the node; that for conditions only if it has any. */
   List<Verdict.Check> checks(NodeInfo node) {
     return filters.stream()
+        .filter(filter -> !(filter instanceof ConditionFilter) || !node.node().conditions().isEmpty())
         .map(
             filter ->
                 new Verdict.Check(filter.name(), filter.check(node) ? null : filter.explain(node)))
@@ -79,22 +83,21 @@ final class Pipeline {
    * ".
    */
   String explain(Iterable<NodeInfo> nodes) {
-    int[] refused = new int[filters.size()];
+    List<List<NodeInfo>> refused = new ArrayList<>();
+    filters.forEach(_ -> refused.add(new ArrayList<>()));
     for (NodeInfo node : nodes) {
-      for (int i = 0; i < refused.length; i++) {
+      for (int i = 0; i < filters.size(); i++) {
         if (!filters.get(i).check(node)) {
-          refused[i]++;
+          refused.get(i).add(node);
           break;
         }
       }
     }
-    List<Integer> order = new ArrayList<>();
-    for (int i = 0; i < refused.length; i++) {
-      if (refused[i] > 0) {
-        order.add(i);
-      }
-    }
-    order.sort(Comparator.comparingInt((Integer i) -> refused[i]).reversed());
-    return String.join("; ", order.stream().map(i -> filters.get(i).explain(refused[i])).toList());
+    return IntStream.range(0, filters.size())
+        .filter(i -> !refused.get(i).isEmpty())
+        .boxed()
+        .sorted(Comparator.comparingInt(i -> -refused.get(i).size()))
+        .map(i -> filters.get(i).explain(refused.get(i)))
+        .collect(Collectors.joining("; "));
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.scheduler;
 
+import java.util.stream.Collectors;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
@@ -158,17 +159,18 @@ final class PlacementRound {
     ResourceDemand resourceDemand = ResourceDemand.of(group);
     Pipeline pipeline = Pipeline.of(group);
     TaskGroup.Key key = group.key();
-    SpreadTree tree =
-        SpreadTree.of(
-            nodes.values(), group, pipeline, node -> failures.penalty(node.id(), key, now));
     int next = 0;
-    for (Optional<NodeInfo> best = tree.take(); best.isPresent(); best = tree.take()) {
-      NodeInfo node = best.get();
-      reserve(ids.get(next++), resourceDemand, node);
-      if (next == ids.size()) {
-        return;
+    for (List<NodeInfo> among : healthyFirst(group)) {
+      SpreadTree tree =
+          SpreadTree.of(among, group, pipeline, node -> failures.penalty(node.id(), key, now));
+      for (Optional<NodeInfo> best = tree.take(); best.isPresent(); best = tree.take()) {
+        NodeInfo node = best.get();
+        reserve(ids.get(next++), resourceDemand, node);
+        if (next == ids.size()) {
+          return;
+        }
+        tree.placed(pipeline.fits(node));
       }
-      tree.placed(pipeline.fits(node));
     }
     String why = pipeline.explain(nodes.values());
     String error = why.isEmpty() ? "no suitable node" : "no suitable node (" + why + ")";
@@ -180,6 +182,13 @@ final class PlacementRound {
         pending.hold(id); // A seat may be given up, or the label changed.
       }
     }
+  }
+
+  /** A node with a condition that most nodes share gets only what no healthy one can take. */
+  private List<List<NodeInfo>> healthyFirst(TaskGroup group) {
+    Map<Boolean, List<NodeInfo>> byHealth =
+        nodes.values().stream().collect(Collectors.partitioningBy(ConditionFilter.of(group)::isHealthy));
+    return Stream.of(true, false).map(byHealth::get).toList();
   }
 
   /** Each slot has volumes of its own, so such tasks are placed one by one. */
@@ -198,7 +207,7 @@ final class PlacementRound {
     ToIntFunction<NodeInfo> penalty =
         node ->
             failures.penalty(node.id(), group.key(), homing.now())
-                + (node.id().equals(unable) ? 1 : 0);
+                + (node.id().equals(unable) || !ConditionFilter.of(group).isHealthy(node) ? 1 : 0);
     boolean rebalanced =
         homing
             .view()

@@ -1,5 +1,6 @@
 package io.skep.scheduler;
 
+import io.skep.state.SickNodes;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
@@ -45,9 +46,11 @@ public final class Scheduler {
 
   private Instant leadsSince;
   private SwarmView seen;
+  private SickNodes sickNodes;
 
   private Scheduler(SwarmView view, Instant leadsSince) {
     this.seen = view;
+    this.sickNodes = new SickNodes(view);
     this.leadsSince = leadsSince;
   }
 
@@ -59,7 +62,7 @@ public final class Scheduler {
   /** Creates the scheduler of a leader that begins at this time. */
   public static Scheduler of(SwarmView view, Instant leadsSince) {
     Scheduler scheduler = new Scheduler(view, leadsSince);
-    view.nodes().forEach((id, node) -> scheduler.nodes.put(id, new NodeInfo(id, node.value())));
+    view.nodes().forEach((id, node) -> scheduler.nodes.put(id, scheduler.newInfo(id, node.value())));
     view.tasks().entrySet().stream()
         .sorted(Comparator.comparingLong(entry -> entry.getValue().createdIndex()))
         .forEach(
@@ -134,6 +137,7 @@ public final class Scheduler {
   private void refresh(SwarmView view, NodeId id) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     NodeInfo load = nodes.get(id);
+    sickNodes = new SickNodes(view);
     pending.roomMayHaveCome();
     if (node == null) {
       nodes.remove(id);
@@ -141,7 +145,7 @@ public final class Scheduler {
     } else if (load != null && load.hasSameResources(node)) {
       load.describe(node);
     } else {
-      NodeInfo fresh = new NodeInfo(id, node);
+      NodeInfo fresh = newInfo(id, node);
       // Nothing is reserved on a new node but what the view has.
       Stream<Claim> all =
           load == null
@@ -150,6 +154,10 @@ public final class Scheduler {
       all.filter(claim -> claim.node().equals(id)).forEach(fresh::add);
       nodes.put(id, fresh);
     }
+  }
+
+  private NodeInfo newInfo(NodeId id, Node node) {
+    return new NodeInfo(id, node, () -> sickNodes);
   }
 
   private void noteFailure(Task task) {
@@ -216,11 +224,13 @@ public final class Scheduler {
   }
 
   /**
-   * Returns Swarm's ranking: nodes without repeated failures first, then those with the fewest
+   * Returns the healthy nodes first, then Swarm's ranking: nodes without repeated failures, then those with the fewest
    * tasks of the service, then those with the fewest tasks.
    */
   Comparator<NodeInfo> rank(TaskGroup group, Instant now) {
-    return Comparator.<NodeInfo>comparingInt(node -> failures.penalty(node.id(), group.key(), now))
+    ConditionFilter conditions = ConditionFilter.of(group);
+    return Comparator.<NodeInfo, Boolean>comparing(node -> !conditions.isHealthy(node))
+        .thenComparingInt(node -> failures.penalty(node.id(), group.key(), now))
         .thenComparingInt(node -> node.activeOf(group.service()))
         .thenComparingInt(NodeInfo::active)
         .thenComparing(NodeInfo::id);

@@ -65,6 +65,11 @@ public record Task(
     return state().isTerminal() && !TaskStatus.INTERRUPTED.equals(status.message());
   }
 
+  /** Whether the leader took the task from a node that could not start it. */
+  public boolean isWithdrawn() {
+    return state() == TaskState.REJECTED && TaskStatus.INTERRUPTED.equals(status.message());
+  }
+
   /**
    * Whether an update created the task: it had to wait for its start, but does not replace an ended
    * task.

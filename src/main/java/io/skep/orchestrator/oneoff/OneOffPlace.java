@@ -1,5 +1,7 @@
 package io.skep.orchestrator.oneoff;
 
+import io.skep.model.spec.node.NodeCondition;
+import io.skep.state.SickNodes;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
@@ -145,7 +147,9 @@ record OneOffPlace(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec temp
       return Optional.of(node.isDrained() ? "is drained" : "is paused");
     }
     return Eligibility.meets(candidate, node, template.placement())
-        ? Optional.empty()
+        ? new SickNodes(view)
+            .blocking(node, SickNodes.usesNetworks(template, null))
+            .map(condition -> "cannot start tasks (" + condition.summary() + ")")
         : Optional.of("does not meet the service's constraints");
   }
 }

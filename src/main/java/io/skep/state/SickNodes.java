@@ -1,0 +1,75 @@
+package io.skep.state;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.node.NodeCondition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says which nodes are kept from starting tasks by their conditions. A condition that more than half
+ * of the nodes share keeps none from trying, since the swarm would stop if its check were wrong.
+ *
+ * <p>Not thread-safe. The nodes are counted once, and only if one of those asked about is sick.
+ */
+public final class SickNodes {
+  private final SwarmView view;
+  private final Map<String, Boolean> widespread = new HashMap<>();
+
+  /** Answers for this view. */
+  public SickNodes(SwarmView view) {
+    this.view = view;
+  }
+
+  /** Whether tasks with these specs need the networks of the swarm. */
+  public static boolean usesNetworks(@Nullable TaskSpec spec, @Nullable EndpointSpec endpoint) {
+    List<?> networks = spec == null ? null : spec.networks();
+    List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
+    return (networks != null && !networks.isEmpty())
+        || (ports != null && ports.stream().anyMatch(port -> !PublishMode.HOST.is(port.publishMode())));
+  }
+
+  /** Returns the condition for which the node gets no new tasks of this service, if there is one. */
+  public Optional<NodeCondition> blocking(Node node, ServiceSpec service) {
+    return blocking(node, usesNetworks(service.taskTemplate(), service.endpointSpec()));
+  }
+
+  /** Returns the condition for which the node gets no such task, if there is one. */
+  public Optional<NodeCondition> blocking(Node node, Task task) {
+    return blocking(node, usesNetworks(task.spec(), task.endpoint()));
+  }
+
+  /** Returns the condition for which the node gets no new tasks, if there is one. */
+  public Optional<NodeCondition> blocking(Node node, boolean usesNetworks) {
+    return node.conditions().isEmpty()
+        ? Optional.empty()
+        : hindering(node, usesNetworks).filter(each -> !isWidespread(each)).findFirst();
+  }
+
+  /** Returns the conditions with which the node cannot start a task, whether it may try or not. */
+  public static Stream<NodeCondition> hindering(Node node, boolean usesNetworks) {
+    return node.conditions().stream().filter(each -> each.blocks(usesNetworks));
+  }
+
+  private boolean isWidespread(NodeCondition condition) {
+    return widespread.computeIfAbsent(
+        condition.type(),
+        type -> {
+          long sharing =
+              view.nodes().values().stream()
+                  .flatMap(node -> node.value().conditions().stream())
+                  .filter(each -> each.type().equals(type))
+                  .count();
+          return 2 * sharing > view.nodes().size();
+        });
+  }
+}
