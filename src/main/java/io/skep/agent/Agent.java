@@ -1,7 +1,5 @@
 package io.skep.agent;
 
-import java.util.function.Supplier;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.csi.VolumeDrivers;
@@ -12,6 +10,7 @@ import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
@@ -24,7 +23,6 @@ import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.protocol.TaskReport;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -184,7 +183,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
                   "engine");
           Agent agent =
               new Agent(
-                  context, node, settings, calls, clock, steps, store, networks, usage, volumes, hostCheck, monitor);
+                  context, node, settings, calls, clock, steps, store, networks, usage, volumes,
+                  hostCheck, monitor);
           return Behaviors.withStash(
               STASH, stash -> Behaviors.withTimers(timers -> agent.loading(stash, timers)));
         });
@@ -199,7 +199,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
               begin(message.contents());
               timers.startTimerWithFixedDelay(Tick.HEARTBEAT, settings.heartbeat());
               timers.startTimerWithFixedDelay(
-                  Tick.CHECK_HOST, Tick.CHECK_HOST, settings.heartbeat(), OwnConditions.CHECK_INTERVAL);
+                  Tick.CHECK_HOST,
+                  Tick.CHECK_HOST,
+                  settings.heartbeat(),
+                  OwnConditions.CHECK_INTERVAL);
               timers.startTimerWithFixedDelay(Tick.RESEND, settings.resend());
               timers.startTimerWithFixedDelay(
                   Tick.REFRESH, settings.describe().multipliedBy(REFRESH));

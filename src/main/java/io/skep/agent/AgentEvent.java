@@ -1,13 +1,13 @@
 package io.skep.agent;
 
-import java.time.Duration;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.TaskReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;

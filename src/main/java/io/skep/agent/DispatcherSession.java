@@ -1,8 +1,8 @@
 package io.skep.agent;
 
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;

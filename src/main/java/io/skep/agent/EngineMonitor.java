@@ -1,8 +1,5 @@
 package io.skep.agent;
 
-import java.util.Optional;
-import java.util.Objects;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.Engine;
@@ -14,11 +11,14 @@ import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -43,8 +43,8 @@ final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private static final Duration DRIVER_START = Duration.ofSeconds(2);
 
   /**
-   * An engine hangs if it neither describes itself nor sends an event for this long. The description
-   * needs containerd too, and an engine that is only busy sends events.
+   * An engine hangs if it neither describes itself nor sends an event for this long. The
+   * description needs containerd too, and an engine that is only busy sends events.
    */
   static final Duration HANGS_AFTER = Duration.ofSeconds(20);
 

@@ -91,7 +91,8 @@ final class OwnConditions {
     List<NodeCondition> before = all;
     Stream<NodeCondition> others =
         ofHost.stream()
-            .filter(each -> !lacksEngine() || !NodeCondition.Type.NETWORK_UNAVAILABLE.is(each.type()));
+            .filter(
+                each -> !lacksEngine() || !NodeCondition.Type.NETWORK_UNAVAILABLE.is(each.type()));
     all = Stream.concat(ofEngine.stream(), others).toList();
     missingFrom(before, all).forEach(each -> LOG.warn("{}: {}", each.summary(), each.message()));
     missingFrom(all, before).forEach(each -> LOG.info("{}: this has ended", each.summary()));

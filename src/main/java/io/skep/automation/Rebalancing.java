@@ -1,6 +1,5 @@
 package io.skep.automation;
 
-import io.skep.state.SickNodes;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;

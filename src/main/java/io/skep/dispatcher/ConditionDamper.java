@@ -24,6 +24,9 @@ final class ConditionDamper {
   private static final Duration BEGIN = Duration.ofSeconds(3);
   private static final Duration END = Duration.ofSeconds(5);
 
+  /** How long a condition lasts after the leader has last seen it. */
+  private static final Duration OBSERVED = Duration.ofSeconds(30);
+
   private static final Comparator<NodeCondition> MOST_SERIOUS_FIRST =
       Comparator.comparing(
               (NodeCondition each) -> each.knownType().map(Enum::ordinal).orElse(Integer.MAX_VALUE))
@@ -35,21 +38,38 @@ final class ConditionDamper {
   /** Since when each difference has been there without a break. */
   private final Map<NodeId, Map<Change, Long>> pending = new HashMap<>();
 
+  private record Observation(NodeCondition condition, long at) {}
+
+  private final Map<NodeId, Observation> observations = new HashMap<>();
   private final RecentFalls recent;
 
   ConditionDamper(FailureDetectorSettings settings) {
     this.recent = new RecentFalls(settings);
   }
 
+  /** Adds a condition to the node's next reports. With several copies of it, the first is named. */
+  void observe(NodeId id, NodeCondition condition, long now) {
+    observations.merge(
+        id,
+        new Observation(condition, now),
+        (old, next) -> Objects.equals(old.condition().address(), condition.address()) ? next : old);
+  }
+
   /** Takes a report, and returns the conditions to record now; empty if no change is due. */
   Optional<List<NodeCondition>> report(
       NodeId id, Node node, List<NodeCondition> conditions, long now) {
     Map<Change, Long> before = Objects.requireNonNullElse(pending.remove(id), Map.of());
-    if (conditions.isEmpty() && node.conditions().isEmpty()) {
+    Observation observed =
+        observations.computeIfPresent(
+            id, (_, it) -> now - it.at() < OBSERVED.toNanos() ? it : null);
+    if (observed == null && conditions.isEmpty() && node.conditions().isEmpty()) {
       return Optional.empty();
     }
     Map<String, NodeCondition> recorded = byType(node.conditions());
-    Map<String, NodeCondition> reported = byType(conditions);
+    Map<String, NodeCondition> reported = new HashMap<>(byType(conditions));
+    if (observed != null) {
+      reported.putAll(byType(List.of(observed.condition())));
+    }
     Map<String, NodeCondition> next = new HashMap<>(recorded);
     Set<String> types = new HashSet<>(recorded.keySet());
     types.addAll(reported.keySet());
@@ -94,5 +114,6 @@ final class ConditionDamper {
   /** Forgets a node that has left the swarm. */
   void forget(NodeId id) {
     pending.remove(id);
+    observations.remove(id);
   }
 }

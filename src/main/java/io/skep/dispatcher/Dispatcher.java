@@ -12,6 +12,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
@@ -87,6 +88,9 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     /** Reports have added up for long enough. */
     GATHERED
   }
+
+  /** A second host has tried to connect as this node. */
+  record SecondHost(NodeId node, NodeCondition condition) implements DispatcherMessage {}
 
   private record Gone(NodeId node, ActorRef<AgentMessage> agent) implements DispatcherMessage {}
 
@@ -191,6 +195,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(Describe.class, this::describe)
         .onMessage(Heartbeat.class, this::heartbeat)
         .onMessage(DispatcherMessage.Unwell.class, this::unwell)
+        .onMessage(SecondHost.class, this::secondHost)
         .onMessage(Reports.class, this::reports)
         .onMessage(NetworksApplied.class, this::applied)
         .onMessageEquals(Tick.CHANGED, this::changed)
@@ -266,6 +271,11 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
 
   private Behavior<DispatcherMessage> unwell(DispatcherMessage.Unwell unwell) {
     nodes.reported(seen, unwell.node(), unwell.conditions());
+    return this;
+  }
+
+  private Behavior<DispatcherMessage> secondHost(SecondHost second) {
+    nodes.observed(second.node(), second.condition());
     return this;
   }
 

@@ -1,6 +1,5 @@
 package io.skep.dispatcher;
 
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.network.Network;
 import io.skep.entity.node.Node;
@@ -20,6 +19,7 @@ import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.EngineDescription;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.Peer;

@@ -1,14 +1,12 @@
 package io.skep.dispatcher;
 
-import io.skep.entity.node.NodeCommand.SetNodeConditions;
-import java.util.List;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeCommand.DescribeNode;
+import io.skep.entity.node.NodeCommand.SetNodeConditions;
 import io.skep.entity.node.NodeCommand.SetNodeStatus;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.node.NodeState;
@@ -18,6 +16,7 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.swarm.DispatcherConfig;
 import io.skep.protocol.Frame;
@@ -28,6 +27,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -37,8 +37,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which nodes are ready and which are down, and their conditions. Not thread-safe; belongs to the dispatcher's
- * actor.
+ * Records which nodes are ready and which are down, and their conditions. Not thread-safe; belongs
+ * to the dispatcher's actor.
  */
 final class NodeMonitor {
 
@@ -90,6 +90,9 @@ final class NodeMonitor {
               if (!node.value().isDown()) {
                 failureDetector.inherit(id, nanos.getAsLong());
               }
+              node.value()
+                  .condition(NodeCondition.Type.DUPLICATE_IDENTITY)
+                  .ifPresent(condition -> observed(id, condition));
             });
   }
 
@@ -165,6 +168,11 @@ final class NodeMonitor {
     damper
         .report(id, node, all, nanos.getAsLong())
         .ifPresent(next -> ask(id, Principal.node(id), "conditions", new SetNodeConditions(next)));
+  }
+
+  /** Handles a condition that the leader sees, and the node does not. */
+  void observed(NodeId id, NodeCondition condition) {
+    damper.observe(id, condition, nanos.getAsLong());
   }
 
   private String words(NodeId node, Duration hold) {

@@ -1,15 +1,16 @@
 package io.skep.dispatcher;
 
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.dispatcher.SessionEvent.Admitted;
 import io.skep.dispatcher.SessionEvent.End;
 import io.skep.dispatcher.SessionEvent.Reregister;
 import io.skep.dispatcher.SessionEvent.Send;
 import io.skep.dispatcher.SessionEvent.Suspend;
 import io.skep.dispatcher.SessionEvent.Wire;
+import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeSpec;
 import io.skep.protocol.AgentAnswer.Unable;
 import io.skep.protocol.AgentMessage;
@@ -20,12 +21,14 @@ import io.skep.protocol.SessionActor;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
+import io.skep.state.Versioned;
 import io.skep.state.ViewListener;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -41,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accepts the sessions of agents on other hosts; every manager has one. On the leader it lets
  * agents register with the dispatcher, a limited number at a time. On other managers it only tells
- * agents who leads, once that is known. A node has one session: the newest.
+ * agents who leads, once that is known. A node has one session: the newest of the host that {@link
+ * SessionHolders} chooses.
  */
 public final class SessionServer extends AbstractBehavior<SessionServer.Message> {
   /** The messages that the session server receives. */
@@ -67,7 +71,8 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   /** Asks the node's agent. */
   record Ask(NodeId node, AgentMessage.Ask question) implements Message {}
 
-  record Open(NodeId node, FrameStream.Out out, ActorRef<ActorRef<AgentMessage>> replyTo)
+  record Open(
+      NodeId node, String address, FrameStream.Out out, ActorRef<ActorRef<AgentMessage>> replyTo)
       implements Message {}
 
   record Seen(NodeId node, Frame.Neighbours neighbours) implements Message {}
@@ -93,6 +98,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private final ViewListener listener;
   private final RegistrationLimiter registrationLimiter;
   private final Map<NodeId, ActorRef<AgentMessage>> sessions = new HashMap<>();
+  private final SessionHolders holders = new SessionHolders();
   private boolean hasCells;
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private Frame.@Nullable Managers where;
@@ -136,14 +142,15 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
    * Returns the manager's end of a session.
    *
    * @param peer the node that the client certificate identifies
+   * @param address the IP address from which it connects
    */
   public static SessionActor<AgentMessage> end(
-      ActorSystem<?> system, ActorRef<Message> gate, NodeId peer) {
+      ActorSystem<?> system, ActorRef<Message> gate, NodeId peer, String address) {
     return new SessionActor<AgentMessage>(
         out ->
             AskPattern.ask(
                 gate,
-                (ActorRef<ActorRef<AgentMessage>> replyTo) -> new Open(peer, out, replyTo),
+                (ActorRef<ActorRef<AgentMessage>> replyTo) -> new Open(peer, address, out, replyTo),
                 FrameStream.OPENING,
                 system.scheduler()),
         Wire::new);
@@ -179,6 +186,12 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     ActorRef<AgentMessage> session =
         getContext()
             .spawnAnonymous(RemoteAgent.create(node, open.out(), getContext().getSelf(), settings));
+    if (!accepts(node, open.address())) {
+      open.replyTo().tell(session);
+      session.tell(new End("refused for " + open.address() + ", as another host is this node"));
+      return this;
+    }
+    holders.opened(node, open.address());
     getContext().watchWith(session, new Ended(node, session));
     ActorRef<AgentMessage> older = sessions.put(node, session);
     if (older != null) {
@@ -199,6 +212,24 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
       session.tell(new End("not a node of this swarm"));
     }
     return this;
+  }
+
+  private boolean accepts(NodeId id, String address) {
+    ActorRef<DispatcherMessage> to = dispatcher;
+    Node node = recorded(id).orElse(null);
+    if (to == null || node == null) {
+      return true;
+    }
+    SessionHolders.Outcome outcome =
+        holders.judge(id, node, address, pace.times(settings.silence()), System.nanoTime());
+    if (outcome == SessionHolders.Outcome.DUPLICATE) {
+      to.tell(new Dispatcher.SecondHost(id, SessionHolders.condition(node, address)));
+    }
+    return outcome == SessionHolders.Outcome.ACCEPTED;
+  }
+
+  private Optional<Node> recorded(NodeId id) {
+    return live.current().node(id).map(Versioned::value);
   }
 
   /**
@@ -260,6 +291,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
 
   private Behavior<Message> ended(Ended ended) {
     if (sessions.remove(ended.node(), ended.session())) {
+      holders.closed(ended.node());
       cells.forget(ended.node()).forEach(this::tellPlace);
     }
     return settled(ended.session());
@@ -295,9 +327,13 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     dispatcher = lead.dispatcher();
     registrationLimiter.clear();
     sessions.forEach(
-        (node, session) ->
-            session.tell(
-                isStranger(node) ? new End("not a node of this swarm") : new Reregister()));
+        (node, session) -> {
+          if (recorded(node).filter(known -> holders.isHeldByCopy(node, known)).isPresent()) {
+            session.tell(new End("another host is this node"));
+          } else {
+            session.tell(isStranger(node) ? new End("not a node of this swarm") : new Reregister());
+          }
+        });
     return this;
   }
 

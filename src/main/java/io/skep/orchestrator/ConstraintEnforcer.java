@@ -1,8 +1,5 @@
 package io.skep.orchestrator;
 
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.function.Function;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
@@ -19,13 +16,15 @@ import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Sets the status of tasks whose node cannot report it. Rejects tasks if their node no longer meets
- * the constraints or is too sick to start them, and marks tasks as orphaned if their node was removed or has been down for a
- * day.
+ * the constraints or is too sick to start them, and marks tasks as orphaned if their node was
+ * removed or has been down for a day.
  */
 public final class ConstraintEnforcer implements Planner<NodeId> {
   private static final Duration GIVE_UP = Duration.ofHours(24);

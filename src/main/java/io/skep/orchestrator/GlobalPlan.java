@@ -1,9 +1,9 @@
 package io.skep.orchestrator;
 
-import io.skep.state.SickNodes;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.spec.TaskState;
+import io.skep.state.SickNodes;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.skep.orchestrator;
 
-import io.skep.state.SickNodes;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.limit.Limit;
 import io.skep.model.spec.ReplicatedJob;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.TaskState;
+import io.skep.state.SickNodes;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -111,7 +111,11 @@ final class JobPlan {
    */
   private static boolean isFilled(SlotTasks slot) {
     return slot.tasks().stream()
-        .anyMatch(task -> task.isWanted() || (ENDED_BY_ITSELF.contains(task.task().state()) && !task.task().isWithdrawn()));
+        .anyMatch(
+            task ->
+                task.isWanted()
+                    || (ENDED_BY_ITSELF.contains(task.task().state())
+                        && !task.task().isWithdrawn()));
   }
 
   private boolean isEligible(NodeId id, Node node) {

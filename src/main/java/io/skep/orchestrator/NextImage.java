@@ -1,6 +1,5 @@
 package io.skep.orchestrator;
 
-import io.skep.state.SickNodes;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
@@ -8,6 +7,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
+import io.skep.state.SickNodes;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;

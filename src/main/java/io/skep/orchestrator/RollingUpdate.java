@@ -1,19 +1,19 @@
 package io.skep.orchestrator;
 
-import io.skep.model.spec.LocalVolumes;
 import io.skep.entity.node.Node;
-import io.skep.state.SickNodes;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.FallBackService;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.model.Rejection;
 import io.skep.model.spec.FailureAction;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.state.SickNodes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.skep.orchestrator;
 
-import io.skep.model.spec.LocalVolumes;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;

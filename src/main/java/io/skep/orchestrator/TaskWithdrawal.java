@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Takes the tasks that a sick node has not started away from it. They end as interrupted, so they are
- * replaced at once, and count neither as a restart nor as a failure of an update.
+ * Takes the tasks that a sick node has not started away from it. They end as interrupted, so they
+ * are replaced at once, and count neither as a restart nor as a failure of an update.
  */
 final class TaskWithdrawal {
   private final SwarmView view;
@@ -52,8 +52,8 @@ final class TaskWithdrawal {
   }
 
   /**
-   * A task leaves a condition that most nodes share only if it is older than the node's last change.
-   * Its replacement comes back if no healthy node has room, and must stay then.
+   * A task leaves a condition that most nodes share only if it is older than the node's last
+   * change. Its replacement comes back if no healthy node has room, and must stay then.
    */
   private Optional<NodeCondition> widespread(Versioned<Task> entry) {
     boolean usesNetworks = SickNodes.usesNetworks(entry.value().spec(), entry.value().endpoint());

@@ -1,8 +1,8 @@
 package io.skep.protocol;
 
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +53,10 @@ public interface DispatcherMessage {
    * @param conditions all that the node has now
    */
   record Heartbeat(
-      NodeId node, ActorRef<AgentMessage> agent, @Nullable Instant at, List<NodeCondition> conditions)
+      NodeId node,
+      ActorRef<AgentMessage> agent,
+      @Nullable Instant at,
+      List<NodeCondition> conditions)
       implements DispatcherMessage {
     /** Copies the list. */
     public Heartbeat {

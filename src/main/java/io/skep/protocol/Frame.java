@@ -1,11 +1,11 @@
 package io.skep.protocol;
 
-import io.skep.model.spec.node.NodeCondition;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import java.time.Duration;
 import java.time.Instant;

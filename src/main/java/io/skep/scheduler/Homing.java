@@ -86,9 +86,12 @@ record Homing(
       // The slot still serves, so nothing is gained by giving up its data.
       return new Wait(node.id(), waiting(home, refusal.get()) + "the previous task runs on", null);
     }
-    if (refusal.isPresent() && node.node().isReady() && !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node)) {
+    if (refusal.isPresent()
+        && node.node().isReady()
+        && !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node)) {
       // The data is intact, and the node says how to repair it.
-      return new Wait(node.id(), waiting(home, refusal.get()) + "see skep why " + home.hostname(), null);
+      return new Wait(
+          node.id(), waiting(home, refusal.get()) + "see skep why " + home.hostname(), null);
     }
     if (refusal.isPresent()) {
       return policy instanceof DataPolicy.After(Duration patience)

@@ -1,17 +1,17 @@
 package io.skep.scheduler;
 
-import java.util.function.Supplier;
-import java.util.Optional;
-import io.skep.state.SickNodes;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.constraint.ConstrainedNode;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Resources;
+import io.skep.state.SickNodes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A node with its free resources. Mutable; belongs to one {@link Scheduler}. */
 final class NodeInfo {

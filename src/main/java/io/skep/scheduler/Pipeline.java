@@ -1,13 +1,13 @@
 package io.skep.scheduler;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import io.skep.model.LeftData;
 import io.skep.model.spec.Placement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The filters for a group of tasks, in Swarm's order. */
@@ -71,7 +71,8 @@ final class Pipeline {
   /** Returns the result of each filter for the node; that for conditions only if it has any. */
   List<Verdict.Check> checks(NodeInfo node) {
     return filters.stream()
-        .filter(filter -> !(filter instanceof ConditionFilter) || !node.node().conditions().isEmpty())
+        .filter(
+            filter -> !(filter instanceof ConditionFilter) || !node.node().conditions().isEmpty())
         .map(
             filter ->
                 new Verdict.Check(filter.name(), filter.check(node) ? null : filter.explain(node)))

@@ -1,6 +1,5 @@
 package io.skep.scheduler;
 
-import java.util.stream.Collectors;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One call of {@link Scheduler#place}. Tasks that return to their data have the first choice. */
@@ -187,7 +187,8 @@ final class PlacementRound {
   /** A node with a condition that most nodes share gets only what no healthy one can take. */
   private List<List<NodeInfo>> healthyFirst(TaskGroup group) {
     Map<Boolean, List<NodeInfo>> byHealth =
-        nodes.values().stream().collect(Collectors.partitioningBy(ConditionFilter.of(group)::isHealthy));
+        nodes.values().stream()
+            .collect(Collectors.partitioningBy(ConditionFilter.of(group)::isHealthy));
     return Stream.of(true, false).map(byHealth::get).toList();
   }
 

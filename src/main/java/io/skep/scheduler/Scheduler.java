@@ -1,6 +1,5 @@
 package io.skep.scheduler;
 
-import io.skep.state.SickNodes;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
@@ -9,6 +8,7 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.GenericResource;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -62,7 +62,8 @@ public final class Scheduler {
   /** Creates the scheduler of a leader that begins at this time. */
   public static Scheduler of(SwarmView view, Instant leadsSince) {
     Scheduler scheduler = new Scheduler(view, leadsSince);
-    view.nodes().forEach((id, node) -> scheduler.nodes.put(id, scheduler.newInfo(id, node.value())));
+    view.nodes()
+        .forEach((id, node) -> scheduler.nodes.put(id, scheduler.newInfo(id, node.value())));
     view.tasks().entrySet().stream()
         .sorted(Comparator.comparingLong(entry -> entry.getValue().createdIndex()))
         .forEach(
@@ -224,8 +225,8 @@ public final class Scheduler {
   }
 
   /**
-   * Returns the healthy nodes first, then Swarm's ranking: nodes without repeated failures, then those with the fewest
-   * tasks of the service, then those with the fewest tasks.
+   * Returns the healthy nodes first, then Swarm's ranking: nodes without repeated failures, then
+   * those with the fewest tasks of the service, then those with the fewest tasks.
    */
   Comparator<NodeInfo> rank(TaskGroup group, Instant now) {
     ConditionFilter conditions = ConditionFilter.of(group);

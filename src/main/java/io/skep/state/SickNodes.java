@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which nodes are kept from starting tasks by their conditions. A condition that more than half
- * of the nodes share keeps none from trying, since the swarm would stop if its check were wrong.
+ * Says which nodes are kept from starting tasks by their conditions. A condition that more than
+ * half of the nodes share keeps none from trying, since the swarm would stop if its check were
+ * wrong.
  *
  * <p>Not thread-safe. The nodes are counted once, and only if one of those asked about is sick.
  */
@@ -35,10 +36,13 @@ public final class SickNodes {
     List<?> networks = spec == null ? null : spec.networks();
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
     return (networks != null && !networks.isEmpty())
-        || (ports != null && ports.stream().anyMatch(port -> !PublishMode.HOST.is(port.publishMode())));
+        || (ports != null
+            && ports.stream().anyMatch(port -> !PublishMode.HOST.is(port.publishMode())));
   }
 
-  /** Returns the condition for which the node gets no new tasks of this service, if there is one. */
+  /**
+   * Returns the condition for which the node gets no new tasks of this service, if there is one.
+   */
   public Optional<NodeCondition> blocking(Node node, ServiceSpec service) {
     return blocking(node, usesNetworks(service.taskTemplate(), service.endpointSpec()));
   }

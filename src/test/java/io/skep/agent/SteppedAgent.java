@@ -1,6 +1,5 @@
 package io.skep.agent;
 
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.EngineException;
@@ -11,6 +10,7 @@ import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;

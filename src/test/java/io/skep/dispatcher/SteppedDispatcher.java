@@ -91,7 +91,8 @@ public final class SteppedDispatcher {
           heartbeat.agent().tell(new AgentMessage.Again(self));
         }
       }
-      case DispatcherMessage.Unwell unwell -> nodes.reported(seen, unwell.node(), unwell.conditions());
+      case DispatcherMessage.Unwell unwell ->
+          nodes.reported(seen, unwell.node(), unwell.conditions());
       case DispatcherMessage.Describe describe -> {
         nodes.described(describe.node(), "describe", describe.description());
         heard(describe.node());

@@ -37,7 +37,8 @@ public final class SessionRoutes {
 
   private CompletionStage<HttpResponse> session(ControlRequest request) {
     return CompletableFuture.completedFuture(
-        request.session(SessionServer.end(system, gate, request.identity().node())));
+        request.session(
+            SessionServer.end(system, gate, request.identity().node(), request.remoteAddress())));
   }
 
   private CompletionStage<HttpResponse> log(ControlRequest request) {

@@ -1,7 +1,8 @@
 package io.skep.audit.history;
 
-import static io.skep.audit.history.ConditionSummary.summary;
 import static io.skep.audit.history.ConditionSummary.news;
+import static io.skep.audit.history.ConditionSummary.summary;
+
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
 import io.skep.entity.access.AccessEvent;

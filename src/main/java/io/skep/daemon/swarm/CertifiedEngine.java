@@ -1,6 +1,5 @@
 package io.skep.daemon.swarm;
 
-import java.nio.file.Path;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.engine.Confinement;
 import io.skep.agent.engine.ContainerRequest;
@@ -17,6 +16,7 @@ import io.skep.model.Release;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +88,9 @@ final class CertifiedEngine implements Engine {
         said.csiInfo());
   }
 
-  /** The engine's directory, without a call that could hang; empty until it has described itself. */
+  /**
+   * The engine's directory, without a call that could hang; empty until it has described itself.
+   */
   Optional<Path> knownRoot() {
     return root.filter(path -> path.startsWith("/")).map(Path::of);
   }

@@ -1,6 +1,5 @@
 package io.skep.daemon.swarm;
 
-import java.util.List;
 import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.csi.VolumeDrivers;
@@ -19,6 +18,7 @@ import io.skep.node.SwarmState;
 import io.skep.protocol.AgentMessage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -1,7 +1,5 @@
 package io.skep.daemon.swarm;
 
-import io.skep.model.spec.node.NodeCondition;
-import io.skep.diagnosis.health.HostConditions;
 import io.skep.agent.Agent;
 import io.skep.agent.ApiSockets;
 import io.skep.agent.ContainerNetworks;
@@ -36,9 +34,11 @@ import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
 import io.skep.diagnosis.health.ExaminedManager;
 import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.diagnosis.health.HostConditions;
 import io.skep.leader.Duties;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;

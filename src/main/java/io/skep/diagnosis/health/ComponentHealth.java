@@ -1,20 +1,19 @@
 package io.skep.diagnosis.health;
 
-import java.util.stream.Stream;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.audit.history.DisplayNames;
 import io.skep.entity.node.Node;
 import io.skep.leader.DutyStatus;
 import io.skep.leader.WrongClocks;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The health of components that run inside the daemon. Each is ok or has an error message. */
 public final class ComponentHealth {
@@ -75,7 +74,8 @@ public final class ComponentHealth {
 
   /** A manager reports the clocks of all nodes. */
   private static String clocks(ExaminedNode manager) {
-    String wrong = manager.clocks().stream().map(WrongClocks::words).collect(Collectors.joining(" "));
+    String wrong =
+        manager.clocks().stream().map(WrongClocks::words).collect(Collectors.joining(" "));
     return wrong.isEmpty() ? OK : wrong;
   }
 

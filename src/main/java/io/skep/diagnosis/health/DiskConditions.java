@@ -43,7 +43,9 @@ final class DiskConditions {
     return isFull(folder) ? Optional.of(full(what)) : Optional.empty();
   }
 
-  /** Checks the engine's directory without a write, which the daemon's unit does not allow there. */
+  /**
+   * Checks the engine's directory without a write, which the daemon's unit does not allow there.
+   */
   static Optional<NodeCondition> ofEngineRoot(Path root) {
     String what = "the Docker Engine's directory " + root;
     try {

@@ -1,6 +1,5 @@
 package io.skep.diagnosis.health;
 
-import java.nio.file.Path;
 import io.skep.agent.csi.DriverPlace;
 import io.skep.ca.Credentials;
 import io.skep.model.NodeId;
@@ -8,6 +7,7 @@ import io.skep.node.SwarmState;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.Frame;
 import io.skep.state.SwarmView;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package io.skep.entity.node;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.List;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.CsiInfo;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeSpec;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,7 @@ public record Node(
   public Optional<NodeCondition> condition(NodeCondition.Type type) {
     return conditions.stream().filter(each -> type.is(each.type())).findFirst();
   }
+
   /** Whether the node is ready: it responds and can run tasks. */
   public boolean isReady() {
     return NodeState.READY.is(status.state());
@@ -78,16 +79,35 @@ public record Node(
 
   Node describedAs(NodeDescription now, Instant time) {
     return new Node(
-        spec, now, status, managerStatus, revision, createdAt, time, drainedAt, removed, conditions);
+        spec,
+        now,
+        status,
+        managerStatus,
+        revision,
+        createdAt,
+        time,
+        drainedAt,
+        removed,
+        conditions);
   }
 
   Node seenAs(NodeStatus now, Instant time) {
     return new Node(
-        spec, description, now, managerStatus, revision, createdAt, time, drainedAt, removed, conditions);
+        spec,
+        description,
+        now,
+        managerStatus,
+        revision,
+        createdAt,
+        time,
+        drainedAt,
+        removed,
+        conditions);
   }
 
   Node managing(@Nullable ManagerStatus now, Instant time) {
-    return new Node(spec, description, status, now, revision, createdAt, time, drainedAt, removed, conditions);
+    return new Node(
+        spec, description, status, now, revision, createdAt, time, drainedAt, removed, conditions);
   }
 
   Node specifiedAs(NodeSpec now, Instant time) {
@@ -96,7 +116,16 @@ public record Node(
             ? Objects.requireNonNullElse(drainedAt, time)
             : null;
     return new Node(
-        now, description, status, managerStatus, revision + 1, createdAt, time, since, removed, conditions);
+        now,
+        description,
+        status,
+        managerStatus,
+        revision + 1,
+        createdAt,
+        time,
+        since,
+        removed,
+        conditions);
   }
 
   /** A condition that goes on keeps the time of its beginning. */
@@ -104,7 +133,16 @@ public record Node(
     List<NodeCondition> dated =
         reported.stream().map(each -> each.withSince(beginning(each.type()).orElse(time))).toList();
     return new Node(
-        spec, description, status, managerStatus, revision, createdAt, time, drainedAt, removed, dated);
+        spec,
+        description,
+        status,
+        managerStatus,
+        revision,
+        createdAt,
+        time,
+        drainedAt,
+        removed,
+        dated);
   }
 
   private Optional<Instant> beginning(String type) {
@@ -116,6 +154,15 @@ public record Node(
 
   Node gone(Instant time) {
     return new Node(
-        spec, description, status, managerStatus, revision, createdAt, time, drainedAt, true, conditions);
+        spec,
+        description,
+        status,
+        managerStatus,
+        revision,
+        createdAt,
+        time,
+        drainedAt,
+        true,
+        conditions);
   }
 }

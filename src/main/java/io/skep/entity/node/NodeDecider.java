@@ -1,8 +1,5 @@
 package io.skep.entity.node;
 
-import java.util.List;
-import io.skep.entity.node.NodeEvent.NodeConditionsChanged;
-import io.skep.entity.node.NodeCommand.SetNodeConditions;
 import io.skep.entity.Decider;
 import io.skep.entity.node.NodeCommand.DescribeNode;
 import io.skep.entity.node.NodeCommand.JoinNode;
@@ -10,10 +7,12 @@ import io.skep.entity.node.NodeCommand.RemoveNode;
 import io.skep.entity.node.NodeCommand.ReportRepairs;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
 import io.skep.entity.node.NodeCommand.SetNodeAddress;
+import io.skep.entity.node.NodeCommand.SetNodeConditions;
 import io.skep.entity.node.NodeCommand.SetNodeStatus;
 import io.skep.entity.node.NodeCommand.UpdateNode;
 import io.skep.entity.node.NodeEvent.ManagerStatusChanged;
 import io.skep.entity.node.NodeEvent.NetworksRepaired;
+import io.skep.entity.node.NodeEvent.NodeConditionsChanged;
 import io.skep.entity.node.NodeEvent.NodeDescribed;
 import io.skep.entity.node.NodeEvent.NodeJoined;
 import io.skep.entity.node.NodeEvent.NodeRemoved;
@@ -31,6 +30,7 @@ import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.NodeRole;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

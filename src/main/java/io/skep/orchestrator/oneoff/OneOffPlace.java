@@ -1,7 +1,5 @@
 package io.skep.orchestrator.oneoff;
 
-import io.skep.model.spec.node.NodeCondition;
-import io.skep.state.SickNodes;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
@@ -14,6 +12,7 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Eligibility;
+import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.skep.entity.node;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,6 +30,7 @@ import io.skep.model.spec.node.NodeSpec;
 import io.skep.testdata.Life;
 import io.skep.testdata.Seeds;
 import io.skep.testdata.Specs;
+import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,8 @@ final class NodeDeciderTest {
         .isEqualTo(accepted(new NodeJoined(ACTIVE, null, READY, null)));
 
     assertThat(node.state())
-        .isEqualTo(new Node(ACTIVE, null, READY, null, 1, Life.START, Life.START, null, false, List.of()));
+        .isEqualTo(
+            new Node(ACTIVE, null, READY, null, 1, Life.START, Life.START, null, false, List.of()));
     assertThat(node.state().isReady()).isTrue();
     assertThat(node.state().isDown()).isFalse();
     assertThat(node.state().isActive()).isTrue();
@@ -117,7 +118,16 @@ final class NodeDeciderTest {
     assertThat(node.state())
         .isEqualTo(
             new Node(
-                ACTIVE, HOST, DOWN, null, 1, Life.START, Life.START.plusSeconds(4), null, false, List.of()));
+                ACTIVE,
+                HOST,
+                DOWN,
+                null,
+                1,
+                Life.START,
+                Life.START.plusSeconds(4),
+                null,
+                false,
+                List.of()));
   }
 
   @Test

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that a node cannot do, and why. A healthy node has no conditions, and a sick one at most
- * one of each type.
+ * Something that a node cannot do, and why. A healthy node has no conditions, and a sick one at
+ * most one of each type.
  *
  * @param type a {@link Type}; a later release may report others, which are only shown
  * @param message the cause and the remedy
@@ -117,7 +117,9 @@ public record NodeCondition(
     // The middle goes, since the remedy is at the end.
     return line.length() <= maxLength
         ? line
-        : line.substring(0, maxLength / 2 - 3) + "..." + line.substring(line.length() - maxLength / 2);
+        : line.substring(0, maxLength / 2 - 3)
+            + "..."
+            + line.substring(line.length() - maxLength / 2);
   }
 
   /** Returns it with another time of its beginning. */
