@@ -318,6 +318,14 @@ public final class SteppedAgent {
     }
   }
 
+  /** Whether the next step of a task leads to its start. */
+  public boolean isToStart(TaskId id) {
+    TaskRecord record = records.get(id);
+    return !dropped.contains(id)
+        && !record.task().desired().isAfter(TaskState.COMPLETE)
+        && TaskState.RUNNING.isAfter(record.state());
+  }
+
   /** Returns the state of a task, if the agent knows it. */
   public Optional<TaskState> state(TaskId id) {
     return Optional.ofNullable(records.get(id)).map(TaskRecord::state);

@@ -9,6 +9,7 @@ import io.skep.model.spec.PlacementPreference;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.GenericResource;
+import io.skep.model.spec.node.NodeCondition.Type;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.spec.node.Resources;
 import io.skep.state.Versioned;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A simple implementation of section 4 of Swarm's semantics, without indexes, heaps or state. The
@@ -94,11 +96,25 @@ public final class NaiveScheduler {
     Node node = nodes.get(id);
     return node.isReady()
         && node.isActive()
+        && !isKeptFromTasks(node)
         && hasRoom(id, node, task)
         && meets(id, node, task)
         && suits(node, task)
         && ports(task).stream().noneMatch(usedPorts(id)::contains)
         && hasReplicasLeft(id, task);
+  }
+
+  /**
+   * Whether the node has a condition that stops all tasks, and that at most half of the nodes have.
+   */
+  public boolean isKeptFromTasks(Node node) {
+    return Stream.of(
+            Type.ENGINE_UNAVAILABLE, Type.DISK_FULL, Type.DISK_READ_ONLY, Type.ADDRESS_CHANGED)
+        .filter(type -> node.condition(type).isPresent())
+        .anyMatch(
+            type ->
+                nodes.values().stream().filter(other -> other.condition(type).isPresent()).count()
+                    <= nodes.size() / 2);
   }
 
   private boolean hasReplicasLeft(NodeId id, Task task) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the simulation with many seeds on all cores: {@code --seeds N [--from S] [--most BROKEN]
- * [--steps TOLD] [--only core|automation]}.
+ * [--steps TOLD] [--only core|sickness|automation]}.
  */
 public final class Simulate {
   /** The default number of steps to print before a failure. */
@@ -36,6 +36,8 @@ public final class Simulate {
   enum Part {
     /** A {@link Crowd} and a {@link Story}. */
     CORE,
+    /** A {@link Story} with {@link Sickness}. */
+    SICKNESS,
     /** An {@link AutomatedStory}. */
     AUTOMATION
   }
@@ -46,6 +48,10 @@ public final class Simulate {
   static @Nullable Broken run(Part part, long seed, int steps) {
     if (part == Part.AUTOMATION) {
       AutomatedStory story = new AutomatedStory(Seeds.generator(seed), steps);
+      return attempt(seed, story::run, story::lastSteps);
+    }
+    if (part == Part.SICKNESS) {
+      Story story = Story.withSickHosts(Seeds.generator(seed), steps);
       return attempt(seed, story::run, story::lastSteps);
     }
     Crowd crowd = new Crowd(Seeds.generator(seed), steps);
@@ -121,7 +127,8 @@ public final class Simulate {
 
   private static Part part(String name) {
     if (!name.matches("core|automation")) {
-      System.err.println("skep simulate: --only " + name + " (expected: core or automation)");
+      System.err.println(
+          "skep simulate: --only " + name + " (expected: core, sickness or automation)");
       System.exit(1);
     }
     return Part.valueOf(name.toUpperCase(Locale.ROOT));

@@ -8,6 +8,7 @@ import io.skep.agent.memory.Fault;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
@@ -15,6 +16,7 @@ import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.whatif.Timeline;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** A host with an engine in memory, an agent, and a connection to the leader. */
 final class SimulatedNode {
   private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration NOTICED = Duration.ofSeconds(25);
   private static final int REPEAT = 3;
   private static final int REFRESH = 20;
 
@@ -38,6 +41,8 @@ final class SimulatedNode {
   private boolean gone;
   private boolean stepping;
   private int ticks;
+  private NodeCondition.@Nullable Type sickness;
+  private Instant sickSince = Instant.EPOCH;
   private Runnable stepped = () -> {};
 
   SimulatedNode(
@@ -89,7 +94,7 @@ final class SimulatedNode {
       engine.tick();
       seekLeader();
       agent.look();
-      agent.heartbeat(List.of());
+      agent.heartbeat(conditions());
       ticks++;
       if (ticks % REPEAT == 0) {
         agent.repeat();
@@ -118,8 +123,34 @@ final class SimulatedNode {
     }
   }
 
+  /** A hung engine answers no step. Without a disk, containers can only be watched and stopped. */
+  private List<TaskId> movable() {
+    if (sickness == NodeCondition.Type.ENGINE_UNAVAILABLE) {
+      return List.of();
+    }
+    boolean lacksDisk =
+        sickness == NodeCondition.Type.DISK_FULL || sickness == NodeCondition.Type.DISK_READ_ONLY;
+    return agent.movable().stream().filter(task -> !lacksDisk || !agent.isToStart(task)).toList();
+  }
+
+  /** The node notices its sickness as late as a real one may. */
+  private List<NodeCondition> conditions() {
+    return sickness == null || time.instant().isBefore(sickSince.plus(NOTICED))
+        ? List.of()
+        : List.of(sickness.because("simulated"));
+  }
+
+  /** Gives the host a sickness, or with null ends it; its containers keep running. */
+  void sickWith(NodeCondition.@Nullable Type type) {
+    if (type != sickness) {
+      sickness = type;
+      sickSince = time.instant();
+    }
+    stepSoon();
+  }
+
   private void stepSoon() {
-    if (!stepping && on && !agent.movable().isEmpty()) {
+    if (!stepping && on && !movable().isEmpty()) {
       stepping = true;
       time.after(chance.millis(200), this::step);
     }
@@ -130,7 +161,7 @@ final class SimulatedNode {
     if (!on || gone) {
       return;
     }
-    List<TaskId> movable = agent.movable();
+    List<TaskId> movable = movable();
     if (!movable.isEmpty()) {
       agent.step(chance.oneOf(movable));
       stepped.run();

@@ -20,6 +20,12 @@ final class SimulationTest {
   }
 
   @Test
+  void theLawsAlsoHoldWhileHostsAreSick() {
+    assertThat(Simulate.run(Simulate.Part.SICKNESS, FROM, SEEDS / 4, ENOUGH, Simulate.STEPS))
+        .isEmpty();
+  }
+
+  @Test
   void aSeedTellsTheSameStoryEveryTime() {
     for (long seed = 1; seed <= 5; seed++) {
       assertThat(new Story(Seeds.generator(seed), Simulate.STEPS).run())

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The simulation for one seed: random users and faults at first, then a quiet time in which the
@@ -42,6 +43,7 @@ final class Story {
   private final boolean dark;
   private final boolean eventful;
   private final List<Restore> restores = new ArrayList<>();
+  private @Nullable Sickness sickness;
   private int names;
 
   Story(RandomGenerator random, int kept) {
@@ -66,6 +68,9 @@ final class Story {
       trouble();
       boolean epilogue = chance.half();
       makePeace(epilogue);
+      if (sickness != null) {
+        sickness.watchAndHeal();
+      }
       Convergence.await(swarm, services.keySet());
       if (epilogue) {
         // An update that waits for room may still monitor a task, and would rightly pause if a
@@ -118,6 +123,14 @@ final class Story {
     return swarm.trace().toString();
   }
 
+  /** Returns a story in which hosts also fall sick. */
+  static Story withSickHosts(RandomGenerator random, int kept) {
+    Story story = new Story(random, kept);
+    story.sickness = new Sickness(story.swarm);
+    new Administrator(story.swarm).initialize(Release.CURRENT.format());
+    return story;
+  }
+
   private void trouble() {
     if (eventful) {
       new Administrator(swarm).initialize(Release.CURRENT.format());
@@ -134,6 +147,8 @@ final class Story {
     for (int i = 0; i < acts; i++) {
       if (eventful && chance.below(30) == 0) {
         restores.add(hosts.restore());
+      } else if (sickness != null && chance.below(5) == 0) {
+        sickness.strike();
       } else {
         act();
       }
