@@ -37,6 +37,10 @@ enum Fault {
   LOSS("15 % of all packets lost", Trouble::loss),
   SLOW_LINK("a link of 512 kbit/s to the leader", Trouble::slowLink),
   FULL_DISK("the leader's disk is full", Trouble::fullDisk),
+  WORKER_DISK_FULL("a worker's disk is full", Sickness::workerDiskFull, Sickness::isPossible),
+  WORKER_DISK_READ_ONLY(
+      "a worker's disk is read-only", Sickness::workerDiskReadOnly, Sickness::isPossible),
+  ENGINE_HANGS("SIGSTOP of a worker's engine", Sickness::engineHangs, Sickness::isPossible),
   CLOCK_JUMPS("a manager's clock jumps by an hour", Trouble::clockJumps, Trouble::canJump),
   ALL_RESTART("power cut of all hosts, on again in any order", Crashes::allRestart),
   PROMOTION("promote and demote while the leader dies", Memberships::promotion),

@@ -1,0 +1,164 @@
+package io.skep.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.EngineTest;
+import io.skep.testbed.Ran;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * A half-dead worker stayed ready and swallowed half of each deployment, and no manager said why.
+ */
+@EngineTest
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("multihost")
+@Tag("exhaustive")
+final class SickNodesTest {
+  private static final Duration SOON = Duration.ofSeconds(150);
+
+  private static Swarm swarm;
+  private static Member worker;
+
+  @BeforeAll
+  static void start() {
+    swarm = Swarm.start(Member.Kind.SKEP, 1, 1);
+    worker = swarm.member("w1");
+    create("old --constraint node.role==worker");
+  }
+
+  @AfterAll
+  static void stop() {
+    swarm.close();
+  }
+
+  @BeforeEach
+  void awaitRecovery() {
+    Sickness.awaitWell(swarm, worker);
+    awaitRunning("old", "w1");
+  }
+
+  @Test
+  void aFullDiskGetsNoTasksAndStillStopsItsOwn() {
+    create("hog --constraint node.role==worker");
+    awaitRunning("hog", "w1");
+    String old = task("old");
+
+    try (var _ = Sickness.fillDisk(worker)) {
+      create("web --replicas 4");
+      docker("service rm hog");
+
+      awaitRunning("web", "m1", "m1", "m1", "m1");
+      Sickness.awaitNamed(swarm, worker, "disk full", "no space left", "Free space");
+      await()
+          .atMost(SOON)
+          .until(() -> worker.host().docker().ok("ps", "-qf", "name=hog").isEmpty());
+      Ran own = ((SkepMember) worker).daemon().skep("health");
+      assertThat(own.exit()).isEqualTo(1);
+      assertThat(own.out()).containsPattern("disk +There is no space left");
+      assertThat(Sickness.skep(swarm, "doctor").out()).contains("disk full on w1");
+      assertThat(Sickness.skep(swarm, "api", "GET", "/skep/v1/metrics").out())
+          .contains("skep_node_conditions{type=\"DiskFull\"} 1.0");
+      assertThat(docker("node inspect w1")).contains("\"Type\": \"DiskFull\"");
+    }
+    assertThat(task("old")).isEqualTo(old);
+    docker("service rm web");
+  }
+
+  @Test
+  void aHungEngineLosesItsNewTasksAndKeepsThoseThatServe() {
+    String old = task("old");
+
+    try (var _ = Sickness.hangEngine(worker)) {
+      create("api --replicas 4");
+
+      awaitRunning("api", "m1", "m1", "m1", "m1");
+      assertThat(docker("service ps --no-trunc api")).contains("engine unavailable on w1");
+      Sickness.awaitNamed(swarm, worker, "engine unavailable", "systemctl restart docker");
+      await("longer than the engine's grace")
+          .during(Duration.ofSeconds(30))
+          .atMost(SOON)
+          .pollInterval(Duration.ofSeconds(2))
+          .until(() -> task("old").equals(old));
+    }
+    awaitRecovery();
+    assertThat(task("old")).isEqualTo(old);
+    await().atMost(SOON).until(() -> worker.host().docker().ok("ps", "-qf", "name=api").isEmpty());
+    docker("service rm api");
+  }
+
+  @Test
+  void aDaemonThatStartsWithoutItsEngineSaysSo() {
+    worker.stop();
+    worker.host().stopEngine();
+    try {
+      worker.start();
+      Sickness.awaitNamed(swarm, worker, "engine unavailable", "systemctl start docker");
+    } finally {
+      worker.host().startEngine();
+    }
+  }
+
+  @Test
+  void aCopyOfAWorkerIsRefusedAndLeavesAsAdvised() {
+    String old = task("old");
+    Member copy = swarm.boot("c1");
+    copy.stop();
+    Ran.of(SOON, List.of("cp", "-a", files(worker) + "/swarm", files(copy))).orThrow();
+    copy.start();
+
+    String advice = "run \"docker swarm leave\" on " + copy.host().address();
+    Sickness.awaitNamed(swarm, worker, "duplicate identity", worker.host().address(), advice);
+    worker.stop();
+    worker.start();
+    Sickness.awaitNamed(swarm, worker, "duplicate identity", advice);
+    swarm.docker(copy).ok("swarm", "leave");
+    awaitRecovery();
+    swarm.discard("c1");
+
+    assertThat(task("old")).isEqualTo(old);
+    assertThat(docker("node inspect -f {{.Status.Addr}} w1")).isEqualTo(worker.host().address());
+    assertThat(Sickness.skep(swarm, "log").out()).doesNotContainPattern("\\bc1\\b");
+  }
+
+  private static String files(Member member) {
+    return member.host().root() + member.state().toString();
+  }
+
+  private static String docker(String words) {
+    return swarm.docker(swarm.member("m1")).ok(words.split(" "));
+  }
+
+  private static void create(String words) {
+    docker(
+        "service create -d --no-resolve-image --stop-grace-period 1s --name "
+            + words
+            + " busybox sleep 1d");
+  }
+
+  private static String task(String service) {
+    return docker("service ps -q -f desired-state=running " + service);
+  }
+
+  private static void awaitRunning(String service, String... nodes) {
+    String list = "service ps -f desired-state=running --format {{.Node}}:{{.CurrentState}} ";
+    await()
+        .atMost(SOON)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () ->
+                assertThat(
+                        docker(list + service)
+                            .lines()
+                            .map(line -> line.replaceAll(":Running.*", "")))
+                    .containsExactlyInAnyOrder(nodes));
+  }
+}

@@ -1,0 +1,105 @@
+package io.skep.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.testbed.Ran;
+import io.skep.testbed.Standstill;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Faults that leave a node half dead. Each lasts until a manager names the node, the cause and the
+ * remedy, and ends when the manager has seen the node recover.
+ */
+final class Sickness {
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  /** A fault that ends when it is closed. */
+  interface Sick extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  private Sickness() {}
+
+  static boolean isPossible(Swarm swarm) {
+    return swarm.kind().isSkep() && !swarm.workers().isEmpty();
+  }
+
+  static void workerDiskFull(Round round) {
+    Member worker = round.any(round.swarm().workers());
+    strike(round, worker, fillDisk(worker), "disk full", "Free space");
+  }
+
+  static void workerDiskReadOnly(Round round) {
+    Member worker = round.any(round.swarm().workers());
+    strike(round, worker, freezeDisk(worker), "disk read-only", "mount it writable");
+  }
+
+  static void engineHangs(Round round) {
+    Member worker = round.any(round.swarm().workers());
+    strike(round, worker, hangEngine(worker), "engine unavailable", "systemctl restart docker");
+  }
+
+  private static void strike(Round round, Member worker, Sick fault, String cause, String remedy) {
+    round.cutOff(
+        List.of(worker),
+        () -> {
+          try (fault) {
+            awaitNamed(round.swarm(), worker, cause, remedy);
+          }
+          awaitWell(round.swarm(), worker);
+        });
+  }
+
+  static Sick fillDisk(Member member) {
+    String filler = member.state() + "/filler";
+    member.shell("cat /dev/zero >" + filler); // ends when nothing more fits
+    return () -> member.shell("rm -f " + filler).orThrow();
+  }
+
+  /** A disk with open files cannot be remounted, so a read-only view hides it. */
+  static Sick freezeDisk(Member member) {
+    member.shell("mount --bind -o ro %s %<s".formatted(member.state())).orThrow();
+    return () -> member.shell("umount -l " + member.state()).orThrow();
+  }
+
+  static Sick hangEngine(Member member) {
+    ProcessHandle engine = member.host().engineProcess().orElseThrow();
+    Standstill.begin(engine);
+    return () -> Standstill.end(engine);
+  }
+
+  /** Waits until {@code skep health} and {@code skep why} on a manager have these words. */
+  static void awaitNamed(Swarm swarm, Member node, String... words) {
+    awaitInspected(swarm, node, words[0]);
+    assertThat(skep(swarm, "health").lines().filter(line -> line.startsWith("node ")))
+        .anySatisfy(line -> assertThat(line).contains(" " + node.name() + " is ").contains(words));
+    assertThat(skep(swarm, "why", node.name()).out().lines().findFirst().orElseThrow())
+        .contains(words);
+  }
+
+  static void awaitWell(Swarm swarm, Member node) {
+    awaitInspected(swarm, node, "ready <>");
+  }
+
+  private static void awaitInspected(Swarm swarm, Member node, String words) {
+    String format = "{{.Status.State}} <{{.Status.Message}}>";
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () ->
+                assertThat(
+                        swarm
+                            .docker(swarm.leader())
+                            .run("node", "inspect", "-f", format, node.name())
+                            .out())
+                    .contains(words));
+  }
+
+  static Ran skep(Swarm swarm, String... arguments) {
+    return ((SkepMember) swarm.leader()).daemon().skep(arguments);
+  }
+}
