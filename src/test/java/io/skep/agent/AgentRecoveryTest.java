@@ -17,6 +17,7 @@ import io.skep.agent.memory.Fault;
 import io.skep.agent.memory.Program;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.RegistryAuth;
@@ -164,16 +165,15 @@ final class AgentRecoveryTest extends AgentBench {
   }
 
   @Test
-  void anAgentFallsSilentWhenItsEngineStaysAway() {
+  void anAgentSaysThatItsEngineIsAwayAndThenCountsAsDown() {
     try (TestDispatcher testDispatcher = dispatcher().open(task)) {
       testDispatcher.until(task, RUNNING);
       engine.goAway(false);
-      clock.pass(Duration.ofSeconds(1));
-      testDispatcher.await(DispatcherMessage.Heartbeat.class);
-      clock.pass(Duration.ofMinutes(1));
-      testDispatcher.silence();
+      assertThat(testDispatcher.await(DispatcherMessage.Unwell.class).conditions())
+          .extracting(NodeCondition::type)
+          .containsExactly("EngineUnavailable");
       engine.comeBack();
-      testDispatcher.await(DispatcherMessage.Heartbeat.class);
+      assertThat(testDispatcher.await(DispatcherMessage.Heartbeat.class).conditions()).isEmpty();
     }
   }
 

@@ -202,20 +202,6 @@ public final class TestDispatcher implements AutoCloseable {
         .toList();
   }
 
-  /** Waits until there are no more heartbeats. */
-  public void silence() {
-    Duration still = QUICK.heartbeat().multipliedBy(4);
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (System.nanoTime() < end) {
-      try {
-        note(dispatcher.receiveMessage(still));
-      } catch (AssertionError e) {
-        return;
-      }
-    }
-    throw new AssertionError("never silent");
-  }
-
   /** Stops the agent abruptly, like a crash of the daemon; its data on disk stays. */
   public void crash() {
     kit.stop(agent);

@@ -134,7 +134,8 @@ final class SimulatedAgent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> beat() {
-    return send(new DispatcherMessage.Heartbeat(node, getContext().getSelf(), Instant.now()));
+    return send(
+        new DispatcherMessage.Heartbeat(node, getContext().getSelf(), Instant.now(), List.of()));
   }
 
   private Behavior<AgentMessage> register(ActorRef<DispatcherMessage> with) {
