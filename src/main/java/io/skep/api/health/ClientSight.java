@@ -10,6 +10,7 @@ import io.skep.diagnosis.verdict.VolumeTroubles;
 import io.skep.model.Principal;
 import io.skep.state.SwarmView;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -57,5 +58,12 @@ public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal
     return !NAMING.contains(part) || words.equals(Health.OK) || seesAllServices(request)
         ? words
         : "Something is wrong; the details need read:service for all services.";
+  }
+
+  /** Returns the nodes that are failing or degraded, if the client may read nodes. */
+  List<Map.Entry<String, HealthVerdict>> troubledNodes(ApiRequest request) {
+    return view.get()
+        .map(now -> Verdicts.troubledNodes(now, rights.apply(request.principal())))
+        .orElse(List.of());
   }
 }

@@ -6,8 +6,11 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.openapi.OpenApi;
+import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.leader.DutyStatus;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -78,16 +81,20 @@ public final class HealthRoutes {
               duties
                   .get()
                   .forEach(duty -> json.withArrayProperty("duties").addPOJO(shown(request, duty)));
-              sight
-                  .troubled(request)
-                  .forEach(
-                      (name, verdict) ->
-                          json.withArrayProperty("services")
-                              .addObject()
-                              .put("name", name)
-                              .set("health", Verdicts.json(verdict)));
+              addVerdicts(json, "nodes", sight.troubledNodes(request));
+              addVerdicts(json, "services", sight.troubled(request).entrySet());
               return ApiResponse.json(wrong.isEmpty() ? 200 : 503, json);
             });
+  }
+
+  private static void addVerdicts(
+      ObjectNode json, String field, Collection<Map.Entry<String, HealthVerdict>> verdicts) {
+    verdicts.forEach(
+        each ->
+            json.withArrayProperty(field)
+                .addObject()
+                .put("name", each.getKey())
+                .set("health", Verdicts.json(each.getValue())));
   }
 
   private DutyStatus shown(ApiRequest request, DutyStatus duty) {

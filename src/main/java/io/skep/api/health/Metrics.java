@@ -17,6 +17,7 @@ import io.skep.diagnosis.verdict.VolumeTroubles;
 import io.skep.entity.node.NodeState;
 import io.skep.model.json.ApiString;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.Reachability;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -92,6 +93,7 @@ public final class Metrics {
         it -> it.majority() ? 1 : 0);
     replay();
     nodes();
+    conditions();
     tasks();
     volumes();
     managers();
@@ -159,6 +161,26 @@ public final class Metrics {
     return managing.view().nodes().values().stream()
         .filter(node -> node.value().status().state().equals(state))
         .count();
+  }
+
+  private void conditions() {
+    GaugeWithCallback.builder()
+        .name("skep_node_conditions")
+        .help("Nodes that have a condition, by its type")
+        .labelNames("type")
+        .callback(sample -> measured.managing().ifPresent(it -> conditions(it.view(), sample)))
+        .register(registry);
+  }
+
+  private static void conditions(SwarmView view, GaugeWithCallback.Callback sample) {
+    Map<NodeCondition.Type, Integer> counts = new EnumMap<>(NodeCondition.Type.class);
+    view.nodes().values().stream()
+        .flatMap(node -> node.value().conditions().stream())
+        .flatMap(condition -> condition.knownType().stream())
+        .forEach(type -> counts.merge(type, 1, Integer::sum));
+    for (NodeCondition.Type type : NodeCondition.Type.values()) {
+      sample.call(counts.getOrDefault(type, 0), type.toString());
+    }
   }
 
   private void tasks() {

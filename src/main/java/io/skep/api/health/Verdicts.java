@@ -6,6 +6,7 @@ import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.http.Json;
+import io.skep.audit.history.DisplayNames;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.model.Immutable;
@@ -48,5 +49,18 @@ public final class Verdicts {
               }
             });
     return troubled;
+  }
+
+  /** Returns the nodes that are failing or degraded and that these rights show, by name. */
+  static List<Map.Entry<String, HealthVerdict>> troubledNodes(SwarmView view, Rights rights) {
+    DisplayNames names = new DisplayNames(view);
+    return !rights.allow(new Action(Verb.READ, Kind.NODE))
+        ? List.of()
+        : view.nodes().entrySet().stream()
+            .map(each -> Map.entry(each.getKey(), HealthVerdict.ofNode(each.getValue().value(), 0)))
+            .filter(each -> each.getValue().isTroubled())
+            .map(each -> Map.entry(names.node(each.getKey()), each.getValue()))
+            .sorted(Map.Entry.comparingByKey())
+            .toList();
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.json.MetaJson;
 import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeStatus;
 import io.skep.model.NodeId;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -37,7 +38,14 @@ final class NodeJson {
       // Docker's API has no such fields.
       json.writeObject(node.description().withRelease(null).withRoutes(List.of()));
     }
-    json.writeObjectField("Status", node.status());
+    NodeStatus status = node.status();
+    // "docker node inspect --pretty" shows only the message.
+    json.writeObjectField(
+        "Status",
+        new NodeStatus(status.state(), node.statusMessage().orElse(null), status.address()));
+    if (!node.conditions().isEmpty()) {
+      json.writeObjectField("Conditions", node.conditions());
+    }
     if (node.managerStatus() != null) {
       json.writeObjectField("ManagerStatus", node.managerStatus());
     }

@@ -6,6 +6,7 @@ import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent.ManagerStatusChanged;
 import io.skep.entity.node.NodeEvent.NetworksRepaired;
+import io.skep.entity.node.NodeEvent.NodeConditionsChanged;
 import io.skep.entity.node.NodeEvent.NodeDescribed;
 import io.skep.entity.node.NodeEvent.NodeJoined;
 import io.skep.entity.node.NodeEvent.NodeStatusChanged;
@@ -63,7 +64,8 @@ final class CauseOfEvent {
       case TaskDesired(TaskState desired) when !desired.isAfter(TaskState.COMPLETE) ->
           first(event).or(() -> stored(event));
       case TaskStatusChanged(TaskStatus status)
-          when TaskStatus.INTERRUPTED.equals(status.message()) ->
+          when TaskStatus.INTERRUPTED.equals(status.message())
+              && status.state() != TaskState.REJECTED ->
           returnOfNode(event).or(() -> stored(event));
       // A task is forgotten when newer ones take its place in the history, not because of them.
       case TaskRemoved removed ->
@@ -231,13 +233,14 @@ final class CauseOfEvent {
   }
 
   /**
-   * Returns what made a node what it is: the last change of its status, and that of its
-   * availability if it takes no new tasks.
+   * Returns what made a node what it is: the last change of its status, that of its conditions if
+   * it has any, and that of its availability if it takes no new tasks.
    */
   List<LoggedEvent> ofNode(NodeId id, Node node) {
     String persistenceId = EntityKind.NODE.persistenceId(id.value());
     List<LoggedEvent> decisive = new ArrayList<>();
     LoggedEvent availability = null;
+    LoggedEvent conditions = null;
     String before = null;
     for (var events = eventHistory.of(persistenceId).iterator(); events.hasNext(); ) {
       LoggedEvent event = events.next();
@@ -245,11 +248,17 @@ final class CauseOfEvent {
         decisive.clear();
         decisive.add(event);
       }
+      if (event.recorded().event() instanceof NodeConditionsChanged) {
+        conditions = event;
+      }
       if (event.recorded().event() instanceof NodeUpdated updated
           && !Objects.equals(updated.spec().availability(), before)) {
         before = updated.spec().availability();
         availability = event;
       }
+    }
+    if (!node.conditions().isEmpty() && conditions != null) {
+      decisive.add(conditions);
     }
     if (!node.isActive() && availability != null) {
       decisive.add(availability);

@@ -2,7 +2,6 @@ package io.skep.audit.history;
 
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeState;
-import io.skep.entity.node.NodeStatus;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
@@ -20,6 +19,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -155,8 +155,20 @@ public record CauseReport(
     return SlotStates.lostNode(view, task)
         .map(node -> "its node is down: " + node.status().message())
         .or(() -> silence(view, task))
+        .or(() -> sickness(view, task))
         .or(() -> DrainCauses.reason(view, task))
         .orElseGet(() -> EventSummary.reason(task.status()));
+  }
+
+  /** Returns the condition of its node that keeps a task from starting or stopping. */
+  private static Optional<String> sickness(SwarmView view, Task task) {
+    boolean usesNetworks = SickNodes.usesNetworks(task.spec(), task.endpoint());
+    return Optional.ofNullable(task.nodeId())
+        .filter(_ -> !task.state().isTerminal())
+        .filter(_ -> task.state() != TaskState.RUNNING || !task.isRunnable())
+        .flatMap(view::node)
+        .flatMap(node -> SickNodes.hindering(node.value(), usesNetworks).findFirst())
+        .map(condition -> condition.summary() + " on its node: " + condition.message());
   }
 
   /** A task cannot start while its node is not connected. */
@@ -206,12 +218,12 @@ public record CauseReport(
         next);
   }
 
-  /** Returns why a node is not ready. This need not be in its last event. */
+  /** Returns why a node is not ready, and its conditions. This need not be in its last event. */
   private static String reason(SwarmView now, LoggedEvent last) {
     return now.node(new NodeId(last.id()))
-        .map(each -> each.value().status())
-        .filter(status -> !NodeState.READY.is(status.state()))
-        .map(NodeStatus::message)
+        .map(Versioned::value)
+        .filter(node -> !node.isReady() || !node.conditions().isEmpty())
+        .flatMap(Node::statusMessage)
         .orElse("");
   }
 
@@ -319,6 +331,9 @@ public record CauseReport(
     }
     if (task.nodeId() == null) {
       return List.of("skep explain " + brief);
+    }
+    if (task.isWithdrawn()) {
+      return List.of("skep why " + new DisplayNames(view).node(task.nodeId()));
     }
     Service service = view.service(task.serviceId()).orElseThrow().value();
     boolean hasNode = view.node(task.nodeId()).isPresent();

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Check the components that this node needs, and show how to fix unhealthy ones.",
       "On the leader, it also lists the duties of the leader.",
-      "On a manager, it also lists the services that are failing or degraded, and the problems of cluster volumes.",
+      "On a manager, it also lists the nodes and services that are failing or degraded, and the problems of cluster volumes.",
       "The exit code is 1 if a component is unhealthy. With SERVICE or --services, it shows only services, and the exit code is 1 if one is failing or degraded."
     })
 public final class HealthCommand implements Callable<Integer> {
@@ -55,6 +55,7 @@ public final class HealthCommand implements Callable<Integer> {
             .properties()
             .forEach(part -> out.printf("%-12s %s%n", part.getKey(), part.getValue().asText()));
         health.path("duties").forEach(duty -> out.printf("%-12s %s%n", "duty", line(duty)));
+        health.path("nodes").forEach(each -> out.printf("%-12s %s%n", "node", verdict(each)));
         health.path("services").forEach(each -> out.printf("%-12s %s%n", "service", verdict(each)));
         health.path("warnings").forEach(each -> out.printf("%-12s %s%n", "warning", each.asText()));
       }
@@ -63,12 +64,12 @@ public final class HealthCommand implements Callable<Integer> {
     }
   }
 
-  private static String verdict(JsonNode service) {
+  private static String verdict(JsonNode judged) {
     return "%s is %s: %s"
         .formatted(
-            service.path("name").asText(),
-            service.at("/health/state").asText(),
-            service.at("/health/reason").asText().replace('\n', ' '));
+            judged.path("name").asText(),
+            judged.at("/health/state").asText(),
+            judged.at("/health/reason").asText().replace('\n', ' '));
   }
 
   private static String line(JsonNode duty) {

@@ -57,7 +57,9 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
                     : Check.error(name, words)));
     warnings.forEach(words -> checks.add(Check.warning("settings", words)));
     checks.add(HostChecks.kernel(node));
-    checks.add(HostChecks.disk("disk", dataDir));
+    if (!parts.containsKey("disk")) {
+      checks.add(HostChecks.disk("disk", dataDir));
+    }
     if (node.isPresent()) {
       checks.addAll(inSwarm(node.get()));
     }
@@ -99,6 +101,7 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
       String part, String membership, EngineSource engine, Optional<? extends ExaminedNode> node) {
     return switch (part) {
       case "engine" -> engine(engine);
+      case "disk" -> HostChecks.disk(part, dataDir);
       case "swarm" -> Check.ok(part, membership);
       case "certificate" ->
           Check.ok(part, node.map(own -> "until " + own.credentials().notAfter()).orElse(""));

@@ -4,16 +4,20 @@ import io.skep.audit.history.DisplayNames;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.NodeState;
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.Reachability;
 import io.skep.state.SwarmView;
 import io.skep.state.UpgradeStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The checks of the whole swarm, from a manager's view. */
 final class SwarmChecks {
@@ -22,10 +26,35 @@ final class SwarmChecks {
 
   private SwarmChecks() {}
 
-  /** Checks the managers, the versions, and the gossip, which the given nodes lack. */
+  /**
+   * Checks the managers, the nodes' conditions, the versions, and the gossip, which the given nodes
+   * lack.
+   */
   static List<Check> of(SwarmView view, Set<NodeId> withoutGossip, Instant now) {
-    return List.of(
-        quorum(view), gossip(view, withoutGossip, now), versions(UpgradeStatus.of(view)));
+    return Stream.concat(
+            Stream.of(
+                quorum(view), gossip(view, withoutGossip, now), versions(UpgradeStatus.of(view))),
+            conditions(view).stream())
+        .toList();
+  }
+
+  /** A condition is an error if the node cannot start some tasks, and else a warning. */
+  static List<Check> conditions(SwarmView view) {
+    DisplayNames names = new DisplayNames(view);
+    List<Check> checks = new ArrayList<>();
+    new TreeMap<>(view.nodes())
+        .forEach(
+            (id, node) -> {
+              for (NodeCondition each : node.value().conditions()) {
+                String words =
+                    "%s on %s: %s".formatted(each.summary(), names.node(id), each.message());
+                checks.add(
+                    each.blocks(true)
+                        ? Check.error("nodes", words)
+                        : Check.warning("nodes", words));
+              }
+            });
+    return checks.isEmpty() ? List.of(Check.ok("nodes", "")) : checks;
   }
 
   private static Check quorum(SwarmView view) {

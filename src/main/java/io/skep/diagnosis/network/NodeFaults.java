@@ -3,6 +3,7 @@ package io.skep.diagnosis.network;
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.state.SwarmView;
@@ -71,6 +72,11 @@ final class NodeFaults {
               "",
               "is " + node.status().state() + (message.isEmpty() ? "" : ": " + message),
               "start its daemon, or remove the node: docker node rm --force " + id));
+    }
+    Optional<NodeCondition> moved = node.condition(NodeCondition.Type.ADDRESS_CHANGED);
+    if (moved.isPresent()) {
+      return Optional.of(
+          new NetworkFault(name(id), "", "has lost its address", moved.get().message()));
     }
     return missing(node)
         .map(

@@ -3,12 +3,12 @@ package io.skep.diagnosis.verdict;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.Node;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.Reachability;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +64,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
 
   /** Returns the verdict of a node on which so many tasks have not ended. */
   public static HealthVerdict ofNode(Node node, long tasks) {
-    String message = Objects.requireNonNullElse(node.status().message(), "");
+    String message = node.statusMessage().orElse("");
     ManagerStatus manages = node.managerStatus();
     if (node.isDown()) {
       return new HealthVerdict(
@@ -77,6 +77,13 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
           node.isSilent() ? State.DEGRADED : State.CHANGING,
           "unknown",
           message.isEmpty() ? "it has not reported yet" : message);
+    }
+    if (!node.conditions().isEmpty()) {
+      NodeCondition worst = node.conditions().getFirst();
+      return new HealthVerdict(
+          worst.blocks(false) && !node.isDrained() ? State.FAILING : State.DEGRADED,
+          "condition",
+          message);
     }
     if (manages != null && Reachability.UNREACHABLE.is(manages.reachability())) {
       return new HealthVerdict(State.DEGRADED, "unreachable", "the other managers do not reach it");

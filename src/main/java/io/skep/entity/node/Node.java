@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +44,17 @@ public record Node(
     return conditions.stream().filter(each -> type.is(each.type())).findFirst();
   }
 
-  /** Whether the node is ready: it responds and can run tasks. */
+  /** Returns the message of its status, followed by its conditions; empty if it has neither. */
+  public Optional<String> statusMessage() {
+    Stream<String> described =
+        conditions.stream().map(each -> each.summary() + ": " + each.message());
+    String all = described.collect(Collectors.joining(" "));
+    String own = Objects.requireNonNullElse(status.message(), "");
+    return Optional.of(own.isEmpty() || all.isEmpty() ? own + all : own + "; last reported: " + all)
+        .filter(text -> !text.isEmpty());
+  }
+
+  /** Whether the node is ready: it responds. Its conditions may still keep tasks from it. */
   public boolean isReady() {
     return NodeState.READY.is(status.state());
   }

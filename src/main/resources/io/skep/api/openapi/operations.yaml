@@ -157,6 +157,10 @@ components:
           type: array
           items: { $ref: "#/components/schemas/TroubledService" }
           description: the services that are failing or degraded
+        nodes:
+          type: array
+          items: { $ref: "#/components/schemas/TroubledService" }
+          description: the nodes that are failing or degraded, in the same form
     Duty:
       type: object
       required: [name, state, failures]
