@@ -20,6 +20,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} nodes are down. See docker node ls."
+      - alert: SkepNodeCondition
+        expr: max by (type) (skep_node_conditions{type=~"EngineUnavailable|Disk.*|AddressChanged|NetworkUnavailable|DuplicateIdentity"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} nodes have the condition {{ $labels.type }}. See skep health on a manager."
       - alert: SkepServiceLacksTasks
         expr: max by (service) (skep_service_tasks{state="desired"}) - max by (service) (skep_service_tasks{state="running"}) > 0
         for: 5m
