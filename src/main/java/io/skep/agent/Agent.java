@@ -11,13 +11,11 @@ import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeCondition;
-import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.AgentMessage.Dispatched;
 import io.skep.protocol.AgentMessage.ReportsStored;
-import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
@@ -88,6 +86,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final ContainerNetworks networks;
   private final UsageSampler usage;
   private final NodeVolumes volumes;
+  private final LeaderQuestions questions;
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
   private final OwnConditions conditions;
 
@@ -115,6 +114,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.calls = calls;
     this.clock = clock;
     this.tasks = new TaskControllers(context, steps, monitor);
+    this.questions =
+        new LeaderQuestions(node, context.getSelf(), calls, tasks, volumes, usage, networks);
     this.fence = new AssignmentFence(context, calls, store);
     this.monitor = monitor;
     long anywhere = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
@@ -247,7 +248,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         .onMessage(AgentEvent.TermKept.class, kept -> onOrders(fence.kept(kept)))
         .onMessage(AgentMessage.Networks.class, it -> did(() -> networks.update(it.update())))
         .onMessage(AgentEvent.NetworksInLine.class, it -> did(() -> managers.inLine(it.state())))
-        .onMessage(AgentMessage.Ask.class, it -> did(() -> answer(it)))
+        .onMessage(AgentMessage.Ask.class, it -> did(() -> questions.answer(it)))
         .onMessage(ReportsStored.class, this::onStored)
         .onMessage(AgentEvent.TaskReported.class, this::onReported)
         .onMessage(Sample.class, due -> onSample())
@@ -414,33 +415,6 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
             });
     return Behaviors.withTimers(
         timers -> did(() -> timers.startSingleTimer(Sample.DUE, usage.untilNext())));
-  }
-
-  private void answer(AgentMessage.Ask ask) {
-    CompletableFuture<AgentAnswer> answering =
-        switch (ask.question()) {
-          case AgentQuestion.ReadOutput wanted -> tasks.output(wanted);
-          case AgentQuestion.PullImage wanted -> tasks.pullAhead(wanted);
-          case AgentQuestion.MountVolume asked -> mount(asked);
-          case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked, node));
-          case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
-          case null, default -> calls.free(() -> networks.answer(ask.question()));
-        };
-    var _ =
-        answering
-            .exceptionally(failure -> new AgentAnswer.Unable(String.valueOf(failure)))
-            .thenAccept(
-                answer -> ask.replyTo().tell(new DispatcherMessage.Answer(ask.id(), answer)));
-  }
-
-  private CompletableFuture<AgentAnswer> mount(AgentQuestion.MountVolume asked) {
-    ActorRef<AgentMessage> self = getContext().getSelf();
-    return calls.free(
-        () -> {
-          AgentAnswer answer = volumes.mount(asked);
-          asked.tasks().forEach(task -> self.tell(new AgentEvent.Happened(task, Word.LOOK)));
-          return answer;
-        });
   }
 
   private Behavior<AgentMessage> onStored(ReportsStored message) {

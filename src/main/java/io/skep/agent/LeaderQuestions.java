@@ -1,0 +1,52 @@
+package io.skep.agent;
+
+import io.skep.agent.TaskMessage.Word;
+import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.usage.UsageSampler;
+import io.skep.agent.volume.NodeVolumes;
+import io.skep.model.NodeId;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentMessage;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.DispatcherMessage;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Passes the leader's questions to the parts of the agent that can answer. Used by the agent only.
+ */
+record LeaderQuestions(
+    NodeId node,
+    ActorRef<AgentMessage> agent,
+    EngineCalls calls,
+    TaskControllers tasks,
+    NodeVolumes volumes,
+    UsageSampler usage,
+    ContainerNetworks networks) {
+
+  void answer(AgentMessage.Ask ask) {
+    CompletableFuture<AgentAnswer> answering =
+        switch (ask.question()) {
+          case AgentQuestion.ReadOutput wanted -> tasks.output(wanted);
+          case AgentQuestion.PullImage wanted -> tasks.pullAhead(wanted);
+          case AgentQuestion.MountVolume asked -> mount(asked);
+          case AgentQuestion.UnmountVolume asked -> calls.free(() -> volumes.unmount(asked, node));
+          case AgentQuestion.ReadUsage asked -> calls.free(() -> usage.answer(asked));
+          case null, default -> calls.free(() -> networks.answer(ask.question()));
+        };
+    var _ =
+        answering
+            .exceptionally(failure -> new AgentAnswer.Unable(String.valueOf(failure)))
+            .thenAccept(
+                answer -> ask.replyTo().tell(new DispatcherMessage.Answer(ask.id(), answer)));
+  }
+
+  private CompletableFuture<AgentAnswer> mount(AgentQuestion.MountVolume asked) {
+    return calls.free(
+        () -> {
+          AgentAnswer answer = volumes.mount(asked);
+          asked.tasks().forEach(task -> agent.tell(new AgentEvent.Happened(task, Word.LOOK)));
+          return answer;
+        });
+  }
+}
