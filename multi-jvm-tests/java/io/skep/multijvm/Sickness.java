@@ -74,7 +74,7 @@ final class Sickness {
   /** Waits until {@code skep health} and {@code skep why} on a manager have these words. */
   static void awaitNamed(Swarm swarm, Member node, String... words) {
     awaitInspected(swarm, node, words[0]);
-    assertThat(skep(swarm, "health").lines().filter(line -> line.startsWith("node ")))
+    assertThat(skep(swarm, "health").out().lines().filter(line -> line.startsWith("node ")))
         .anySatisfy(line -> assertThat(line).contains(" " + node.name() + " is ").contains(words));
     assertThat(skep(swarm, "why", node.name()).out().lines().findFirst().orElseThrow())
         .contains(words);

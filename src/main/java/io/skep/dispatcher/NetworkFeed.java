@@ -19,7 +19,6 @@ import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.EngineDescription;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -207,7 +206,7 @@ public final class NetworkFeed {
             number.get(),
             node.isDown() || apart,
             text(description == null ? null : description.tunnelKey()),
-            node.isSilent() || node.condition(NodeCondition.Type.ADDRESS_CHANGED).isPresent()));
+            node.isOutOfReach()));
   }
 
   /** Writes an IPv6 address as the kernel does; empty for one that only its own host can use. */

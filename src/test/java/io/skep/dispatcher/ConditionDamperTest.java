@@ -6,7 +6,6 @@ import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeState;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeCondition;
-import io.skep.model.spec.node.NodeCondition.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class ConditionDamperTest {
   private static final NodeId ID = new NodeId("n1");
-  private static final NodeCondition FULL = Type.DISK_FULL.because("full");
+  private static final NodeCondition FULL = NodeCondition.Type.DISK_FULL.because("full");
 
   private final ConditionDamper damper = new ConditionDamper(FailureDetectorSettings.defaults());
   private final List<Long> events = new ArrayList<>();
@@ -59,14 +58,14 @@ final class ConditionDamperTest {
 
   @Test
   void aMessageThatKeepsChangingIsRecordedRarely() {
-    report(3_600, now -> List.of(Type.CLOCK_WRONG.because(now + " s ahead")));
+    report(3_600, now -> List.of(NodeCondition.Type.CLOCK_WRONG.because(now + " s ahead")));
     assertThat(events).hasSizeBetween(2, 60);
   }
 
   @Test
   void theMostSeriousComesFirstAndAnUnknownTypeLast() {
     NodeCondition later = new NodeCondition("Overheated", "hot", null, null);
-    NodeCondition engine = Type.ENGINE_UNAVAILABLE.because("hangs");
+    NodeCondition engine = NodeCondition.Type.ENGINE_UNAVAILABLE.because("hangs");
     report(5, _ -> List.of(later, FULL, engine));
     assertThat(recorded).containsExactly(engine, FULL, later);
     assertThat(later.blocks(true)).isFalse();
@@ -82,7 +81,7 @@ final class ConditionDamperTest {
 
   @Test
   void whatTheLeaderHasObservedEndsWhenItIsNoLongerSeen() {
-    damper.observe(ID, Type.DUPLICATE_IDENTITY.because("two"), 0);
+    damper.observe(ID, NodeCondition.Type.DUPLICATE_IDENTITY.because("two"), 0);
     report(60, _ -> List.of());
     assertThat(events).containsExactly(3L, 35L);
   }
@@ -90,7 +89,10 @@ final class ConditionDamperTest {
   @Test
   void aNodesTextIsOneShortLineThatKeepsItsRemedy() {
     String message =
-        Type.DISK_FULL.because("\033[2J\n" + "x".repeat(5_000) + " Free it.").sanitized().message();
+        NodeCondition.Type.DISK_FULL
+            .because("\033[2J\n" + "x".repeat(5_000) + " Free it.")
+            .sanitized()
+            .message();
     assertThat(message).hasSize(1_000).startsWith("\\u001b[2J\\nx").endsWith(" Free it.");
   }
 }

@@ -9,7 +9,7 @@ import io.skep.model.spec.PlacementPreference;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.GenericResource;
-import io.skep.model.spec.node.NodeCondition.Type;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.Platform;
 import io.skep.model.spec.node.Resources;
 import io.skep.state.Versioned;
@@ -109,7 +109,10 @@ public final class NaiveScheduler {
    */
   public boolean isKeptFromTasks(Node node) {
     return Stream.of(
-            Type.ENGINE_UNAVAILABLE, Type.DISK_FULL, Type.DISK_READ_ONLY, Type.ADDRESS_CHANGED)
+            NodeCondition.Type.ENGINE_UNAVAILABLE,
+            NodeCondition.Type.DISK_FULL,
+            NodeCondition.Type.DISK_READ_ONLY,
+            NodeCondition.Type.ADDRESS_CHANGED)
         .filter(type -> node.condition(type).isPresent())
         .anyMatch(
             type ->

@@ -9,7 +9,7 @@ import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.node.NodeCondition.Type;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.state.Versioned;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +63,7 @@ final class SickNodeCasesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ENGINE_UNAVAILABLE", "DISK_FULL", "DISK_READ_ONLY"})
-  void unstartedTasksRunElsewhereAndRunningOnesStay(Type type) {
+  void unstartedTasksRunElsewhereAndRunningOnesStay(NodeCondition.Type type) {
     SimulatedNode sick = join(2).getLast();
     deploy(Specs.replicated("old", 2).image(Images.GOOD).build());
     List<Task> before = bench.running("old");
@@ -91,7 +91,7 @@ final class SickNodeCasesTest {
     List<SimulatedNode> hosts = join(3);
     deploy(web(3).build());
 
-    hosts.getLast().sickWith(Type.DISK_FULL);
+    hosts.getLast().sickWith(NodeCondition.Type.DISK_FULL);
     deploy(web(3).forced().build());
     swarm.run(SOON);
 
@@ -101,7 +101,7 @@ final class SickNodeCasesTest {
 
   @Test
   void aTaskThatOnlyASickNodeMayRunNamesTheCondition() {
-    join(2).getLast().sickWith(Type.DISK_FULL);
+    join(2).getLast().sickWith(NodeCondition.Type.DISK_FULL);
     deploy(web(1).constraints("node.hostname==n2").build());
 
     assertThat(bench.wanted("web").getFirst().status().err()).contains("disk full on n2");
@@ -115,7 +115,7 @@ final class SickNodeCasesTest {
     SimulatedNode home = hostOf("db", hosts);
     Task old = bench.running("db").getFirst();
 
-    home.sickWith(Type.DISK_FULL);
+    home.sickWith(NodeCondition.Type.DISK_FULL);
     swarm.run(SOON);
     deploy(db.forced().mounting(Specs.volume("data")));
     swarm.run(Duration.ofMinutes(20));
@@ -142,7 +142,7 @@ final class SickNodeCasesTest {
     Specs db = Specs.replicated("db", 1).image(Images.GOOD);
     deploy(db.mounting(Specs.volume("data")));
     SimulatedNode home = hostOf("db", hosts);
-    home.sickWith(Type.DISK_FULL);
+    home.sickWith(NodeCondition.Type.DISK_FULL);
     swarm.run(SOON);
     deploy(db.forced().mounting(Specs.volume("data")));
 
@@ -158,7 +158,7 @@ final class SickNodeCasesTest {
     SimulatedNode sick = join(3).getLast();
     Specs agent = Specs.global("agent").image(Images.GOOD);
     deploy(agent.build());
-    sick.sickWith(Type.DISK_FULL);
+    sick.sickWith(NodeCondition.Type.DISK_FULL);
     swarm.run(SOON);
 
     deploy(agent.forced().build());
@@ -175,7 +175,7 @@ final class SickNodeCasesTest {
   @Test
   void aConditionOfMostNodesSendsTasksToTheOthersFirstAndThenToAll() {
     List<SimulatedNode> hosts = join(3);
-    hosts.subList(1, 3).forEach(host -> host.sickWith(Type.ADDRESS_CHANGED));
+    hosts.subList(1, 3).forEach(host -> host.sickWith(NodeCondition.Type.ADDRESS_CHANGED));
     swarm.run(SOON);
 
     deploy(web(2).build());
@@ -187,7 +187,7 @@ final class SickNodeCasesTest {
 
   @Test
   void tasksDoNotCircleBetweenNodesThatAreAllSick() {
-    join(2).forEach(host -> host.sickWith(Type.DISK_FULL));
+    join(2).forEach(host -> host.sickWith(NodeCondition.Type.DISK_FULL));
     deploy(web(2).build());
     long events = swarm.view().index();
 
@@ -200,13 +200,13 @@ final class SickNodeCasesTest {
   @Test
   void aNewLeaderKeepsAConditionWithoutAnotherEvent() {
     SimulatedNode sick = join(2).getLast();
-    sick.sickWith(Type.DISK_FULL);
+    sick.sickWith(NodeCondition.Type.DISK_FULL);
     swarm.run(SOON);
 
     swarm.killLeader();
     swarm.run(SOON);
 
-    assertThat(node(sick).condition(Type.DISK_FULL)).isPresent();
+    assertThat(node(sick).condition(NodeCondition.Type.DISK_FULL)).isPresent();
     assertThat(swarm.log().log())
         .filteredOn(event -> event.recorded().event() instanceof NodeEvent.NodeConditionsChanged)
         .hasSize(1);

@@ -4,7 +4,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.node.NodeCondition.Type;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.scheduler.NaiveScheduler;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -31,14 +31,14 @@ final class Sickness {
   /** Makes a host sick, or well again. */
   void strike() {
     if (!swarm.nodes().isEmpty()) {
-      Type type =
+      NodeCondition.Type type =
           chance.any(
-              Type.ENGINE_UNAVAILABLE,
-              Type.DISK_FULL,
-              Type.DISK_FULL,
-              Type.DISK_READ_ONLY,
-              Type.ADDRESS_CHANGED,
-              Type.CLOCK_WRONG);
+              NodeCondition.Type.ENGINE_UNAVAILABLE,
+              NodeCondition.Type.DISK_FULL,
+              NodeCondition.Type.DISK_FULL,
+              NodeCondition.Type.DISK_READ_ONLY,
+              NodeCondition.Type.ADDRESS_CHANGED,
+              NodeCondition.Type.CLOCK_WRONG);
       chance.oneOf(swarm.nodes()).sickWith(chance.below(3) == 0 ? null : type);
     }
   }

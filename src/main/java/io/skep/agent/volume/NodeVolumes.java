@@ -50,7 +50,6 @@ public final class NodeVolumes {
   private static final AgentAnswer OUTDATED = new AgentAnswer.Unable("the question is outdated");
 
   private final VolumeDrivers drivers;
-  private final Engine engine;
   private final VolumeUsers users;
   private final InstantSource clock;
   private final DriverDescriptions descriptions;
@@ -70,7 +69,6 @@ public final class NodeVolumes {
 
   public NodeVolumes(VolumeDrivers drivers, Engine engine, InstantSource clock) {
     this.drivers = drivers;
-    this.engine = engine;
     this.users = new VolumeUsers(engine);
     this.clock = clock;
     this.descriptions = new DriverDescriptions(drivers);

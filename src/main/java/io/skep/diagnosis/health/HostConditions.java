@@ -2,7 +2,6 @@ package io.skep.diagnosis.health;
 
 import io.skep.leader.WrongClocks;
 import io.skep.model.spec.node.NodeCondition;
-import io.skep.model.spec.node.NodeCondition.Type;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -20,9 +19,10 @@ public final class HostConditions {
   public static List<NodeCondition> of(ExaminedNode node, Instant now) {
     return Stream.of(
             disks(node.dataDirectory(), node.engineRoot()),
-            node.addressTrouble().map(Type.ADDRESS_CHANGED::because),
+            node.addressTrouble().map(NodeCondition.Type.ADDRESS_CHANGED::because),
             node.networkFailure().map(HostConditions::networksFail),
-            CertificateHealth.message(node, now).map(Type.CERTIFICATE_INVALID::because),
+            CertificateHealth.message(node, now)
+                .map(NodeCondition.Type.CERTIFICATE_INVALID::because),
             clock(node),
             drivers(node.driverTroubles()),
             node.networkTrouble().map(HostConditions::networksUnsupported))
@@ -36,13 +36,13 @@ public final class HostConditions {
   }
 
   private static NodeCondition networksFail(String why) {
-    return Type.NETWORK_UNAVAILABLE.because(
+    return NodeCondition.Type.NETWORK_UNAVAILABLE.because(
         "The node cannot apply its network settings (%s). Run \"skep net check\" on a manager."
             .formatted(why));
   }
 
   private static NodeCondition networksUnsupported(String why) {
-    return Type.NETWORK_UNSUPPORTED.because(
+    return NodeCondition.Type.NETWORK_UNSUPPORTED.because(
         "The node has no overlay networks and no routing mesh: %s. Run \"skep doctor\" on it."
             .formatted(why));
   }
@@ -51,14 +51,14 @@ public final class HostConditions {
     return node.clocks().stream()
         .filter(each -> each.node().equals(node.state().nodeId()))
         .findFirst()
-        .map(own -> Type.CLOCK_WRONG.because(WrongClocks.words(own)));
+        .map(own -> NodeCondition.Type.CLOCK_WRONG.because(WrongClocks.words(own)));
   }
 
   private static Optional<NodeCondition> drivers(List<String> troubles) {
     return troubles.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            Type.DRIVER_UNAVAILABLE.because(
+            NodeCondition.Type.DRIVER_UNAVAILABLE.because(
                 "A CSI driver of this node does not answer: " + String.join("; ", troubles)));
   }
 }

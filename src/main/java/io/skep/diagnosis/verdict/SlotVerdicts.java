@@ -146,7 +146,7 @@ final class SlotVerdicts {
       return of(slot, Phase.RESTARTING, current, () -> "has ended, and its node cannot say how");
     }
     if (runs(task)) {
-      return node(task).filter(Node::isSilent).isPresent()
+      return node(task).filter(Node::isOutOfReach).isPresent()
           ? of(slot, Phase.NODE_SILENT, current, () -> "is on a node that does not answer")
           : of(slot, Phase.RUNNING, current, () -> "runs");
     }

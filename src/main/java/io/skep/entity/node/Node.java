@@ -64,6 +64,11 @@ public record Node(
     return NodeState.UNKNOWN.is(status.state()) && NodeStatus.SILENT.equals(status.message());
   }
 
+  /** Whether other nodes may fail to reach its tasks: it is silent, or has lost its address. */
+  public boolean isOutOfReach() {
+    return isSilent() || condition(NodeCondition.Type.ADDRESS_CHANGED).isPresent();
+  }
+
   /** Whether the node is down. */
   public boolean isDown() {
     return NodeState.DOWN.is(status.state());
