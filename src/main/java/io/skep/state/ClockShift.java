@@ -132,7 +132,8 @@ public final class ClockShift {
         time(n.createdAt()),
         time(n.updatedAt()),
         optional(n.drainedAt()),
-        n.removed());
+        n.removed(),
+        n.conditions());
   }
 
   private Service service(Service s) {
