@@ -17,6 +17,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
+import io.skep.state.TaskWaits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -117,6 +118,41 @@ final class VerdictTest {
     }
     update(web("web:1"), 30);
     assertThat(verdict()).isEqualTo("healthy running: 1 of 1 task runs");
+  }
+
+  private List<String> waits() {
+    SwarmView view = swarm.view();
+    return view.tasks().values().stream()
+        .flatMap(task -> TaskWaits.overdue(view, task.value(), swarm.clock().instant()).stream())
+        .toList();
+  }
+
+  @Test
+  void aTaskNamesItsRestartDelayWithoutAnEvent() {
+    SimulatedNode node = join("n1", Map.of());
+    create(web("web:1").restart("any", Duration.ofHours(1), 0, Duration.ZERO).build(), 30);
+    node.crashOne();
+    run(10);
+    assertThat(waits()).isEmpty();
+    long index = swarm.view().index();
+    run(20);
+    assertThat(waits())
+        .singleElement()
+        .asString()
+        .startsWith("waiting for the restart delay, until");
+    assertThat(swarm.view().index()).isEqualTo(index);
+  }
+
+  @Test
+  void aTaskNamesTheNodeThatCannotStopIt() {
+    SimulatedNode node = join("n1", Map.of());
+    create(web("web:1").build(), 30);
+    node.reachable(false);
+    run(120);
+    assertThat(waits()).contains("waiting for node n1 to stop the task, but it is down");
+    node.reachable(true);
+    run(60);
+    assertThat(waits()).isEmpty();
   }
 
   /** With a history limit of 0 or 1, the reaper removes each task as soon as it is replaced. */

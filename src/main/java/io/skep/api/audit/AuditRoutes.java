@@ -21,6 +21,7 @@ import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventJson;
 import io.skep.audit.history.EventSight;
 import io.skep.audit.history.NamedObject;
+import io.skep.audit.history.WaitReport;
 import io.skep.diagnosis.verdict.ConstraintMatches;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.diagnosis.verdict.VolumeState;
@@ -154,7 +155,7 @@ public final class AuditRoutes {
         };
     Optional<ServiceId> service =
         object.filter(it -> it.kind() == EntityKind.SERVICE).map(it -> new ServiceId(it.id()));
-    CauseReport causeReport =
+    CauseReport causes =
         ContainerEnd.addTo(
             service.isPresent()
                 ? CauseReport.ofService(now, chain, before, masking)
@@ -163,6 +164,7 @@ public final class AuditRoutes {
             chain,
             before,
             source.history()::eventsOf);
+    CauseReport causeReport = WaitReport.addTo(causes, now, chain.getFirst(), service, time);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("subject", causeReport.subject())
         .put("state", causeReport.state())

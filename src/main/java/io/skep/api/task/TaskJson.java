@@ -28,16 +28,26 @@ final class TaskJson {
    * Encodes a task. Whether it belongs to a job is read from its service, whose mode never changes.
    */
   static byte[] render(SwarmView view, TaskId id, Versioned<Task> entry) {
+    return render(view, id, entry, entry.value().status().err());
+  }
+
+  /** The same with this in place of the task's error. */
+  static byte[] render(SwarmView view, TaskId id, Versioned<Task> entry, @Nullable String error) {
     boolean job =
         entry.value().desired() == TaskState.COMPLETE
             || view.service(entry.value().serviceId())
                 .filter(service -> service.value().spec().runsToCompletion())
                 .isPresent();
-    return DockerMapper.write(json -> write(json, view, id, entry, job));
+    return DockerMapper.write(json -> write(json, view, id, entry, job, error));
   }
 
   private static void write(
-      JsonGenerator json, SwarmView view, TaskId id, Versioned<Task> entry, boolean job)
+      JsonGenerator json,
+      SwarmView view,
+      TaskId id,
+      Versioned<Task> entry,
+      boolean job,
+      @Nullable String error)
       throws IOException {
     Task task = entry.value();
     json.writeStartObject();
@@ -57,7 +67,7 @@ final class TaskJson {
     if (task.nodeId() != null) {
       json.writeStringField("NodeID", task.nodeId().value());
     }
-    status(json, task.status());
+    status(json, task.status(), error);
     json.writeStringField("DesiredState", task.desired().toString());
     Optional<Versioned<Service>> service = view.service(task.serviceId());
     if (service.isPresent()) {
@@ -76,14 +86,15 @@ final class TaskJson {
     json.writeEndObject();
   }
 
-  private static void status(JsonGenerator json, TaskStatus status) throws IOException {
+  private static void status(JsonGenerator json, TaskStatus status, @Nullable String error)
+      throws IOException {
     json.writeObjectFieldStart("Status");
     if (status.timestamp() != null) {
       json.writeStringField("Timestamp", GoTime.format(status.timestamp()));
     }
     text(json, "State", status.state() == null ? null : status.state().toString());
     text(json, "Message", status.message());
-    text(json, "Err", status.err());
+    text(json, "Err", error);
     ContainerStatus container = status.containerStatus();
     if (container != null && !isBeforeStart(status.state())) {
       json.writeObjectFieldStart("ContainerStatus");

@@ -5,6 +5,7 @@ import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.AsOf;
 import io.skep.api.http.Router;
 import io.skep.api.json.ByteLists;
 import io.skep.api.json.RenderCache;
@@ -21,18 +22,22 @@ import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.JobRuns;
 import io.skep.orchestrator.SpecDrift;
 import io.skep.state.SwarmView;
+import io.skep.state.TaskWaits;
 import io.skep.state.Versioned;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Lists and shows tasks. */
 public final class TaskRoutes {
@@ -75,6 +80,7 @@ public final class TaskRoutes {
         tasks.add(each);
       }
     }
+    Instant now = timeOfWaits(request);
     RenderCache.Renderer<TaskId, Task> json =
         ByteLists.isLong(tasks) ? TaskJson::render : cache::bytes;
     return CompletableFuture.completedFuture(
@@ -82,9 +88,28 @@ public final class TaskRoutes {
             tasks,
             each ->
                 NewerFields.shown(
-                    json.render(view, each.getKey(), each.getValue()),
+                    render(json, view, each.getKey(), each.getValue(), now),
                     each.getValue().value(),
                     request.version())));
+  }
+
+  /** What a task waits for changes without an event, so it is not cached. */
+  private static byte[] render(
+      RenderCache.Renderer<TaskId, Task> usual,
+      SwarmView view,
+      TaskId id,
+      Versioned<Task> entry,
+      @Nullable Instant now) {
+    return Optional.ofNullable(now)
+        .flatMap(time -> TaskWaits.overdue(view, entry.value(), time))
+        .filter(wait -> !wait.equals(entry.value().status().err()))
+        .map(wait -> TaskJson.render(view, id, entry, wait))
+        .orElseGet(() -> usual.render(view, id, entry));
+  }
+
+  /** Null for a moment of the past, which shows only what was recorded. */
+  private static @Nullable Instant timeOfWaits(ApiRequest request) {
+    return AsOf.of(request.query(), request.headers()).isPresent() ? null : request.receivedAt();
   }
 
   /** The tasks on these nodes; without nodes those of the services; without both all. By id. */
@@ -149,7 +174,7 @@ public final class TaskRoutes {
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     SwarmView view = source.get();
     Found<TaskId, Task> found = ObjectLookup.task(view, request.variable("id"));
-    byte[] json = cache.bytes(view, found.id(), found.entry());
+    byte[] json = render(cache::bytes, view, found.id(), found.entry(), timeOfWaits(request));
     return CompletableFuture.completedFuture(
         ByteLists.one(NewerFields.shown(json, found.value(), request.version())));
   }

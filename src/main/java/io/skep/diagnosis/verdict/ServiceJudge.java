@@ -17,6 +17,7 @@ import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.Eligibility;
 import io.skep.state.SwarmView;
+import io.skep.state.TaskWaits;
 import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,7 +79,7 @@ final class ServiceJudge {
                 .map(this::withPause)
                 .orElseGet(
                     () ->
-                        withVolumeWait(
+                        withWait(
                             job ? ofJob(completed, desired) : ofService(judged, running, desired),
                             judged));
     return new ServiceHealth(verdict, running, desired, completed, time.next());
@@ -165,8 +166,8 @@ final class ServiceJudge {
             });
   }
 
-  /** Volumes take their time to move, so such a wait is no fault until the task counts as stuck. */
-  private static HealthVerdict withVolumeWait(HealthVerdict verdict, List<Judged> judged) {
+  /** Says what a task waits for. A wait is no fault until the task counts as stuck. */
+  private HealthVerdict withWait(HealthVerdict verdict, List<Judged> judged) {
     return judged.stream()
         .filter(
             each -> each.phase() == Phase.WAITING_FOR_VOLUME && verdict.state() == State.CHANGING)
@@ -178,7 +179,31 @@ final class ServiceJudge {
                     each.phase().code(),
                     each.reason().get() + "; " + verdict.reason(),
                     each.task()))
+        .or(() -> withOverdueTask(verdict))
         .orElse(verdict);
+  }
+
+  private Optional<HealthVerdict> withOverdueTask(HealthVerdict verdict) {
+    return view.tasksOf(id).stream()
+        .filter(
+            each -> {
+              Task task = view.task(each).orElseThrow().value();
+              boolean starts =
+                  verdict.state() == State.CHANGING && task.isRunnable() && TaskWaits.waits(task);
+              return (starts || TaskWaits.isStopping(view, task))
+                  && time.hasPassed(TaskWaits.overdueAt(task));
+            })
+        .min(Comparator.naturalOrder())
+        .map(
+            each -> {
+              Task task = view.task(each).orElseThrow().value();
+              String wait =
+                  task.slotName()
+                      + (task.isRunnable() ? " has not started: " : " has not stopped: ")
+                      + TaskWaits.overdue(view, task, time.now()).orElse("");
+              return new HealthVerdict(
+                  verdict.state(), verdict.code(), verdict.reason() + "; " + wait, each);
+            });
   }
 
   private HealthVerdict withPause(HealthVerdict fault) {

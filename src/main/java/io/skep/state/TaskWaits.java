@@ -1,0 +1,126 @@
+package io.skep.state;
+
+import io.skep.entity.node.Node;
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.node.NodeDescription;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Says what a task waits for that does not run yet, or has not stopped yet. That is the error which
+ * its node or the scheduler has reported, or else what the view shows. The latter is computed when
+ * it is read, so it costs no event, and needs no node that answers.
+ */
+public final class TaskWaits {
+  /** A little longer than an agent waits, whose remark is more exact. */
+  private static final Duration PATIENCE = Duration.ofSeconds(25);
+
+  private TaskWaits() {}
+
+  /** Whether the task is on its way to run, or has been told to stop and has not. */
+  public static boolean waits(Task task) {
+    return task.isRunnable()
+        ? task.state() != TaskState.RUNNING
+        : !task.state().isTerminal() && !TaskState.ASSIGNED.isAfter(task.state());
+  }
+
+  /** Returns from when on the wait of a task is worth telling. */
+  public static Instant overdueAt(Task task) {
+    if (task.status().err() != null) {
+      return Instant.MIN;
+    }
+    return (task.isRunnable() ? task.createdAt() : task.updatedAt()).plus(PATIENCE);
+  }
+
+  /** Returns what the task waits for; empty if it does not wait, or has not for long. */
+  public static Optional<String> overdue(SwarmView view, Task task, Instant now) {
+    return waits(task) && !now.isBefore(overdueAt(task))
+        ? Optional.of(reason(view, task, now))
+        : Optional.empty();
+  }
+
+  /** Returns a task of the service that is overdue to stop, although its node answers. */
+  public static Optional<TaskId> notStopping(SwarmView view, ServiceId service, Instant now) {
+    return view.tasksOf(service).stream()
+        .filter(
+            id -> {
+              Task task = view.task(id).orElseThrow().value();
+              return isStopping(view, task) && !now.isBefore(overdueAt(task));
+            })
+        .min(Comparator.naturalOrder());
+  }
+
+  /** Whether the task has been told to stop and has not, although its node answers. */
+  public static boolean isStopping(SwarmView view, Task task) {
+    return waits(task)
+        && !task.isRunnable()
+        && Optional.ofNullable(task.nodeId())
+            .flatMap(view::node)
+            .filter(node -> node.value().isReady())
+            .isPresent();
+  }
+
+  private static String reason(SwarmView view, Task task, Instant now) {
+    String reported = task.status().err();
+    NodeId id = task.nodeId();
+    if (id == null || TaskState.ASSIGNED.isAfter(task.state())) {
+      return reported == null ? "waiting for the scheduler to assign it to a node" : reported;
+    }
+    Optional<Node> node = view.node(id).map(Versioned::value);
+    String forNode =
+        "waiting for node "
+            + node.map(Node::description).map(NodeDescription::hostname).orElse(id.value());
+    if (node.filter(Node::isReady).isEmpty()) {
+      return "%s to %s, but it %s"
+          .formatted(
+              forNode,
+              step(task),
+              node.map(it -> it.isDown() ? "is down" : "does not answer").orElse("was removed"));
+    }
+    if (reported != null) {
+      return reported;
+    }
+    return task.desired() == TaskState.READY && task.state() == TaskState.READY
+        ? turn(view, task, now)
+        : forNode + " to " + step(task);
+  }
+
+  private static String step(Task task) {
+    if (!task.isRunnable()) {
+      return "stop the task";
+    }
+    return switch (task.state()) {
+      case ASSIGNED -> "accept the task";
+      case ACCEPTED, PREPARING -> "prepare the task";
+      default -> task.lacksContainer() ? "mount the task's volumes" : "start the task";
+    };
+  }
+
+  /** A task that is prepared waits for the leader's order to start. */
+  private static String turn(SwarmView view, Task task, Instant now) {
+    Instant notBefore = task.notBefore();
+    if (notBefore != null && now.isBefore(notBefore)) {
+      return "waiting for the restart delay, until " + notBefore.truncatedTo(ChronoUnit.SECONDS);
+    }
+    if (OneOff.is(task.serviceId())) {
+      return "waiting for its client to attach";
+    }
+    boolean previousRuns =
+        task.isMadeByUpdate()
+            || Optional.ofNullable(task.replaces())
+                .flatMap(view::task)
+                .filter(previous -> !previous.value().state().isTerminal())
+                .isPresent();
+    return previousRuns
+        ? "waiting for the previous task of its slot to stop"
+        : "waiting for the leader to start the task";
+  }
+}
