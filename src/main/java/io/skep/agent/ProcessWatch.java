@@ -47,8 +47,8 @@ final class ProcessWatch {
   private final Consumer<Map<String, Seen>> listener;
   private final Map<TaskId, Known> tasks = new ConcurrentHashMap<>();
 
-  // Used only by the thread that looks.
-  private Map<TaskId, Seen> running = Map.of();
+  // Changed only by the thread that looks.
+  private volatile Map<TaskId, Seen> running = Map.of();
   private final Map<TaskId, Seen> finished = new HashMap<>();
   private final Map<TaskId, Integer> missed = new HashMap<>();
   private final Set<TaskId> reported = new HashSet<>();
@@ -101,6 +101,11 @@ final class ProcessWatch {
 
   void forget(TaskId task) {
     tasks.remove(task);
+  }
+
+  /** Whether the container of a running task had a process at the last look. */
+  boolean hasRunningContainer() {
+    return running.values().stream().anyMatch(Seen::runs);
   }
 
   /** Looks at the processes, and returns what to report. May block. */

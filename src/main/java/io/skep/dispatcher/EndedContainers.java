@@ -2,6 +2,7 @@ package io.skep.dispatcher;
 
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
+import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.EndpointSpec;
@@ -93,6 +94,15 @@ final class EndedContainers {
           }
         });
     return changes;
+  }
+
+  /** Returns the event that a new status of a task follows from: its error, or its node's state. */
+  static long cause(SwarmView view, TaskId id) {
+    Versioned<Task> task = view.task(id).orElseThrow();
+    NodeId node = task.value().nodeId();
+    return node == null || task.value().status().hasLostContainer()
+        ? task.index()
+        : view.node(node).map(Versioned::index).orElse(task.index());
   }
 
   /** A job, or a task that is not always restarted, must not run twice unless it is a server. */

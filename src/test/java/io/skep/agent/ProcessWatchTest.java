@@ -65,8 +65,10 @@ final class ProcessWatchTest {
   void anEndedContainerIsReportedOnceAndGetsNoConnections() throws IOException {
     process(42, CONTAINER, 5);
     assertThat(looks(30)).isEmpty();
+    assertThat(watch.hasRunningContainer()).isTrue();
     end(42);
     assertThat(looks(1)).as("the engine may tell first").isEmpty();
+    assertThat(watch.hasRunningContainer()).isFalse();
     assertThat(looks(30))
         .singleElement()
         .matches(status -> status.hasLostContainer() && !status.runsWell());

@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class ContainerNames implements Closeable {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  private final StandIn standIn = new StandIn();
+  private final StandIn standIn;
   private final InnerResolvers inner = new InnerResolvers();
   private @Nullable NameServer server;
 
-  /** Whether the stand-in of an earlier daemon has ended. */
-  private boolean relieved;
+  ContainerNames(StandIn standIn) {
+    this.standIn = standIn;
+  }
 
   /**
    * Listens in new containers, before rules send their questions there. Returns those rules, by the
@@ -38,14 +39,14 @@ final class ContainerNames implements Closeable {
    * @throws IOException if another program has a port, or the host lacks an address
    */
   void answer(Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers)
-      throws IOException, InterruptedException {
+      throws IOException {
     List<OverlayNetwork> networks = layout.networks();
     Set<String> addresses = layout.hostNameServers();
     Knowledge knowledge = Knowledge.of(endpoints, networks, containers);
     inner.know(knowledge.names(), containers);
     if (networks.isEmpty() && inner.isEmpty()) {
       if (server != null) {
-        standIn.dismiss();
+        standIn.forgetNames();
         close();
       }
       return;
@@ -55,16 +56,7 @@ final class ContainerNames implements Closeable {
     running.know(knowledge);
     running.listenIn(layout.gateways().pid());
     running.listen(addresses);
-    if (!relieved) {
-      StandIn.relieve();
-      relieved = true;
-    }
     standIn.prepare(() -> NameRecords.of(endpoints.state(), networks, containers, addresses));
-  }
-
-  /** Leaves nobody behind who answers in place of this daemon. */
-  void leave() {
-    standIn.dismiss();
   }
 
   @Override

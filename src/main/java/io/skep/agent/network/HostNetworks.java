@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import io.skep.agent.ContainerProcesses.Seen;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -24,10 +25,14 @@ final class HostNetworks implements Closeable {
   private final Runnable touched;
   private final KernelSettings kernel = new KernelSettings();
   private final StaleConnections stale = new StaleConnections();
-  private final ContainerNames names = new ContainerNames();
+  private final StandIn standIn = new StandIn();
+  private final ContainerNames names = new ContainerNames(standIn);
   private @Nullable WantedNetworks before;
   private Connections connections = Connections.NONE;
   private @Nullable KernelMonitor monitor;
+
+  /** Whether the stand-in of an earlier daemon has ended. */
+  private boolean relieved;
 
   /**
    * Begins with whatever an earlier run of the daemon has left.
@@ -45,27 +50,31 @@ final class HostNetworks implements Closeable {
   /**
    * Compares everything once, and returns what somebody else had changed.
    *
+   * @param losses what this node knows better than the leader's last news
    * @param look whether to read the kernel's settings, too
    */
-  List<String> align(NetworkState all, List<NetworkedContainer> here, boolean look)
+  List<String> align(NetworkState all, Losses losses, List<NetworkedContainer> here, boolean look)
       throws InterruptedException, IOException {
     Peer node = all.nodes().get(self);
-    NetworkState now = node == null ? all : all.reachableFrom(node);
+    NetworkState now = losses.applyTo(node == null ? all : all.reachableFrom(node));
     Endpoints endpoints = new Endpoints(now);
     ports.hold(Mesh.ports(now));
     NodeLayout layout =
         NodeLayout.find(now, network -> !network.isEncrypted() || keys.missing().isEmpty());
+    String local = node == null ? "" : Overlays.ownAddress(node);
     WantedNetworks wanted =
         node == null || node.address().isEmpty()
             ? WantedNetworks.NONE
             : WantedNetworks.of(
                 endpoints,
                 node,
-                Overlays.ownAddress(node),
+                local,
                 layout,
                 here,
                 names.prepare(endpoints, layout, here),
                 ports::has);
+    standIn.answerAt(local, now.port());
+    standIn.keep(() -> StandInState.of(self, all, here, ports.taken()));
     if (wanted.equals(WantedNetworks.NONE) && wanted.equals(before)) {
       return List.of();
     }
@@ -80,7 +89,16 @@ final class HostNetworks implements Closeable {
     reachable.forgetSince(connections, namespaces, stale);
     connections = reachable;
     names.answer(endpoints, layout, here);
+    if (!relieved) {
+      StandIn.relieve();
+      relieved = true;
+    }
     return repaired ? differences : List.of();
+  }
+
+  /** Leaves the processes of this node's tasks to the stand-in. Thread-safe. */
+  void watch(Map<String, Seen> processes) {
+    standIn.watch(processes);
   }
 
   private List<String> write(WantedNetworks wanted, Links host, int port, boolean look)
@@ -131,7 +149,8 @@ final class HostNetworks implements Closeable {
    * @param here the containers, of which the plain ones run on
    */
   void leave(List<NetworkedContainer> here) throws InterruptedException, IOException {
-    names.leave();
+    standIn.dismiss();
+    StandIn.relieve();
     before = null;
     write(WantedNetworks.NONE, Links.read(0), 0, true);
     new Shell().run(here.stream().map(OutsideNames::afterLeaving).collect(Collectors.joining()));

@@ -7,11 +7,17 @@ import io.skep.agent.engine.NetworkedContainer;
 import io.skep.model.NodeId;
 import io.skep.model.ObservedContainer;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +43,7 @@ final class LocalContainers {
   private volatile List<NetworkedContainer> containers = List.of();
   private volatile @Nullable PlainContainers managers;
 
-  // Used by the thread of the rounds only.
+  // Used by one round at a time.
   private final ChangedContainers changes = new ChangedContainers();
   private Map<String, NetworkEngine.Listed> listed = Map.of();
   private int checks;
@@ -72,13 +78,41 @@ final class LocalContainers {
     return containers;
   }
 
+  /** Begins to {@link #refresh} on another thread; the next may begin when that is done. */
+  Future<Optional<EngineException>> refreshAside(NetworkState now) {
+    FutureTask<Optional<EngineException>> listing = new FutureTask<>(() -> refresh(now));
+    Thread.ofVirtual().name("network-containers").start(listing);
+    return listing;
+  }
+
+  /** Waits for a refresh, and returns whether it is done. */
+  static boolean isDone(Future<?> listing, Duration limit) throws InterruptedException {
+    try {
+      listing.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (ExecutionException | TimeoutException e) {
+      return listing.isDone();
+    }
+  }
+
+  /** Returns why the engine did not answer; gives up a refresh that is not done. */
+  static Optional<EngineException> result(Future<Optional<EngineException>> listing) {
+    if (listing.cancel(true)) {
+      return Optional.of(EngineException.unavailable("given up while containers are listed"));
+    }
+    if (listing.state() == Future.State.FAILED) {
+      throw new IllegalStateException(listing.exceptionNow().toString(), listing.exceptionNow());
+    }
+    return listing.resultNow();
+  }
+
   /**
    * Looks at the containers, if they may have changed. Without the engine, the last ones count: the
    * kernel must still follow what happens on other nodes.
    *
    * @return why the engine did not answer; empty if it did
    */
-  Optional<EngineException> refresh(NetworkState now) {
+  private Optional<EngineException> refresh(NetworkState now) {
     boolean look = look();
     try {
       if (look) {

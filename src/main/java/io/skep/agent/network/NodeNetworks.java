@@ -2,6 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.ContainerNetworks.PlainContainers;
+import io.skep.agent.ContainerProcesses.Seen;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
@@ -16,7 +17,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -32,6 +35,9 @@ public final class NodeNetworks implements ContainerNetworks {
   /** How many repairs of one round the managers are told. */
   private static final int MOST_NAMED = 20;
 
+  /** How long a round waits for the engine before it goes on with the last containers. */
+  private static final Duration ENGINE_PATIENCE = Duration.ofSeconds(1);
+
   private final NodeId self;
   private final NetworkEngine engine;
   private final HostClaim claim;
@@ -43,6 +49,7 @@ public final class NodeNetworks implements ContainerNetworks {
   private final FaultFinder faults;
   private final LocalContainers containers;
   private final NetworkRounds rounds;
+  private final LeaderlessWatch leaderless;
   private final Thread thread;
   private final Thread events;
   private final AtomicLong repaired = new AtomicLong();
@@ -56,6 +63,7 @@ public final class NodeNetworks implements ContainerNetworks {
     PublishedPorts ports = new PublishedPorts();
     this.rounds = new NetworkRounds(new OwnRound());
     this.host = new HostNetworks(self.value(), keys, ports, rounds::touch);
+    this.leaderless = new LeaderlessWatch(self.value(), rounds::state, rounds::ask);
     this.faults = new FaultFinder(self, containers, keys);
     faults.watch(rounds::problem, rounds::state, ports::heldByOthers);
     this.thread = Thread.ofPlatform().daemon().name("networks").unstarted(rounds::run);
@@ -83,6 +91,7 @@ public final class NodeNetworks implements ContainerNetworks {
     NodeNetworks networks = new NodeNetworks(self, engine, claim.get(), TunnelKeys.find());
     networks.thread.start();
     networks.events.start();
+    networks.leaderless.start();
     return networks;
   }
 
@@ -94,6 +103,17 @@ public final class NodeNetworks implements ContainerNetworks {
   @Override
   public void reportTo(PlainContainers managers) {
     containers.reportTo(managers);
+  }
+
+  @Override
+  public void watch(Map<String, Seen> processes) {
+    leaderless.watch(processes);
+    host.watch(processes);
+  }
+
+  @Override
+  public void session(boolean open) {
+    leaderless.session(open);
   }
 
   @Override
@@ -203,8 +223,17 @@ public final class NodeNetworks implements ContainerNetworks {
       if (!all.nodes().containsKey(self.value())) {
         return List.of();
       }
-      Optional<EngineException> lost = containers.refresh(all);
-      List<String> repairs = host.align(all, containers.last(), look);
+      Future<Optional<EngineException>> listing = containers.refreshAside(all);
+      NetworkState now = all;
+      Losses losses = leaderless.losses();
+      // An engine that hangs must not keep the kernel from following the news.
+      while (!LocalContainers.isDone(listing, ENGINE_PATIENCE) && !rounds.isClosed()) {
+        now = rounds.state();
+        losses = leaderless.losses();
+        var _ = host.align(now, losses, containers.last(), false);
+      }
+      Optional<EngineException> lost = LocalContainers.result(listing);
+      List<String> repairs = host.align(now, losses, containers.last(), look);
       if (!repairs.isEmpty()) {
         LOG.warn("repaired network settings that somebody had changed: {}", repairs);
         repaired.addAndGet(repairs.size());
@@ -254,6 +283,7 @@ public final class NodeNetworks implements ContainerNetworks {
     events.interrupt();
     faults.close();
     try {
+      leaderless.close();
       thread.join(NetworkRounds.LIMIT);
       host.close();
       dropUnused();

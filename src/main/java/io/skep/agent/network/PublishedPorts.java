@@ -187,6 +187,11 @@ final class PublishedPorts implements Closeable {
     return wanted.contains(port) && !taken.contains(port);
   }
 
+  /** The published ports that other programs keep. */
+  Set<PublishedPort> taken() {
+    return taken;
+  }
+
   /** Names the published ports that other programs keep, as in {@code 8080/tcp}. Thread-safe. */
   List<String> heldByOthers() {
     return taken.stream()

@@ -1,5 +1,6 @@
 package io.skep.agent.network;
 
+import io.skep.agent.ContainerProcesses.Seen;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,15 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps names answered while the daemon does not run. A shell waits for the end of the daemon,
- * however it ends, and becomes a {@link StandInNameServer} then. The next daemon takes over from
- * it.
+ * Keeps names answered and tasks watched while the daemon does not run. A shell waits for the end
+ * of the daemon, however it ends, and becomes a {@link StandInNameServer} then. The next daemon
+ * takes over from it. Thread-safe.
  */
 final class StandIn {
   private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
 
   /** What the stand-in will answer. */
   static final Path RECORDS = Path.of("/run/skep-names.json");
+
+  /** The system property that says that the daemon was of a release with a {@link StandInState}. */
+  static final String WATCHES = "standin.watches";
 
   private static final Path PID = Path.of("/run/skep-names.pid");
   private static final long PATIENCE_SECONDS = 3;
@@ -40,13 +45,73 @@ final class StandIn {
 
   private @Nullable NameRecords written;
   private long next;
+  private @Nullable StandInState state;
+  private long nextState;
+  private Map<String, Seen> processes = Map.of();
+  private String local = "";
+  private int port;
+  private boolean ended;
+
+  /** Prepares it to watch these processes of tasks. */
+  synchronized void watch(Map<String, Seen> current) {
+    processes = current;
+    writeProcesses();
+  }
+
+  /**
+   * Prepares it to answer probes.
+   *
+   * @param address the one at which others ask this host; empty for any
+   */
+  synchronized void answerAt(String address, int overlayPort) {
+    if (port != overlayPort || !local.equals(address)) {
+      port = overlayPort;
+      local = address;
+      writeProcesses();
+    }
+  }
+
+  private void writeProcesses() {
+    if (ended || port == 0) {
+      return;
+    }
+    try {
+      StandInState.replace(WatchedTasks.FILE, WatchedTasks.text(port, local, processes));
+      if (!processes.isEmpty() || written != null) {
+        startWaiting();
+      } else {
+        stopWaiting();
+      }
+    } catch (IOException e) {
+      LOG.warn("tasks will not be watched while the daemon is stopped: {}", e.toString());
+    }
+  }
+
+  /** Prepares it to change the rules that the daemon has now; rests like {@link #prepare}. */
+  synchronized void keep(Supplier<StandInState> current) {
+    long now = System.nanoTime();
+    if (ended || (state != null && now - nextState <= 0)) {
+      return;
+    }
+    StandInState fresh = current.get();
+    try {
+      if (!fresh.equals(state)) {
+        state = fresh;
+        fresh.write();
+      }
+    } catch (IOException e) {
+      LOG.warn("tasks will not be watched while the daemon is stopped: {}", e.toString());
+    }
+    long end = System.nanoTime();
+    nextState = end + REST * (end - now);
+  }
 
   /**
    * Prepares it to answer what the daemon answers now. Large swarms have news many times a second,
    * and many names, so not all of them are written; the round that follows a second later writes
    * the last.
    */
-  void prepare(Supplier<NameRecords> current) {
+  synchronized void prepare(Supplier<NameRecords> current) {
     try {
       long now = System.nanoTime();
       if (written == null || now - next > 0) {
@@ -92,7 +157,8 @@ final class StandIn {
     own.stream()
         .filter(option -> option.matches("-XX:(AOTCache=.*|[+]UseCompactObjectHeaders)"))
         .forEach(command::add);
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx32m", "-Xss512k"));
+    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m", "-Xss512k"));
+    command.add("-D" + WATCHES + "=true");
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-Xlog:disable", "-cp", System.getProperty("java.class.path")));
     command.add(StandInNameServer.class.getName());
@@ -109,6 +175,7 @@ final class StandIn {
         process.destroyForcibly();
       }
     }
+    ProbeResponder.removeTable();
   }
 
   /** Whether this is a stand-in for the same network of the host, and not that of this daemon. */
@@ -124,15 +191,29 @@ final class StandIn {
     }
   }
 
-  /** Gives it up, as there are no names to answer. */
-  void dismiss() {
-    stopWaiting();
+  /** There are no names to answer any more. */
+  synchronized void forgetNames() {
     written = null;
+    if (processes.isEmpty()) {
+      stopWaiting();
+    }
     try {
       Files.deleteIfExists(RECORDS);
       Files.deleteIfExists(PID);
     } catch (IOException e) {
       LOG.debug("cannot delete {}", RECORDS, e);
+    }
+  }
+
+  /** Gives it up for good, as the node leaves the swarm. */
+  synchronized void dismiss() {
+    ended = true;
+    processes = Map.of();
+    forgetNames();
+    try {
+      StandInState.delete();
+    } catch (IOException e) {
+      LOG.debug("cannot delete the state of the stand-in", e);
     }
   }
 }

@@ -4,13 +4,21 @@ import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.NameServer.Knowledge;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /**
- * Answers the names that a daemon knew when it ended, until the next one takes over. Ends by itself
- * when the host has no overlay network any more, and none of those containers.
+ * Answers the names that a daemon knew when it ended, and follows its {@link WatchedTasks}, until
+ * the next daemon takes over. Ends by itself when the host has no overlay network any more, and
+ * none of those containers.
  */
 public final class StandInNameServer {
   private static final long LOOK_MILLIS = 10_000;
@@ -20,20 +28,63 @@ public final class StandInNameServer {
 
   /** Runs it; takes no arguments. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
+    CompletableFuture<Optional<WatchedTasks>> tasks =
+        CompletableFuture.supplyAsync(
+            StandInNameServer::answerProbes, work -> Thread.ofPlatform().daemon().start(work));
+    if (Files.exists(StandIn.RECORDS)) {
+      answerNames(tasks);
+    } else {
+      tasks.join().ifPresent(own -> StandInWatch.start(own, Map.of(), _ -> {}));
+    }
+    while (tasks.join().filter(WatchedTasks::areOfInterest).isPresent()) {
+      Thread.sleep(LOOK_MILLIS);
+    }
+  }
+
+  private static void answerNames(CompletableFuture<Optional<WatchedTasks>> tasks)
+      throws IOException, InterruptedException {
     NameRecords records = NameRecords.read(StandIn.RECORDS);
     try (NameServer server = new NameServer(Duration.ZERO);
         InnerResolvers inner = new InnerResolvers()) {
       Knowledge knowledge = records.knowledge();
       server.know(knowledge);
       server.listenIn(GatewayNamespace.find().map(ProcessHandle::pid).orElse(0L));
-      inner.open(knowledge.names(), records.containers(), records.addresses());
+      Map<Long, List<String>> rules =
+          inner.open(knowledge.names(), records.containers(), records.addresses());
       server.listen(records.addresses());
+      Consumer<Endpoints> names = endpoints -> know(endpoints, records, server, inner);
+      tasks.join().ifPresent(own -> StandInWatch.start(own, rules, names));
       while (hasOverlays() || records.containers().stream().anyMatch(StandInNameServer::runs)) {
         Thread.sleep(LOOK_MILLIS);
       }
     }
     GatewayAlignment.align(Gateways.NONE, Links.read(0));
     GatewayNamespace.end();
+  }
+
+  private static void know(
+      Endpoints endpoints, NameRecords records, NameServer server, InnerResolvers inner) {
+    Knowledge next = Knowledge.of(endpoints, records.swarm().networks(), records.containers());
+    server.know(next);
+    try {
+      inner.know(next.names(), records.containers());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Names are answered even if probes are not. */
+  private static Optional<WatchedTasks> answerProbes() {
+    try {
+      return Boolean.getBoolean(StandIn.WATCHES)
+          ? Optional.of(WatchedTasks.answer())
+          : Optional.empty();
+    } catch (IOException | RuntimeException e) {
+      LoggerFactory.getLogger(StandInNameServer.class).warn("cannot answer probes", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return Optional.empty();
   }
 
   private static boolean runs(NetworkedContainer container) {

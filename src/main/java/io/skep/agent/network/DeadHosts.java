@@ -1,0 +1,55 @@
+package io.skep.agent.network;
+
+import io.skep.protocol.NetworkUpdate.Peer;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tells dead hosts by a TCP connection to the gossip port that is neither accepted nor refused.
+ * Thread-safe.
+ */
+final class DeadHosts {
+  private static final int GOSSIP_PORT = 7946;
+
+  /** Allows for one lost packet, which is sent again after a second. */
+  private static final int PATIENCE_MILLIS = 1_300;
+
+  private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
+
+  private record Result(boolean dead, long at) {}
+
+  private final Map<String, Result> results = new ConcurrentHashMap<>();
+  private final Set<String> trying = ConcurrentHashMap.newKeySet();
+
+  /** Returns the last result, and tries again in the background if that is due. */
+  boolean isDead(Peer node) {
+    String address = node.address();
+    Result last = results.get(address);
+    if ((last == null || System.nanoTime() - last.at() > INTERVAL) && trying.add(address)) {
+      Thread.ofVirtual().name("host-probe").start(() -> attempt(address));
+    }
+    return last != null && last.dead();
+  }
+
+  private void attempt(String address) {
+    boolean dead;
+    try (Socket socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(InetAddress.ofLiteral(address), GOSSIP_PORT), PATIENCE_MILLIS);
+      dead = false;
+    } catch (ConnectException | IllegalArgumentException e) {
+      dead = false;
+    } catch (IOException e) {
+      dead = true;
+    }
+    results.put(address, new Result(dead, System.nanoTime()));
+    trying.remove(address);
+  }
+}

@@ -1,0 +1,123 @@
+package io.skep.agent.network;
+
+import io.skep.agent.ContainerProcesses.Seen;
+import io.skep.protocol.probe.TaskProbe;
+import io.skep.protocol.probe.TaskProbe.Finding;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers {@link TaskProbe}s. The kernel has their port, so a table hands them to a socket on
+ * another one. It does so behind the host's firewall, which therefore needs no further rule.
+ */
+final class ProbeResponder implements AutoCloseable {
+  private static final String NO_TABLE = "table inet skep_probes\ndelete table inet skep_probes\n";
+
+  private final DatagramChannel channel;
+  private final Supplier<Map<String, Seen>> processes;
+
+  private ProbeResponder(DatagramChannel channel, Supplier<Map<String, Seen>> processes) {
+    this.channel = channel;
+    this.processes = processes;
+  }
+
+  /**
+   * Starts to answer.
+   *
+   * @param local the address at which others ask this host; empty for any
+   * @param port the UDP port of overlay networks
+   * @param processes those of this node's tasks, by task
+   */
+  static ProbeResponder start(String local, int port, Supplier<Map<String, Seen>> processes)
+      throws IOException, InterruptedException {
+    DatagramChannel channel = DatagramChannel.open();
+    try {
+      channel.bind(local.isEmpty() ? null : new InetSocketAddress(InetAddress.ofLiteral(local), 0));
+      int own = channel.socket().getLocalPort();
+      String errors = nft(NO_TABLE + table(port, own));
+      if (!errors.isEmpty()) {
+        throw new IOException(errors);
+      }
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      channel.close();
+      throw e;
+    }
+    ProbeResponder responder = new ProbeResponder(channel, processes);
+    Thread.ofVirtual().name("probe-responder").start(responder::serve);
+    return responder;
+  }
+
+  /**
+   * Answers get the port back before they are tracked. A firewall that rejects packets to that port
+   * must not say so, or the host would seem to have rebooted.
+   */
+  private static String table(int port, int own) {
+    return """
+      table inet skep_probes {
+      chain questions { type filter hook input priority 400;
+      udp dport %1$d @th,64,32 %3$d udp dport set %2$d
+      }
+      chain answers { type filter hook output priority -400;
+      udp sport %2$d @th,64,32 %3$d udp sport set %1$d
+      icmp type destination-unreachable @th,240,16 %1$d drop
+      icmpv6 type destination-unreachable @th,400,16 %1$d drop
+      }
+      }
+      """
+        .formatted(port, own, TaskProbe.MAGIC);
+  }
+
+  /** The stand-in answers before it has set up its log. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(ProbeResponder.class);
+  }
+
+  private static String nft(String commands) throws InterruptedException {
+    return new Shell().run("nft -f - <<'END'\n" + commands + "END\n").errors();
+  }
+
+  private void serve() {
+    ByteBuffer datagram = ByteBuffer.allocate(TaskProbe.MOST_BYTES);
+    while (channel.isOpen()) {
+      try {
+        SocketAddress from = channel.receive(datagram.clear());
+        TaskProbe probe = TaskProbe.read(datagram.flip()).orElse(null);
+        if (probe != null) {
+          Map<String, Seen> known = processes.get();
+          channel.send(probe.answer(task -> finding(known.get(task))), from);
+        }
+      } catch (IOException e) {
+        log().debug("a probe was not answered: {}", e.toString());
+      }
+    }
+  }
+
+  private static Finding finding(@Nullable Seen seen) {
+    return seen == null ? Finding.UNKNOWN : seen.runs() ? Finding.RUNS : Finding.ENDED;
+  }
+
+  /** Removes the table, which a responder that was killed has left. */
+  static void removeTable() throws InterruptedException {
+    var _ = nft(NO_TABLE);
+  }
+
+  @Override
+  public void close() {
+    try (channel) {
+      removeTable();
+    } catch (IOException e) {
+      log().debug("cannot close the socket for probes", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.agent.network;
+
+import io.skep.agent.ContainerProcesses;
+import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.network.KernelReading.TablePlace;
+import io.skep.agent.network.Mesh.PublishedPort;
+import io.skep.protocol.NetworkUpdate.Peer;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Takes {@link Losses} out of this host's published ports and virtual IPs while its daemon is away.
+ * It changes only tables, and only after a loss. Not thread-safe.
+ */
+final class StandInRules {
+  private final StandInState left;
+  private final Map<Long, List<String>> names;
+  private final StaleConnections stale = new StaleConnections();
+  private NetworkState written;
+
+  /**
+   * Begins with the rules of a daemon.
+   *
+   * @param state the one that these rules are for
+   * @param names the rules for the questions of each container, by its first process
+   */
+  StandInRules(StandInState left, NetworkState state, Map<Long, List<String>> names) {
+    this.left = left;
+    this.names = names;
+    this.written = state;
+  }
+
+  /**
+   * Replaces the tables that differ in this state.
+   *
+   * @throws IOException with the words of {@code nft} if the host's table could not be written
+   */
+  void write(NetworkState state) throws IOException, InterruptedException {
+    Peer self = state.nodes().get(left.self());
+    if (self == null || self.address().isEmpty()) {
+      return;
+    }
+    NodeLayout layout =
+        NodeLayout.find(state, network -> !network.isEncrypted() || !self.tunnelKey().isEmpty());
+    Endpoints before = new Endpoints(written);
+    Endpoints after = new Endpoints(state);
+    Map<TablePlace, Ruleset> old = tables(before, self, layout);
+    Map<Long, Set<String>> namespaces = namespaces(layout);
+    StringBuilder inside = new StringBuilder();
+    for (Map.Entry<TablePlace, Ruleset> each : tables(after, self, layout).entrySet()) {
+      TablePlace place = each.getKey();
+      if (each.getValue().equals(old.get(place))) {
+        continue;
+      }
+      String script = place.in("nft -f - <<'END'") + "\n" + each.getValue().whole() + "END\n";
+      if (place.pid() == 0) {
+        String errors = new Shell().run(script).errors();
+        if (!errors.isEmpty()) {
+          throw new IOException(errors);
+        }
+      } else if (namespaces.containsKey(place.pid())) {
+        inside.append(script);
+      }
+    }
+    var _ = new Shell().run(inside.toString()); // A container may end at any moment.
+    Connections earlier = Connections.NONE.next(before, left.containers());
+    earlier.next(after, left.containers()).forgetSince(earlier, namespaces, stale);
+    written = state;
+  }
+
+  private Map<TablePlace, Ruleset> tables(Endpoints endpoints, Peer self, NodeLayout layout) {
+    Set<PublishedPort> ports = Mesh.ports(endpoints.state());
+    return WantedNetworks.of(
+            endpoints,
+            self,
+            "",
+            layout,
+            left.containers(),
+            names,
+            port -> ports.contains(port) && left.mayTake(port))
+        .tables();
+  }
+
+  /** The id of an ended process may be that of any other by now, whose rules must stay. */
+  private Map<Long, Set<String>> namespaces(NodeLayout layout) {
+    ContainerProcesses processes = new ContainerProcesses();
+    Map<Long, Set<String>> namespaces = new HashMap<>();
+    for (NetworkedContainer each : left.containers()) {
+      if (processes.find(each.id(), each.pid()).isPresent()) {
+        namespaces.put(each.pid(), Overlays.of(each));
+      }
+    }
+    namespaces.put(layout.gateways().pid(), layout.gateways().ids());
+    return namespaces;
+  }
+}
