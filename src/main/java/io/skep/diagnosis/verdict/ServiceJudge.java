@@ -16,6 +16,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.Eligibility;
+import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.TaskWaits;
 import io.skep.state.Versioned;
@@ -36,6 +37,7 @@ final class ServiceJudge {
   private static final Duration ROLLBACK_NOTICE = Duration.ofHours(1);
 
   private final SwarmView view;
+  private final SickNodes sickNodes;
   private final ServiceId id;
   private final Service service;
   private final ServiceMode mode;
@@ -45,6 +47,7 @@ final class ServiceJudge {
 
   ServiceJudge(SwarmView view, ServiceId id, Instant now) {
     this.view = view;
+    this.sickNodes = new SickNodes(view);
     this.id = id;
     this.service = view.service(id).orElseThrow().value();
     this.mode =
@@ -101,8 +104,12 @@ final class ServiceJudge {
         && view.node(node)
             .map(Versioned::value)
             .filter(there -> mayHaveTask(node, there))
-            .filter(there -> there.isActive() || task.isRunnable() || task.hasRunOut())
+            .filter(there -> takesTasks(there) || task.isRunnable() || task.hasRunOut())
             .isPresent();
+  }
+
+  private boolean takesTasks(Node node) {
+    return node.isActive() && sickNodes.blocking(node, service.spec()).isEmpty();
   }
 
   private boolean mayHaveTask(NodeId nodeId, Node node) {
@@ -128,7 +135,7 @@ final class ServiceJudge {
         .forEach(
             (nodeId, entry) -> {
               Node node = entry.value();
-              if (node.isActive() && (!job || node.isReady()) && mayHaveTask(nodeId, node)) {
+              if (takesTasks(node) && (!job || node.isReady()) && mayHaveTask(nodeId, node)) {
                 nodes.add(nodeId);
               }
             });
