@@ -173,7 +173,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           TaskSockets sockets = new TaskSockets(MemoryFolder.find(node.value() + ".sockets"), api);
           TaskSteps steps =
               new TaskSteps(
-                  engine, networks, clock, calls, store, memory, sockets, volumes, settings);
+                  node, engine, networks, clock, calls, store, memory, sockets, volumes, settings);
           context.pipeToSelf(
               steps.load(),
               (read, why) ->

@@ -17,6 +17,9 @@ import java.util.function.Consumer;
  * swarm. Thread-safe.
  */
 public interface ContainerNetworks extends AutoCloseable {
+  /** The {@link #trouble} of a node that has found another daemon on its host. */
+  String OTHER_DAEMON = "another Skep daemon carries the networks of this host";
+
   /**
    * The kernel is in line with what the managers have said.
    *

@@ -1,6 +1,7 @@
 package io.skep.agent;
 
 import io.skep.agent.TaskMessage.Assign;
+import io.skep.agent.TaskMessage.Blocked;
 import io.skep.agent.TaskMessage.Done;
 import io.skep.agent.TaskMessage.Overdue;
 import io.skep.agent.TaskMessage.Persisted;
@@ -106,6 +107,9 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     this.unsaved = origin != Origin.DISK;
     this.confirmed = origin != Origin.DISK;
     this.onDisk = unsaved ? TaskState.NEW : record.state();
+    if (confirmed) {
+      steps.earlier().assigned(record.task());
+    }
   }
 
   /** Where the task comes from. */
@@ -137,6 +141,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         .onMessage(Reported.class, this::onReported)
         .onMessage(Persisted.class, this::onPersisted)
         .onMessage(Pulled.class, this::onPulled)
+        .onMessage(Blocked.class, this::onBlocked)
         .onMessage(Overdue.class, _ -> onOverdue())
         .onMessage(Done.class, this::onDone)
         .onMessage(Trouble.class, this::onTrouble)
@@ -148,6 +153,9 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     record = record.ordered(message.task());
     TaskState now = record.task().desired();
     confirmed = true;
+    if (!dropped) {
+      steps.earlier().assigned(record.task());
+    }
     if (DriverValues.failure(message.task()).isPresent()) {
       pulling.cancel(false);
     }
@@ -184,6 +192,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       }
       case DROP -> {
         dropped = true;
+        steps.earlier().assigned(record.task().desiring(TaskState.REMOVE));
         dismiss();
       }
       case REMOVED -> {
@@ -402,6 +411,16 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     return pullError.map(error -> steps.statuses().afterFailedPull(status, error)).orElse(status);
   }
 
+  private Behavior<TaskMessage> onBlocked(Blocked message) {
+    busy = false;
+    if (dismissed.get()) {
+      return again();
+    }
+    record = wait.sayAtOnce(record, message.reason());
+    retryLater();
+    return this;
+  }
+
   private Behavior<TaskMessage> onTrouble(Trouble message) {
     busy = false;
     if (message.why() instanceof CancellationException) {
@@ -418,6 +437,9 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
       }
     }
     lastError = error;
+    if (dismissed.get()) {
+      steps.earlier().stopFailed(id(), error);
+    }
     if (error.startsWith(TaskStatus.AWAITS_NETWORKS)) {
       record = wait.sayAtOnce(record, error);
     } else {

@@ -147,6 +147,7 @@ final class TaskControllers {
         (container.running() ? running : stopped).add(task);
       }
     }
+    steps.stopFormerContainers();
     tellAll(running::contains, Word.RUNS);
     tellAll(stopped::contains, Word.LOOK);
     tellAll(id -> !running.contains(id) && !stopped.contains(id), Word.ABSENT);
@@ -156,6 +157,7 @@ final class TaskControllers {
   void forget(TaskId task) {
     tasks.remove(task);
     networks.remove(task);
+    steps.earlier().forget(task);
     releaseNetworks();
   }
 

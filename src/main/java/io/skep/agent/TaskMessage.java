@@ -37,6 +37,9 @@ sealed interface TaskMessage {
   /** The attempt to pull the image is over; {@code trouble} is the error message if it failed. */
   record Pulled(Optional<String> trouble) implements TaskMessage {}
 
+  /** The task cannot start yet, for this reason, and is to try again. */
+  record Blocked(String reason) implements TaskMessage {}
+
   /** It is time to say what the task waits for. */
   record Overdue() implements TaskMessage {}
 

@@ -1,5 +1,6 @@
 package io.skep.agent;
 
+import io.skep.agent.TaskMessage.Blocked;
 import io.skep.agent.TaskMessage.Done;
 import io.skep.agent.TaskMessage.Persisted;
 import io.skep.agent.TaskMessage.Pulled;
@@ -9,6 +10,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.session.Backoff;
 import io.skep.agent.volume.NodeVolumes;
+import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -18,6 +20,7 @@ import io.skep.protocol.TaskReport;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -47,11 +50,13 @@ final class TaskSteps {
   private final TaskWork work;
   private final ImagePuller images;
   private final FailedOutputs outputs;
+  private final EarlierContainers earlier;
   private final EngineCalls calls;
   private final TaskStore store;
   private final AgentSettings settings;
 
   TaskSteps(
+      NodeId node,
       Engine engine,
       ContainerNetworks networks,
       InstantSource clock,
@@ -68,6 +73,13 @@ final class TaskSteps {
     this.work = new TaskWork(engine, networks, clock, new PayloadFiles(memory), sockets, volumes);
     this.images = new ImagePuller(engine, calls, settings);
     this.outputs = new FailedOutputs(engine, calls);
+    HostDaemons daemons =
+        new HostDaemons(
+            node,
+            MemoryFolder.find(HostDaemons.FOLDER),
+            () -> networks.trouble().filter(ContainerNetworks.OTHER_DAEMON::equals).isPresent());
+    var _ = calls.free(daemons::holdLock);
+    this.earlier = new EarlierContainers(node, engine, calls, settings.call(), daemons::isLive);
     this.calls = calls;
     this.store = store;
     this.settings = settings;
@@ -92,8 +104,17 @@ final class TaskSteps {
     return images;
   }
 
+  EarlierContainers earlier() {
+    return earlier;
+  }
+
   Duration patience() {
     return settings.patience();
+  }
+
+  /** Stops the containers that former nodes have left on this host; the next sweep tries again. */
+  void stopFormerContainers() {
+    var _ = calls.run(settings.call(), earlier::stopFormer);
   }
 
   Backoff backoff() {
@@ -113,6 +134,8 @@ final class TaskSteps {
     return calls.free(
         () -> {
           TaskStore.Contents contents = store.readAll();
+          List<String> unreadable = new ArrayList<>(contents.unreadable());
+          earlier.restoredFrom(store.readFormerNodes(unreadable));
           try {
             sockets.resume(contents.tasks().stream().map(StoredTask::task).toList());
             memory.keepOnly(
@@ -123,7 +146,7 @@ final class TaskSteps {
             LOG.error("cannot delete the in-memory files of removed tasks", e);
           }
           return new TaskStore.Contents(
-              contents.tasks(), contents.unreadable(), contents.term(), work.lacking(contents));
+              contents.tasks(), unreadable, contents.term(), work.lacking(contents));
         });
   }
 
@@ -193,15 +216,24 @@ final class TaskSteps {
   }
 
   /**
-   * Starts the container, unless {@code dismissed} is true by the time the call reaches the engine.
+   * Starts the container, unless {@code dismissed} is true by the time the call reaches the engine,
+   * or an earlier container is in its way.
    */
   CompletableFuture<TaskMessage> start(
       AssignedTask task, boolean created, BooleanSupplier dismissed) {
-    Callable<StepResult> step =
-        () -> dismissed.getAsBoolean() ? StepResult.NOTHING : work.start(task, created);
+    Callable<TaskMessage> step =
+        () -> {
+          Optional<String> obstacle = earlier.obstacle(task);
+          if (dismissed.getAsBoolean()) {
+            return new Done(StepResult.NOTHING);
+          }
+          return obstacle.isPresent()
+              ? new Blocked(obstacle.get())
+              : new Done(work.start(task, created));
+        };
     return ContainerRequest.ingressPorts(task).isEmpty()
-        ? quick(step)
-        : calls.runLong(settings.call(), () -> new Done(step.call())); // It may wait for its ports.
+        ? calls.run(settings.call(), step)
+        : calls.runLong(settings.call(), step); // It may wait for its ports.
   }
 
   CompletableFuture<TaskMessage> look(AssignedTask task) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.model.FormerNodes;
 import io.skep.model.TaskId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -109,6 +110,17 @@ final class TaskStore {
     } catch (NumberFormatException e) {
       unreadable.add(file + ": " + text);
       return 0;
+    }
+  }
+
+  /** Reads what a restore has noted; nothing if this node does not come from one. */
+  FormerNodes readFormerNodes(List<String> unreadable) {
+    try {
+      byte[] content = files.read(FormerNodes.FILE).orElse(null);
+      return content == null ? FormerNodes.NONE : JSON.readValue(content, FormerNodes.class);
+    } catch (IOException e) {
+      unreadable.add(folder.resolve(FormerNodes.FILE) + ": " + e.getMessage());
+      return FormerNodes.NONE;
     }
   }
 

@@ -86,7 +86,7 @@ public final class NodeNetworks implements ContainerNetworks {
     }
     Optional<HostClaim> claim = HostClaim.take();
     if (claim.isEmpty()) {
-      return ContainerNetworks.none("another Skep daemon carries the networks of this host");
+      return ContainerNetworks.none(OTHER_DAEMON);
     }
     NodeNetworks networks = new NodeNetworks(self, engine, claim.get(), TunnelKeys.find());
     networks.thread.start();

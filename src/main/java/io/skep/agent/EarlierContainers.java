@@ -1,0 +1,179 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.ContainerSummary;
+import io.skep.agent.engine.ContainerView;
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.model.FormerNodes;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import io.skep.protocol.AssignedTask;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies {@link OneWriter} to the containers on the engine, and stops those of former nodes.
+ * Thread-safe.
+ *
+ * <p>A former node has no daemon on this host, and is known to be of this swarm: from a restore, or
+ * because one of its containers carries the ID of one of the swarm's services. Names prove nothing.
+ * Its containers are stopped but not removed, as their files may be newer than the backup.
+ */
+final class EarlierContainers {
+  private static final Logger LOG = LoggerFactory.getLogger(EarlierContainers.class);
+
+  private final NodeId node;
+  private final Engine engine;
+  private final EngineCalls calls;
+  private final Duration callDeadline;
+  private final Predicate<String> isLive;
+
+  /** The tasks that the managers want to run here, by ID. */
+  private final Map<String, AssignedTask> wanted = new ConcurrentHashMap<>();
+
+  /** The engine's last answer for each task, by ID, whose container it has failed to stop. */
+  private final Map<String, String> stopErrors = new ConcurrentHashMap<>();
+
+  private final Set<String> stopping = ConcurrentHashMap.newKeySet();
+  private final Set<String> formerNodes = ConcurrentHashMap.newKeySet();
+  private volatile FormerNodes restored = FormerNodes.NONE;
+
+  EarlierContainers(
+      NodeId node,
+      Engine engine,
+      EngineCalls calls,
+      Duration callDeadline,
+      Predicate<String> isLive) {
+    this.node = node;
+    this.engine = engine;
+    this.calls = calls;
+    this.callDeadline = callDeadline;
+    this.isLive = isLive;
+  }
+
+  void restoredFrom(FormerNodes former) {
+    restored = former;
+  }
+
+  /** Notes what the managers want of a task. */
+  void assigned(AssignedTask task) {
+    if (task.desired().isAfter(TaskState.COMPLETE)) {
+      wanted.remove(task.id().value());
+    } else {
+      wanted.put(task.id().value(), task);
+    }
+  }
+
+  void stopFailed(TaskId task, String error) {
+    stopErrors.put(task.value(), error);
+  }
+
+  void forget(TaskId task) {
+    wanted.remove(task.value());
+    stopErrors.remove(task.value());
+  }
+
+  /** Returns what the task must wait for before its container starts; empty if nothing. Blocks. */
+  Optional<String> obstacle(AssignedTask task) {
+    if (!OneWriter.applies(task)) {
+      return Optional.empty();
+    }
+    List<ContainerSummary> containers = list();
+    return new OneWriter(wanted::containsKey, stopFormer(containers))
+        .obstacle(task, containers)
+        .filter(_ -> engine.inspect(task.name()).filter(ContainerView::started).isEmpty())
+        .map(
+            found -> {
+              String error = stopErrors.get(found.container().label(TaskLabels.TASK_ID));
+              return found.message() + (error == null ? "" : ": " + error);
+            });
+  }
+
+  /** Begins to stop the containers of former nodes, and returns those nodes. Blocks. */
+  Set<String> stopFormer() {
+    return stopFormer(list());
+  }
+
+  private List<ContainerSummary> list() {
+    return engine.list(Collections.singletonMap(TaskLabels.TASK_ID, null));
+  }
+
+  private Set<String> stopFormer(List<ContainerSummary> containers) {
+    List<ContainerSummary> others =
+        containers.stream().filter(each -> !node(each).equals(node.value())).toList();
+    if (others.isEmpty()) {
+      return Set.of();
+    }
+    Map<String, Duration> services = services();
+    Set<String> former =
+        others.stream()
+            .filter(
+                each ->
+                    restored.nodes().contains(node(each))
+                        || formerNodes.contains(node(each))
+                        || services.containsKey(each.label(TaskLabels.SERVICE_ID)))
+            .map(EarlierContainers::node)
+            .distinct()
+            .filter(isLive.negate())
+            .collect(Collectors.toSet());
+    formerNodes.addAll(former);
+    for (ContainerSummary each : others) {
+      if (each.running() && former.contains(node(each)) && stopping.add(each.id())) {
+        Duration grace =
+            services.getOrDefault(each.label(TaskLabels.SERVICE_ID), TaskWork.DEFAULT_GRACE);
+        var _ = calls.runLong(grace.plus(callDeadline), () -> stop(each, grace));
+      }
+    }
+    return former;
+  }
+
+  /** The services that are known to be of this swarm, with their grace periods. */
+  private Map<String, Duration> services() {
+    Map<String, Duration> services = new HashMap<>();
+    restored
+        .services()
+        .forEach(
+            (id, nanos) ->
+                services.put(id, nanos == 0 ? TaskWork.DEFAULT_GRACE : Duration.ofNanos(nanos)));
+    wanted.values().stream()
+        .filter(task -> !OneOff.is(task.serviceId()))
+        .forEach(task -> services.put(task.serviceId().value(), TaskWork.grace(task)));
+    return services;
+  }
+
+  private boolean stop(ContainerSummary container, Duration grace) {
+    String task = container.label(TaskLabels.TASK_ID);
+    String name = container.label(TaskLabels.TASK_NAME);
+    try {
+      engine.stop(container.id(), grace);
+      stopErrors.remove(task);
+      LOG.info("stopped container {}, which node {} has left on this host", name, node(container));
+      return true;
+    } catch (EngineException e) {
+      if (stopErrors.put(task, e.words()) == null) {
+        LOG.warn("cannot stop container {} of node {}: {}", name, node(container), e.words());
+      }
+      return false;
+    } finally {
+      stopping.remove(container.id());
+    }
+  }
+
+  private static String node(ContainerSummary container) {
+    return container.label(TaskLabels.NODE_ID);
+  }
+}

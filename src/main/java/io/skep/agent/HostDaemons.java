@@ -1,0 +1,91 @@
+package io.skep.agent;
+
+import io.skep.model.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Tells which other nodes have a daemon on this host. Each agent locks a file in memory, named
+ * after its node, for as long as it runs.
+ *
+ * <p>A node whose daemon was once seen beside this one counts as live until the host restarts, so
+ * that a restart of that daemon does not cost it its containers.
+ */
+final class HostDaemons {
+  /** The name of the {@link MemoryFolder} that all daemons of a host share. */
+  static final String FOLDER = "daemons";
+
+  private final NodeId self;
+  private final MemoryFolder memory;
+  private final BooleanSupplier otherHasNetworks;
+
+  /**
+   * Creates it for a node.
+   *
+   * @param otherHasNetworks whether another daemon carries the host's networks, which is the only
+   *     sign of a release that locks no file
+   */
+  HostDaemons(NodeId self, MemoryFolder memory, BooleanSupplier otherHasNetworks) {
+    this.self = self;
+    this.memory = memory;
+    this.otherHasNetworks = otherHasNetworks;
+  }
+
+  /** Shows this node as live until the thread is interrupted. */
+  Void holdLock() throws IOException, InterruptedException {
+    Optional<Path> folder = memory.make(self.value());
+    CountDownLatch never = new CountDownLatch(1);
+    while (folder.isPresent()) {
+      try (FileChannel file = open(folder.get())) {
+        var _ = file.lock();
+        never.await();
+      } catch (OverlappingFileLockException e) {
+        // The previous agent of this process is still stopping.
+        var _ = never.await(1, TimeUnit.SECONDS);
+      }
+    }
+    return null;
+  }
+
+  /** Whether another node is live on this host; also true if that cannot be told. */
+  synchronized boolean isLive(String node) {
+    if (!node.matches("\\w{1,64}")) {
+      return true;
+    }
+    try {
+      Path folder = memory.make(node).orElse(null);
+      if (folder == null) {
+        return true;
+      }
+      Path seen = folder.resolve("seen-by-" + self.value());
+      if (!Files.exists(seen) && (otherHasNetworks.getAsBoolean() || isLocked(folder))) {
+        Files.createFile(seen);
+      }
+      return Files.exists(seen);
+    } catch (IOException | UncheckedIOException e) {
+      return true;
+    }
+  }
+
+  private static boolean isLocked(Path folder) throws IOException {
+    try (FileChannel file = open(folder)) {
+      return file.tryLock() == null;
+    } catch (OverlappingFileLockException e) {
+      return true;
+    }
+  }
+
+  private static FileChannel open(Path folder) throws IOException {
+    return FileChannel.open(
+        folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  }
+}

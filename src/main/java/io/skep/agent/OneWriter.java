@@ -1,0 +1,121 @@
+package io.skep.agent;
+
+import io.skep.agent.engine.ContainerSummary;
+import io.skep.agent.engine.TaskLabels;
+import io.skep.model.OneOff;
+import io.skep.model.spec.LocalVolumes;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.PublishMode;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.template.TemplateException;
+import io.skep.protocol.AssignedTask;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides which running container keeps a task from starting, so that a slot has one writer on its
+ * local volumes. What the managers want to run beside the task never does.
+ *
+ * @param wanted whether the managers want this node to run the task with an ID
+ * @param formerNodes the nodes that have left containers on this host, which are being stopped
+ */
+record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
+  /** Whose container is in the way. */
+  enum Owner {
+    THIS_NODE,
+    FORMER_NODE,
+    /** Another swarm, or a user of the engine. */
+    OTHER
+  }
+
+  /** A container that must stop first, with the task's volumes that it writes to. */
+  record Obstacle(ContainerSummary container, Owner owner, List<String> volumes) {
+    /** Returns the error of the task that waits. */
+    String message() {
+      String id = container.id().substring(0, Math.min(12, container.id().length()));
+      String shared =
+          volumes.isEmpty() ? "" : ", as both would write to volume " + String.join(", ", volumes);
+      return "waiting for container %s (%s) to stop%s"
+              .formatted(container.label(TaskLabels.TASK_NAME), id, shared)
+          + switch (owner) {
+            case THIS_NODE -> "";
+            case FORMER_NODE -> "; an earlier node has left it on this host, and Skep stops it";
+            case OTHER ->
+                "; it is not this node's, so Skep leaves it alone: stop it there with docker stop "
+                    + id;
+          };
+    }
+  }
+
+  /** Whether anything can be in the task's way: it has mounts, or a fixed port of its host. */
+  static boolean applies(AssignedTask task) {
+    ContainerSpec spec = task.spec().containerSpec();
+    return !OneOff.is(task.serviceId())
+        && (hasHostPort(task)
+            || (spec != null && spec.mounts() != null && !spec.mounts().isEmpty()));
+  }
+
+  /** Returns the first of these containers that is in the task's way. */
+  Optional<Obstacle> obstacle(AssignedTask task, List<ContainerSummary> containers) {
+    List<String> volumes = volumes(task);
+    return containers.stream()
+        .filter(ContainerSummary::running)
+        .map(
+            each ->
+                new Obstacle(
+                    each,
+                    owner(task, each),
+                    volumes.stream().filter(each.writableVolumes()::contains).toList()))
+        .filter(each -> applies(task) && isInTheWay(task, each))
+        .findFirst();
+  }
+
+  private Owner owner(AssignedTask task, ContainerSummary container) {
+    String node = container.label(TaskLabels.NODE_ID);
+    if (node.equals(task.nodeId().value())) {
+      return Owner.THIS_NODE;
+    }
+    return formerNodes.contains(node) ? Owner.FORMER_NODE : Owner.OTHER;
+  }
+
+  private boolean isInTheWay(AssignedTask task, Obstacle candidate) {
+    ContainerSummary container = candidate.container();
+    String id = container.label(TaskLabels.TASK_ID);
+    boolean shares = !candidate.volumes().isEmpty();
+    return switch (candidate.owner()) {
+      case THIS_NODE ->
+          (shares || hasHostPort(task))
+              && isOfSlot(task, container)
+              && !id.equals(task.id().value())
+              && !wanted.test(id);
+      case FORMER_NODE ->
+          shares || container.label(TaskLabels.SERVICE_NAME).equals(task.serviceName());
+      case OTHER -> shares && isOfSlot(task, container);
+    };
+  }
+
+  /** By name, as a service that is created again finds its volumes by name, too. */
+  private static boolean isOfSlot(AssignedTask task, ContainerSummary container) {
+    String slot = task.slot() == 0 ? container.label(TaskLabels.NODE_ID) : "" + task.slot();
+    return container.label(TaskLabels.TASK_NAME).startsWith(task.serviceName() + "." + slot + ".");
+  }
+
+  private static List<String> volumes(AssignedTask task) {
+    try {
+      return LocalVolumes.of(task.spec()).stream()
+          .map(source -> TaskTemplates.text(task, source))
+          .toList();
+    } catch (TemplateException e) {
+      return List.of(); // The task is rejected when its container is created.
+    }
+  }
+
+  private static boolean hasHostPort(AssignedTask task) {
+    List<PortConfig> ports = task.endpoint() == null ? null : task.endpoint().ports();
+    return ports != null
+        && ports.stream()
+            .anyMatch(port -> PublishMode.HOST.is(port.publishMode()) && port.publishedPort() != 0);
+  }
+}

@@ -1,0 +1,182 @@
+package io.skep.agent;
+
+import static io.skep.model.spec.TaskState.RUNNING;
+import static io.skep.model.spec.TaskState.SHUTDOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.skep.agent.engine.ContainerRequest;
+import io.skep.agent.engine.ContainerView.Phase;
+import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.memory.Call.Operation;
+import io.skep.model.FormerNodes;
+import io.skep.model.NodeId;
+import io.skep.model.OneOff;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.protocol.AssignedTask;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** After a restore, or a stop that failed, two containers of a slot wrote to one volume. */
+final class OneWriterTest extends AgentBench {
+  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final String DB =
+      "{\"Image\":\"app\",\"Mounts\":[{\"Type\":\"volume\",\"Source\":\"data\",\"Target\":\"/d\"}]}";
+
+  private final NodeId other = someNode();
+  private final AssignedTask db = Tasks.of("new", DB);
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
+
+  @AfterEach
+  void forgetTheOtherNode() {
+    MemoryFolder.find(HostDaemons.FOLDER).delete(other.value());
+  }
+
+  @Override
+  ActorTestKit kit() {
+    return KIT;
+  }
+
+  private static NodeId someNode() {
+    return new NodeId(UUID.randomUUID().toString().replace("-", ""));
+  }
+
+  private AssignedTask like(String id, ServiceId service, String name, long slot, NodeId node) {
+    return new AssignedTask(
+        new TaskId(id),
+        service,
+        name,
+        Map.of(),
+        slot,
+        node,
+        db.spec(),
+        db.endpoint(),
+        null,
+        RUNNING,
+        db.status(),
+        1);
+  }
+
+  /** Runs a container that the agent has not started. */
+  private AssignedTask leftBehind(AssignedTask old) {
+    engine.start(engine.create(ContainerRequest.of(old, Tasks.container(old), List.of())));
+    return old;
+  }
+
+  @Test
+  void aSlotWaitsForItsContainerThatCannotBeStoppedAndSaysWhy() {
+    AssignedTask old = Tasks.of("old", DB);
+    try (TestDispatcher dispatcher = dispatcher().open(old)) {
+      dispatcher.until(old, RUNNING);
+      engine.refuseToStop(old.name(), "no exit event");
+      assertThat(dispatcher.assign(old.desiring(SHUTDOWN), db).untilError(db, "exit event"))
+          .isEqualTo(
+              "waiting for container all.1.old (c1) to stop, as both would write to volume data:"
+                  + " no exit event");
+      assertThat(heard(Operation.START, db)).isZero();
+      engine.refuseToStop(old.name(), null);
+      assertThat(dispatcher.until(db, RUNNING).err()).isNull();
+    }
+  }
+
+  @Test
+  void whatTheManagersWantSideBySideSharesTheVolume() {
+    AssignedTask startFirst = Tasks.of("old", DB);
+    AssignedTask otherSlot = like("s2", db.serviceId(), "all", 2, Tasks.NODE);
+    AssignedTask otherService = like("s3", new ServiceId("backup"), "backup", 1, Tasks.NODE);
+    AssignedTask oneOff =
+        like("s4", OneOff.id(db.serviceId(), new TaskId("s4")), OneOff.name("all"), 1, Tasks.NODE);
+    try (TestDispatcher dispatcher = dispatcher().open(startFirst, otherSlot, otherService)) {
+      for (AssignedTask stuck : List.of(otherSlot, otherService)) {
+        dispatcher.until(stuck, RUNNING);
+        engine.refuseToStop(stuck.name(), "no exit event");
+        dispatcher.assign(stuck.desiring(SHUTDOWN));
+      }
+      dispatcher.until(startFirst, RUNNING);
+      dispatcher.assign(db, oneOff).until(db, RUNNING);
+      dispatcher.until(oneOff, RUNNING);
+      assertThat(dispatcher.errors(db)).isEmpty();
+      assertThat(engine.containers()).hasSize(5).allMatch(each -> each.phase() == Phase.RUNNING);
+    }
+  }
+
+  @Test
+  void whatTheHostRanUnderAnotherNodeIdIsStoppedFirst() {
+    AssignedTask old = leftBehind(like("old", db.serviceId(), "all", 1, other));
+    AssignedTask sibling = leftBehind(like("web", new ServiceId("web"), "web", 1, other));
+    engine.refuseToStop(old.name(), "no exit event");
+    try (TestDispatcher dispatcher = dispatcher().open(db)) {
+      assertThat(dispatcher.untilError(db, "exit event")).contains("all.1.old", "Skep stops it");
+      assertThat(heard(Operation.START, db)).isZero();
+      engine.refuseToStop(old.name(), null);
+      dispatcher.until(db, RUNNING);
+      assertThat(container(old).phase()).isEqualTo(Phase.ENDED);
+      await().until(() -> container(sibling).phase() == Phase.ENDED);
+    }
+  }
+
+  @Test
+  void aRestoredNodeStopsOldContainersThoughItHasNoTasks() throws IOException {
+    AssignedTask old = leftBehind(like("old", new ServiceId("newer"), "web", 1, other));
+    Files.writeString(
+        folder.resolve(FormerNodes.FILE), "{\"nodes\":[\"" + other + "\"],\"services\":{}}");
+    try (TestDispatcher _ = dispatcher().open()) {
+      await().until(() -> container(old).phase() == Phase.ENDED);
+    }
+  }
+
+  @Test
+  void aNamesakeOfAnotherSwarmIsAwaitedButNeverStopped() {
+    AssignedTask namesake = leftBehind(like("old", new ServiceId("theirs"), "all", 1, other));
+    try (TestDispatcher dispatcher = dispatcher().open(db)) {
+      assertThat(dispatcher.untilError(db, "leaves it alone")).endsWith("docker stop c1");
+      assertThat(container(namesake).phase()).isEqualTo(Phase.RUNNING);
+      engine.crash(namesake.name(), 0);
+      dispatcher.until(db, RUNNING);
+      assertThat(engine.calls()).noneMatch(call -> call.operation() == Operation.STOP);
+    }
+  }
+
+  @Test
+  void aNodeThatWasSeenLiveStaysSoWhileItsDaemonRestarts(@TempDir Path memory) throws Exception {
+    HostDaemons theirs = new HostDaemons(other, MemoryFolder.at(memory), () -> false);
+    HostDaemons ours = new HostDaemons(Tasks.NODE, MemoryFolder.at(memory), () -> false);
+    assertThat(ours.isLive(other.value())).isFalse();
+    try (EngineCalls calls = new EngineCalls(1, 1)) {
+      var _ = calls.free(theirs::holdLock);
+      await().until(() -> ours.isLive(other.value()));
+    }
+    await()
+        .until(
+            () ->
+                !new HostDaemons(someNode(), MemoryFolder.at(memory), () -> false)
+                    .isLive(other.value()));
+    assertThat(ours.isLive(other.value())).isTrue();
+  }
+
+  @Test
+  void theContainerOfALiveCopyOfTheSwarmIsNeverStopped() {
+    AssignedTask original = leftBehind(like("old", db.serviceId(), "all", 1, other));
+    ContainerNetworks taken = ContainerNetworks.none(ContainerNetworks.OTHER_DAEMON);
+    try (TestDispatcher dispatcher =
+        new TestDispatcher(KIT, engine, taken, folder, clock, TestDispatcher.QUICK).open(db)) {
+      dispatcher.untilError(db, "leaves it alone");
+      assertThat(container(original).phase()).isEqualTo(Phase.RUNNING);
+      assertThat(heard(Operation.START, db)).isZero();
+    }
+  }
+}
