@@ -13,11 +13,14 @@ import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.display.Masking;
+import io.skep.model.image.PullFailure;
 import io.skep.model.spec.Autoscaling;
+import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.container.ImageName;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
@@ -348,6 +351,18 @@ public record CauseReport(
   private static List<String> afterFailure(
       String brief, Task task, Service service, long lastGood, boolean hasNode) {
     List<String> next = new ArrayList<>();
+    PullFailure pull = PullFailure.of(EventSummary.reason(task.status())).orElse(null);
+    if (pull == PullFailure.LOGIN_REFUSED || pull == PullFailure.LOGIN_REFUSED_OR_MISSING) {
+      next.add(
+          "docker service update --with-registry-auth %s  # after docker login %s"
+              .formatted(task.serviceName(), ImageName.registry(task.spec().image()))
+              .strip());
+    } else if (pull == PullFailure.OTHER) {
+      next.add("docker pull " + task.spec().image() + "  # on the task's node, until it works");
+    }
+    if (pull == PullFailure.LOGIN_REFUSED) {
+      return next;
+    }
     if (Schedule.isAsked(service.spec()) || Autoscaling.isAsked(service.spec())) {
       // The revision before the task's is mostly a run or a scaling of the same application.
       if (service.previousSpec() != null && task.state().isTerminal()) {
@@ -356,9 +371,15 @@ public record CauseReport(
     } else if (lastGood > 0 && task.state().isTerminal()) {
       next.add("skep rollback " + task.serviceName() + " --revision " + lastGood);
     }
-    if (task.state() == TaskState.FAILED && hasNode) {
+    boolean isStarted = task.state() == TaskState.STARTING && hasProcess(task);
+    if ((task.state() == TaskState.FAILED || isStarted) && hasNode) {
       next.add("docker service logs " + brief);
     }
     return next;
+  }
+
+  private static boolean hasProcess(Task task) {
+    ContainerStatus container = task.status().containerStatus();
+    return container != null && container.pid() != 0;
   }
 }

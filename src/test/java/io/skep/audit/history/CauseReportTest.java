@@ -21,6 +21,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -40,6 +41,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A report contains names, the reason, the changes and useful next commands, instead of a list of
@@ -139,6 +142,32 @@ final class CauseReportTest {
             "it replaced zvhzi2x, rejected for the same reason",
             "root updated shop_web: image alpine:latest -> alpine:nosuch (revision 2)");
     assertThat(causeReport.next()).containsExactly("skep rollback shop_web --revision 1");
+  }
+
+  /** A registry refused the stored password, and the advice was a rollback. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          unauthorized: authentication required | --with-registry-auth
+          Head "http://r/v2/a": no basic auth credentials | --with-registry-auth
+          denied: Your authorization token has expired | --with-registry-auth
+          pull access denied for a, repository does not exist | --with-registry-auth,skep rollback
+          manifest for a:2 not found: manifest unknown | skep rollback
+          dial tcp: connection refused | docker pull alpine:nosuch,skep rollback
+          open /var/lib/docker/tmp: permission denied | docker pull alpine:nosuch,skep rollback
+          """)
+  void theAdviceFitsTheErrorOfThePull(String answer, String commands) {
+    long updated = log.write(SERVICE, new ServiceUpdated(spec("alpine:nosuch")), ROOT, COMMAND);
+    String error = NO_IMAGE + PullFailure.SEPARATOR + answer;
+    rejected("jf7pk0qaaaaaaaaaaaaaaaaaa", null, updated, Specs.task("alpine:nosuch"), error);
+
+    CauseReport report = story("task", "shop_web.1");
+
+    assertThat(report.reason()).endsWith(answer);
+    assertThat(report.next())
+        .zipSatisfy(List.of(commands.split(",")), (next, part) -> assertThat(next).contains(part));
   }
 
   /** After a restore from an export, the earlier revisions lack the content too. */
