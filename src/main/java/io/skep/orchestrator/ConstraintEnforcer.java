@@ -105,7 +105,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
         now,
         TaskState.ORPHANED,
         before.message(),
-        before.err(),
+        before.isWaiting() ? null : before.err(),
         before.containerStatus(),
         before.portStatus() == null ? new PortStatus(null) : before.portStatus());
   }
