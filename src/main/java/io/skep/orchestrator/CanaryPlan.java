@@ -12,6 +12,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.CanaryProgress;
+import io.skep.state.RollbackLogin;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -203,7 +204,9 @@ final class CanaryPlan {
     Rejection obstacle = service.againstPrevious().orElse(null);
     if (obstacle == null) {
       var status = new UpdateStatus(UpdateState.ROLLBACK_STARTED, start, null, failure.message());
-      order(new FallBackService(revision, status), failure.cause());
+      order(
+          new FallBackService(revision, status, RollbackLogin.stays(service.view(), service.id())),
+          failure.cause());
     } else {
       String message =
           failure.message() + "; the spec cannot be rolled back: " + obstacle.message();

@@ -13,6 +13,7 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.state.RollbackLogin;
 import io.skep.state.SickNodes;
 import java.time.Instant;
 import java.util.Comparator;
@@ -337,7 +338,12 @@ final class RollingUpdate {
     Instant start = status == null ? null : status.startedAt();
     UpdateStatus next = new UpdateStatus(state, start, null, message);
     if (canFallBack) {
-      order(new FallBackService(service.service().revision(), next), task.entry().index());
+      order(
+          new FallBackService(
+              service.service().revision(),
+              next,
+              RollbackLogin.stays(service.view(), service.id())),
+          task.entry().index());
     } else {
       set(next, task.entry().index());
     }

@@ -52,6 +52,20 @@ final class RegistryAuthTest extends ApiBench {
     assertThat(opened(service().registryAuth())).isEqualTo(SECOND);
   }
 
+  /** After a change of the password, a rollback could not pull the old image. */
+  @Test
+  void aRollbackKeepsTheNewerLoginOnlyForItsOwnRepository() throws IOException {
+    post("/services/create", "r.example:5000/app:1", FIRST);
+    update("", "r.example:5000/app:2", SECOND);
+    update("&rollback=previous", "r.example:5000/app:2", null);
+    assertThat(service().spec().image()).isEqualTo("r.example:5000/app:1");
+    assertThat(opened(service().registryAuth())).isEqualTo(SECOND);
+
+    update("", "r.example:5000/other:1", FIRST);
+    update("&rollback=previous", "r.example:5000/other:1", null);
+    assertThat(opened(service().registryAuth())).isEqualTo(SECOND);
+  }
+
   @Test
   void whereThereIsNoPreviousSpecItsCredentialsAreRefused() throws IOException {
     post("/services/create", "alpine", FIRST);

@@ -35,6 +35,7 @@ import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.validation.ServiceSpecs;
+import io.skep.state.RollbackLogin;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Set;
@@ -117,7 +118,11 @@ public final class ServiceChanges {
     boolean back = request.query().text("rollback").equals("previous");
     UpdateService update =
         new UpdateService(spec, seen, auth(swarm, request, service), source(sent));
-    ServiceCommand command = back ? new RollBackService(seen, manualRollback(request)) : update;
+    ServiceCommand command =
+        back
+            ? new RollBackService(
+                seen, manualRollback(request), RollbackLogin.stays(view, found.id()))
+            : update;
     if (request.isDryRun()) {
       return DryRun.of(swarm, found.id(), command, request);
     }

@@ -13,6 +13,7 @@ import io.skep.entity.service.ServiceCommand.RevertService;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.state.RollbackLogin;
 import io.skep.state.SwarmView;
 import java.util.concurrent.CompletionStage;
 
@@ -55,6 +56,12 @@ public final class ServiceRollback {
             null,
             "manually requested rollback");
     return new RevertService(
-        revision.spec(), revision.number(), seen, status, revision.registryAuth());
+        revision.spec(),
+        revision.number(),
+        seen,
+        status,
+        RollbackLogin.stays(view, found.id(), revision.spec())
+            ? found.value().registryAuth()
+            : revision.registryAuth());
   }
 }

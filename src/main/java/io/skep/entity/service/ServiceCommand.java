@@ -74,8 +74,18 @@ public sealed interface ServiceCommand {
     }
   }
 
-  /** Rolls back to the previous spec at a user's request; the two specs are swapped. */
-  record RollBackService(long expectedRevision, UpdateStatus status) implements ServiceCommand {}
+  /**
+   * Rolls back to the previous spec at a user's request; the two specs are swapped.
+   *
+   * @param keepsLogin whether the present registry credentials stay
+   */
+  record RollBackService(long expectedRevision, UpdateStatus status, boolean keepsLogin)
+      implements ServiceCommand {
+    /** A rollback that also goes back to the previous credentials. */
+    public RollBackService(long expectedRevision, UpdateStatus status) {
+      this(expectedRevision, status, false);
+    }
+  }
 
   /**
    * Rolls back to an earlier spec at a user's request; the present one becomes the previous one.
@@ -94,8 +104,16 @@ public sealed interface ServiceCommand {
   /**
    * Rolls back to the previous spec because the update to {@code revision} failed; clears the
    * previous spec. For a rebalance, see {@link AutomatedSpecs#fallback}.
+   *
+   * @param keepsLogin whether the present registry credentials stay
    */
-  record FallBackService(long revision, UpdateStatus status) implements ServiceCommand {}
+  record FallBackService(long revision, UpdateStatus status, boolean keepsLogin)
+      implements ServiceCommand {
+    /** A rollback that also goes back to the previous credentials. */
+    public FallBackService(long revision, UpdateStatus status) {
+      this(revision, status, false);
+    }
+  }
 
   /**
    * Promotes the canaries, unless an update after {@code revision} has replaced them.

@@ -163,7 +163,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
                 AutomatedSpecs.restored(state, previous),
                 state.spec(),
                 command.status(),
-                state.previousRegistryAuth(),
+                command.keepsLogin() ? state.registryAuth() : state.previousRegistryAuth(),
                 state.registryAuth()))
         : Decision.refuse(new OutOfSequence());
   }
@@ -201,7 +201,11 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
                 state.registryAuth(),
                 state.previousRegistryAuth())
             : new ServiceRolledBack(
-                spec, null, command.status(), state.previousRegistryAuth(), null));
+                spec,
+                null,
+                command.status(),
+                command.keepsLogin() ? state.registryAuth() : state.previousRegistryAuth(),
+                null));
   }
 
   private static Decision<ServiceEvent> promote(Service state, PromoteCanaries command) {

@@ -24,6 +24,11 @@ public enum PullFailure {
   private static final Pattern UNKNOWN =
       Pattern.compile("(?i)not found|manifest unknown|name unknown|no matching manifest");
 
+  /** Whether another login may help. */
+  public boolean mayBeLogin() {
+    return this == LOGIN_REFUSED || this == LOGIN_REFUSED_OR_MISSING;
+  }
+
   /** Reads a task's error; empty if it does not come from a pull. */
   public static Optional<PullFailure> of(String taskError) {
     int start = taskError.indexOf(SEPARATOR);
