@@ -124,6 +124,7 @@ final class ChartMarks {
                 .filter(service -> !service.value().spec().runsToCompletion())
                 .isPresent();
     if (ended != null
+        && !task.isWithdrawn()
         && (early || task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED)) {
       failures.put(
           ended,

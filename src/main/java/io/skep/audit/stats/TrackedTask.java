@@ -54,10 +54,16 @@ final class TrackedTask {
     return tracked;
   }
 
-  /** Sets the observed state. A task that a changed constraint has moved counts as stopped. */
+  /**
+   * Sets the observed state. A task that a changed constraint or a sick node has moved counts as
+   * stopped.
+   */
   void observe(TaskStatus status) {
     TaskState seen = status.state() == null ? TaskState.NEW : status.state();
-    state = TaskStatus.EVICTED.equals(status.message()) ? TaskState.SHUTDOWN : seen;
+    state =
+        TaskStatus.EVICTED.equals(status.message()) || status.isWithdrawal()
+            ? TaskState.SHUTDOWN
+            : seen;
   }
 
   /** Whether it should run. */

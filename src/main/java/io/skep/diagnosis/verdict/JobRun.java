@@ -43,7 +43,9 @@ public record JobRun(
             .toList();
     List<Task> tasks = entries.stream().map(SlotHistory.Entry::task).toList();
     List<Task> failed =
-        tasks.stream().filter(task -> task.state().isAfter(TaskState.SHUTDOWN)).toList();
+        tasks.stream()
+            .filter(task -> task.state().isAfter(TaskState.SHUTDOWN) && !task.isWithdrawn())
+            .toList();
     String state =
         health.verdict().state() == HealthVerdict.State.IDLE
             ? "completed"

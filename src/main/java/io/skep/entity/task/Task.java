@@ -67,7 +67,7 @@ public record Task(
 
   /** Whether the leader took the task from a node that could not start it. */
   public boolean isWithdrawn() {
-    return state() == TaskState.REJECTED && TaskStatus.INTERRUPTED.equals(status.message());
+    return status.isWithdrawal();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.skep.model.spec;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.json.DockerJson;
 import java.time.Instant;
@@ -89,6 +90,12 @@ public record TaskStatus(
   /** Whether its error only says what the task waits for, which is no failure. */
   public boolean isWaiting() {
     return err != null && err.startsWith("waiting for ");
+  }
+
+  /** Whether the leader has taken the task from a node that could not start it. */
+  @JsonIgnore
+  public boolean isWithdrawal() {
+    return state == TaskState.REJECTED && INTERRUPTED.equals(message);
   }
 
   /** Whether it names a container. */
