@@ -83,11 +83,13 @@ public record TaskStatus(
   }
 
   /** Whether its error is {@link #UNHEALTHY}, perhaps followed by why the stop takes long. */
+  @JsonIgnore
   public boolean isUnhealthy() {
     return err != null && err.startsWith(UNHEALTHY);
   }
 
   /** Whether its error only says what the task waits for, which is no failure. */
+  @JsonIgnore
   public boolean isWaiting() {
     return err != null && err.startsWith("waiting for ");
   }
