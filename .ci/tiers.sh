@@ -149,6 +149,8 @@ run_tier() {
         maven -q -Ppackage cyclonedx:makeBom@default dependency:copy@generator-of-manual-pages || status=1
       ! grep -q '^[0-9]* host fast ' "$reports/jobs" || run_fast "$@" || status=1
       sed -i '/^[0-9]* host fast /d' "$reports/jobs"
+      # Otherwise the first tests would wait for the caches, and be timed with them.
+      SKEP_NO_BUILD=1 "$home/skep" make-caches || true
       "$home/.ci/jobs" "$reports" "$@" || status=1
       ;;
   esac
