@@ -29,7 +29,11 @@ record Plan(List<Unit> units, Map<String, Integer> times) {
   /** Prints the jobs. The arguments are a tier, "all" or "ci", then the share and the steps. */
   public static void main(String[] arguments) throws IOException {
     List<String> steps = List.of(arguments).subList(2, arguments.length);
-    Plan plan = of(Case.discover(), steps, readTimes());
+    List<Case> cases = Case.discover();
+    if (cases.isEmpty()) {
+      throw new IllegalStateException("no tests were found in target/test-classes");
+    }
+    Plan plan = of(cases, steps, readTimes());
     for (List<Unit> job : plan.jobs(plan.select(arguments[0], Share.parse(arguments[1])))) {
       System.out.println(plan.line(job));
     }
