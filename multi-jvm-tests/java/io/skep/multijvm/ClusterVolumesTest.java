@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Cluster volumes with the stock client, real engines and a driver that checks each call. */
 @EngineTest
+@Tag("exhaustive")
 @Tag("multihost")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class ClusterVolumesTest {
@@ -113,7 +114,6 @@ final class ClusterVolumesTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void readersOnAllNodesCannotWrite() {
     swarm.volume("shared", "--scope=multi --sharing=onewriter");
     swarm.service(
@@ -139,7 +139,6 @@ final class ClusterVolumesTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void slotsKeepTheirVolumesOfAGroupInTheirZones() {
     swarm.volume("in-a", "--group=disks --topology-required=zone=a");
     swarm.volume("in-b", "--group=disks --topology-required=zone=b");
@@ -163,7 +162,6 @@ final class ClusterVolumesTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void aStuckVolumeDelaysNoOtherAndSaysWhy() {
     Fault hangs = driver.when(Rpc.ATTACH).of("stuck").hang();
     Fault fails = driver.when(Rpc.STAGE).of("broken").fail(Status.Code.INTERNAL, "bad superblock");
@@ -184,7 +182,6 @@ final class ClusterVolumesTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void aTaskNeverStartsOnTheEmptyFolderThatARestartLeaves() {
     swarm.volume("kept", "");
     swarm.service("keeper", mount("kept") + " --constraint=node.hostname==w1", NOTE_HOST);
@@ -216,7 +213,6 @@ final class ClusterVolumesTest {
   }
 
   @Test
-  @Tag("exhaustive")
   void aDrainedVolumeLeavesItsNodeAndAForcedRemovalKeepsItsData() {
     swarm.volume("spare", "");
     swarm.service("user", mount("spare"), NOTE_HOST);

@@ -11,15 +11,15 @@ enum Pass {
   ALL_SEEDS;
 
   /** Their second pass is in the integration tier; that of all other classes is exhaustive. */
-  static final Set<String> ALWAYS_ON_MODERN_ENGINE = Set.of("e2e.DevicesTest", "e2e.OneNodeTest");
+  static final Set<String> ALWAYS_ON_MODERN_ENGINE = Set.of("e2e.DevicesTest", "e2e.DockerJavaTest");
 
   static final Set<String> ON_MODERN_ENGINE =
       Set.of(
           "agent.docker.ContainerOptionsTest",
           "agent.docker.EndingsTest",
-          "e2e.DockerJavaTest",
           "e2e.EngineRestartTest",
           "e2e.ImageCleanupTest",
+          "e2e.OneNodeTest",
           "e2e.SecretsTest",
           "e2e.StackTest",
           "multijvm.SecretDriversTest",

@@ -38,7 +38,7 @@ final class PlanTest {
     assertThat(run.stream().map(Unit::name))
         .doesNotHaveDuplicates()
         .containsExactlyInAnyOrderElementsOf(plan.units().stream().map(Unit::name).toList())
-        .contains("fast", "step:package", "integration+modern-engine:e2e.OneNodeTest");
+        .contains("fast", "step:package", "integration+modern-engine:e2e.DevicesTest");
     List<String> methods = new ArrayList<>();
     for (Unit unit : run) {
       if (unit instanceof Unit.Methods own && own.pass() == Pass.FIRST) {
