@@ -11,7 +11,8 @@ enum Pass {
   ALL_SEEDS;
 
   /** Their second pass is in the integration tier; that of all other classes is exhaustive. */
-  static final Set<String> ALWAYS_ON_MODERN_ENGINE = Set.of("e2e.DevicesTest", "e2e.DockerJavaTest");
+  static final Set<String> ALWAYS_ON_MODERN_ENGINE =
+      Set.of("e2e.DevicesTest", "e2e.DockerJavaTest");
 
   static final Set<String> ON_MODERN_ENGINE =
       Set.of(
