@@ -12,11 +12,14 @@ import io.skep.journal.raft.RaftEventTarget;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.Sealed;
+import io.skep.node.AddressSource;
+import io.skep.node.AddressUse;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;
 import io.skep.node.FirstNode;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
+import io.skep.node.OwnAddress;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmSecretBox;
 import io.skep.node.SwarmState;
@@ -29,6 +32,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -208,6 +212,7 @@ public final class SwarmRestore {
       keys.lock(past.cluster().unlockKey());
     }
     JournalPlace.record(folder, JournalPlace.RAFT);
+    noteAddressSources(folder, request);
     state.write(folder); // last, since it makes the directory a swarm's
     return new Restored(
         past.last().index(),
@@ -228,6 +233,22 @@ public final class SwarmRestore {
           listen,
           AdvertiseAddress.advertise(request.advertise(), null, listen),
           null);
+    } catch (AdvertiseAddress.Unusable e) {
+      throw new StartupException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static void noteAddressSources(Path folder, Request request) throws IOException {
+    try {
+      AddressSource listen = AdvertiseAddress.source(request.listen());
+      boolean listensEverywhere =
+          AdvertiseAddress.isAny(AdvertiseAddress.listen(request.listen()).host());
+      AddressSource advertised =
+          request.advertise() == null && !listensEverywhere
+              ? listen
+              : AdvertiseAddress.source(request.advertise());
+      new OwnAddress(folder)
+          .choose(Map.of(AddressUse.ADVERTISED, advertised, AddressUse.LISTEN, listen));
     } catch (AdvertiseAddress.Unusable e) {
       throw new StartupException(String.valueOf(e.getMessage()), e);
     }

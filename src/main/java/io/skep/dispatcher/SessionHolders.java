@@ -12,9 +12,9 @@ import java.util.Map;
  * machine and its original do. The first keeps it while it answers, unless the other one is at the
  * node's recorded address. Times are nanoseconds of a monotonic clock. Not thread-safe.
  */
-final class SessionHolders {
+public final class SessionHolders {
   /** What becomes of a new session. */
-  enum Outcome {
+  public enum Outcome {
     /** It replaces the present one. */
     ACCEPTED,
     /** The present one may be dead, as after a change of the address; that will show. */

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -73,6 +74,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
 
   record Open(
       NodeId node, String address, FrameStream.Out out, ActorRef<ActorRef<AgentMessage>> replyTo)
+      implements Message {}
+
+  private record Judge(NodeId node, String address, ActorRef<SessionHolders.Outcome> replyTo)
       implements Message {}
 
   record Seen(NodeId node, Frame.Neighbours neighbours) implements Message {}
@@ -156,10 +160,21 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
         Wire::new);
   }
 
+  /** Asks the leader what would become of a node's session from this IP address. */
+  public static CompletionStage<SessionHolders.Outcome> judge(
+      ActorSystem<?> system, ActorRef<Message> gate, NodeId node, String address) {
+    return AskPattern.ask(
+        gate,
+        (ActorRef<SessionHolders.Outcome> replyTo) -> new Judge(node, address, replyTo),
+        FrameStream.OPENING,
+        system.scheduler());
+  }
+
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Open.class, this::open)
+        .onMessage(Judge.class, this::judge)
         .onMessage(Seen.class, this::seen)
         .onMessage(Unwell.class, this::unwell)
         .onMessage(Ended.class, this::ended)
@@ -226,6 +241,21 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
       to.tell(new Dispatcher.SecondHost(id, SessionHolders.condition(node, address)));
     }
     return outcome == SessionHolders.Outcome.ACCEPTED;
+  }
+
+  private Behavior<Message> judge(Judge asked) {
+    Duration silence = pace.times(settings.silence());
+    asked
+        .replyTo()
+        .tell(
+            recorded(asked.node())
+                .filter(_ -> dispatcher != null)
+                .map(
+                    node ->
+                        holders.judge(
+                            asked.node(), node, asked.address(), silence, System.nanoTime()))
+                .orElse(SessionHolders.Outcome.REFUSED));
+    return this;
   }
 
   private Optional<Node> recorded(NodeId id) {

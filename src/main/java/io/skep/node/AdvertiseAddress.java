@@ -1,10 +1,10 @@
 package io.skep.node;
 
+import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -104,27 +104,41 @@ public final class AdvertiseAddress {
     throw new Unusable("invalid port: " + text + " (expected: 0 to 65535)");
   }
 
-  private static boolean isAny(String host) {
-    return "0.0.0.0".equals(host) || "::".equals(host);
+  /** Where an address comes from that is given as {@code host[:port]}, or not given. */
+  public static AddressSource source(@Nullable String given) throws Unusable {
+    if (given == null || given.isEmpty()) {
+      return AddressSource.DETECTED;
+    }
+    String host = split(given, DEFAULT_PORT).host();
+    return AddressSource.given(host.isEmpty() || literal(host).isPresent() ? null : host);
+  }
+
+  /** Whether this is the wildcard address. */
+  public static boolean isAny(String host) {
+    return literal(host).filter(InetAddress::isAnyLocalAddress).isPresent();
+  }
+
+  private static Optional<InetAddress> literal(String host) {
+    try {
+      return Optional.of(InetAddress.ofLiteral(host));
+    } catch (IllegalArgumentException notALiteral) {
+      return Optional.empty();
+    }
+  }
+
+  /** The IP address that a host stands for, which is one itself or the name of an interface. */
+  public static Optional<String> ipOf(String host) {
+    try {
+      Optional<InetAddress> literal = literal(host);
+      return (literal.isPresent() ? literal : InterfaceAddresses.read().ofInterface(host))
+          .map(InetAddress::getHostAddress);
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<String> resolve(String host) {
-    if (host.isEmpty()) {
-      return Optional.of("0.0.0.0");
-    }
-    try {
-      NetworkInterface named = NetworkInterface.getByName(host);
-      if (named != null) {
-        return Collections.list(named.getInetAddresses()).stream()
-            .filter(Inet4Address.class::isInstance)
-            .map(InetAddress::getHostAddress)
-            .findFirst();
-      }
-      boolean literal = host.matches("[0-9.]+") || host.contains(":");
-      return literal ? Optional.of(InetAddress.getByName(host).getHostAddress()) : Optional.empty();
-    } catch (SocketException | UnknownHostException unknown) {
-      return Optional.empty();
-    }
+    return host.isEmpty() ? Optional.of("0.0.0.0") : ipOf(host);
   }
 
   private static String onlyAddress() throws Unusable {

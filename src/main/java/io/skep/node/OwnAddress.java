@@ -1,5 +1,7 @@
 package io.skep.node;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -7,27 +9,89 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that the address that this node advertises still belongs to this host. Behind NAT the host
- * never has that address, so only an address that was seen here before is reported as missing.
+ * Checks that the addresses of this node still belong to its host, and finds those that replace
+ * them. Keeps their {@link AddressSource sources} beside the {@link SwarmState}, whose file earlier
+ * releases read only without further fields. Thread-safe.
  */
 public final class OwnAddress {
   private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
+  private static final ObjectMapper MAPPER =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-  /** The file with the advertised address that was last seen on this host. */
+  private static final String FILE = "addresses.json";
+
+  /** The file in which earlier releases have the advertised address that the host last had. */
   private static final String SEEN = "address.seen";
 
   /** The file that exists until the managers know about a new address. */
   private static final String MOVED = "address.moved";
 
   private final Path folder;
+  private volatile Stored stored;
 
+  /**
+   * The content of the file.
+   *
+   * @param managers control addresses that the operator has given
+   */
+  record Stored(Map<AddressUse, AddressSource> sources, List<String> managers) {
+    Stored {
+      sources = Map.copyOf(sources);
+      managers = List.copyOf(managers);
+    }
+
+    /** An address of unknown origin is fixed, because the operator may have given it. */
+    AddressSource of(AddressUse use) {
+      return sources.getOrDefault(use, AddressSource.FIXED);
+    }
+  }
+
+  /** Reads what is stored in the directory of a swarm. */
   public OwnAddress(Path swarm) {
     this.folder = swarm;
+    this.stored = read(swarm);
+  }
+
+  private static Stored read(Path swarm) {
+    try {
+      if (Files.exists(swarm.resolve(FILE))) {
+        Stored found = MAPPER.readValue(Files.readAllBytes(swarm.resolve(FILE)), Stored.class);
+        if (found != null) {
+          return found;
+        }
+      }
+      if (Files.exists(swarm.resolve(SEEN))) {
+        String seen = Files.readString(swarm.resolve(SEEN));
+        AddressSource fixed = new AddressSource(AddressSource.Kind.FIXED, "", seen, List.of());
+        return new Stored(Map.of(AddressUse.ADVERTISED, fixed), List.of());
+      }
+    } catch (IOException e) {
+      LOG.warn("this node's addresses count as fixed until \"skep move\": {}", e.getMessage());
+    }
+    return new Stored(Map.of(), List.of());
+  }
+
+  private synchronized void store(Map<AddressUse, AddressSource> changed, List<String> managers)
+      throws IOException {
+    Map<AddressUse, AddressSource> sources = new EnumMap<>(AddressUse.class);
+    sources.putAll(stored.sources());
+    sources.putAll(changed);
+    Stored next = new Stored(sources, managers);
+    if (!next.equals(stored)) {
+      SwarmState.replace(folder.resolve(FILE), MAPPER.writeValueAsBytes(next));
+      stored = next;
+    }
   }
 
   /** Whether this host has the address; always true for loopback addresses. */
@@ -42,41 +106,102 @@ public final class OwnAddress {
     }
   }
 
-  /** Records the advertised address, if this host has it. */
-  public void note(SwarmState state) {
+  /** Records where these addresses come from. */
+  public synchronized void choose(Map<AddressUse, AddressSource> sources) throws IOException {
+    store(sources, stored.managers());
+  }
+
+  /** Records the addresses that this host has, and their interfaces. */
+  public synchronized void note(SwarmState state) {
     try {
-      Path seen = folder.resolve(SEEN);
-      if (isHere(state.advertiseAddress()) && !isNoted(state)) {
-        Files.writeString(seen, state.advertiseAddress());
+      InterfaceAddresses host = InterfaceAddresses.read();
+      Map<AddressUse, AddressSource> seen = new EnumMap<>(AddressUse.class);
+      for (AddressUse use : AddressUse.values()) {
+        use.in(state)
+            .filter(OwnAddress::isHere)
+            .ifPresent(address -> seen.put(use, stored.of(use).seenOn(host, address)));
       }
+      choose(seen);
     } catch (IOException e) {
-      LOG.warn("could not record this node's address", e);
+      LOG.warn("could not record this node's addresses: {}", e.getMessage());
     }
   }
 
-  private boolean isNoted(SwarmState state) throws IOException {
-    Path seen = folder.resolve(SEEN);
-    return Files.exists(seen) && Files.readString(seen).equals(state.advertiseAddress());
+  /** The uses whose address this host should have, and has not. */
+  public List<AddressUse> missing(SwarmState state) {
+    return Stream.of(AddressUse.values())
+        .filter(use -> use.in(state).filter(it -> isMissing(use, it)).isPresent())
+        .toList();
   }
 
-  /** An error message with a remedy; empty if the address is not missing. */
+  /** A listen address is never that of a NAT router. */
+  private boolean isMissing(AddressUse use, String address) {
+    return (use == AddressUse.LISTEN || stored.of(use).expects(address)) && !isHere(address);
+  }
+
+  /** An error message with a remedy; empty if no address is missing. Reads no file. */
   public Optional<String> trouble(SwarmState state) {
-    try {
-      return isHere(state.advertiseAddress()) || !isNoted(state)
-          ? Optional.empty()
-          : Optional.of(
-              "advertised address "
-                  + state.advertiseAddress()
-                  + " is not on this host, so no other node reaches it: run \"skep move ADDRESS\""
-                  + " here, with the address that the host has now");
-    } catch (IOException unreadable) {
-      return Optional.empty();
+    return missing(state).stream().findFirst().map(use -> message(use, state));
+  }
+
+  private String message(AddressUse use, SwarmState state) {
+    String address = use.in(state).orElseThrow();
+    String what =
+        switch (use) {
+          case ADVERTISED ->
+              "advertised address %s is not on this host, so no other node reaches it";
+          case LISTEN -> "listen address %s is not on this host, so no other node reaches it";
+          case DATA_PATH ->
+              "data path address %s is not on this host, so no other node reaches its containers";
+        };
+    String command =
+        switch (use) {
+          case ADVERTISED, LISTEN -> "skep move ADDRESS";
+          case DATA_PATH -> "skep move --data-path-addr ADDRESS";
+        };
+    AddressSource source = stored.of(use);
+    String waits =
+        source.kind() == AddressSource.Kind.FIXED || source.device().isEmpty()
+            ? ""
+            : "the node waits for an address on " + source.device() + ". To choose one, ";
+    return what.formatted(address)
+        + ": %srun \"%s\" on that host, with the address that it has now, or the name of an"
+            .formatted(waits, command)
+        + " interface to follow";
+  }
+
+  /**
+   * The state with replacements for those missing addresses that have one.
+   *
+   * @param missing for how long they have been missing
+   * @param routed the address from which the host reaches its swarm now
+   */
+  public SwarmState followed(
+      SwarmState state, Duration missing, Supplier<Optional<InetAddress>> routed)
+      throws IOException {
+    InterfaceAddresses host = InterfaceAddresses.read();
+    SwarmState next = state;
+    for (AddressUse use : missing(state)) {
+      Optional<String> found =
+          stored.of(use).replacement(use.in(state).orElseThrow(), missing, host, routed);
+      next = found.isPresent() ? use.set(next, found.get()) : next;
     }
+    return next;
+  }
+
+  /** The control addresses of managers that the operator has given. */
+  public List<String> givenManagers() {
+    return stored.managers();
+  }
+
+  /** Replaces the {@link #givenManagers}. */
+  public void giveManagers(List<String> managers) throws IOException {
+    store(Map.of(), managers);
   }
 
   /** Records that the managers must be informed about a new address, even after a restart. */
   public void moved() throws IOException {
-    Files.writeString(folder.resolve(MOVED), "");
+    SwarmState.replace(folder.resolve(MOVED), new byte[0]);
   }
 
   public boolean isToBeTold() {

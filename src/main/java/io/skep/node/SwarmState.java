@@ -15,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -55,22 +56,6 @@ public record SwarmState(
     managers = List.copyOf(managers);
   }
 
-  /** The same state with this address for the traffic of containers. */
-  SwarmState withDataPath(@Nullable String address) {
-    return new SwarmState(
-        clusterId,
-        nodeId,
-        role,
-        member,
-        advertiseAddress,
-        listenAddress,
-        advertisePort,
-        raftPort,
-        gossipPort,
-        managers,
-        address);
-  }
-
   private static final String FILE = "state.json";
   private static final String LOOPBACK = "127.0.0.1";
   private static final String LEFT = "left.json";
@@ -86,29 +71,48 @@ public record SwarmState(
         : LOOPBACK;
   }
 
+  /** The address at which this node reaches its own control port; empty on a worker. */
+  public Optional<String> ownControl() {
+    String host = AdvertiseAddress.isAny(bindHost()) ? LOOPBACK : bindHost();
+    return isManager()
+        ? Optional.of(new AdvertiseAddress.HostPort(host, listenPort()).toString())
+        : Optional.empty();
+  }
+
   /**
-   * The same state with another address. This host need not have the address itself; it may be
-   * behind NAT.
+   * The same state with another advertised address, which the listen and data path addresses follow
+   * if they were the same. This host need not have the address itself; it may be behind NAT.
    */
-  public SwarmState at(String address) {
+  SwarmState at(String address) {
+    boolean listenStays = OwnAddress.isHere(listenHost()) && !listenHost().equals(advertiseAddress);
     String listen = OwnAddress.isHere(address) ? address : "0.0.0.0";
+    return with(
+        address,
+        listenStays ? listenHost() : listen,
+        advertiseAddress.equals(dataPathAddress) ? address : dataPathAddress);
+  }
+
+  /** The same state with the advertised, listen and data path addresses of another. */
+  public SwarmState withAddressesOf(SwarmState other) {
+    return with(other.advertiseAddress, other.listenHost(), other.dataPathAddress);
+  }
+
+  SwarmState with(String advertised, String listenHost, @Nullable String dataPath) {
     return new SwarmState(
         clusterId,
         nodeId,
         role,
         member,
-        address,
-        OwnAddress.isHere(listenHost()) && !listenHost().equals(advertiseAddress)
-            ? listenAddress
-            : new AdvertiseAddress.HostPort(listen, listenPort()).toString(),
+        advertised,
+        new AdvertiseAddress.HostPort(listenHost, listenPort()).toString(),
         advertisePort,
         raftPort,
         gossipPort,
         managers,
-        dataPathAddress);
+        dataPath);
   }
 
-  private String listenHost() {
+  String listenHost() {
     return listenAddress.substring(0, listenAddress.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
   }
 
@@ -219,22 +223,23 @@ public record SwarmState(
 
   /** Writes the state; it is on the disk when this returns. */
   public void write(Path swarm) throws IOException {
-    Path next = swarm.resolve(FILE + ".new");
+    replace(swarm.resolve(FILE), MAPPER.writeValueAsBytes(this));
+  }
+
+  /** Replaces a file atomically, and syncs it. */
+  static void replace(Path file, byte[] content) throws IOException {
+    Path next = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel out =
         FileChannel.open(
             next,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      out.write(ByteBuffer.wrap(MAPPER.writeValueAsBytes(this)));
+      out.write(ByteBuffer.wrap(content));
       out.force(true);
     }
-    Files.move(
-        next,
-        swarm.resolve(FILE),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
-    sync(swarm);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    sync(Objects.requireNonNull(file.getParent()));
   }
 
   private static void sync(Path swarm) throws IOException {

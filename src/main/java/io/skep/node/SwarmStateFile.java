@@ -40,16 +40,21 @@ public final class SwarmStateFile {
    * Changes the state. Before {@link #write}, only in memory: a swarm that is not complete must not
    * be found after a crash.
    */
-  public synchronized void update(UnaryOperator<SwarmState> change) {
+  public synchronized void change(UnaryOperator<SwarmState> change) throws IOException {
     SwarmState next = change.apply(now);
     if (closed || next.equals(now)) {
       return;
     }
+    if (SwarmState.isIn(folder)) {
+      next.write(folder);
+    }
+    now = next;
+  }
+
+  /** Like {@link #change}, but only logs a failure. */
+  public void update(UnaryOperator<SwarmState> change) {
     try {
-      if (SwarmState.isIn(folder)) {
-        next.write(folder);
-      }
-      now = next;
+      change(change);
     } catch (IOException e) {
       LOG.warn("could not store the state of this node", e);
     }

@@ -3,6 +3,7 @@ package io.skep.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.api.event.SwarmEvents;
+import io.skep.api.gate.InterfaceNames;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
@@ -134,7 +135,8 @@ final class GoldenWireTest {
             "active",
             false,
             List.of("10.0.0.0/8"),
-            24);
+            24,
+            InterfaceNames.NONE);
     world
         .init(
             init, new Meta(Instant.now(), Principal.user("root", 0), Cause.command("1", "a test")))

@@ -30,7 +30,8 @@ public record SwarmInit(
     String availability,
     boolean autoLock,
     @Nullable List<String> addressPools,
-    int subnetSize) {
+    int subnetSize,
+    InterfaceNames interfaces) {
   /** Copies the list. */
   public SwarmInit {
     addressPools = Immutable.list(addressPools);

@@ -22,7 +22,8 @@ public record SwarmJoin(
     List<String> managers,
     String token,
     String availability,
-    @Nullable String dataPathHost) {
+    @Nullable String dataPathHost,
+    InterfaceNames interfaces) {
   /** Copies the list. */
   public SwarmJoin {
     managers = List.copyOf(managers);

@@ -78,12 +78,11 @@ public interface SwarmLifecycle {
   }
 
   /**
-   * Changes the address that this node advertises in its swarm; completes when it listens there.
-   * The managers are notified as soon as one is reachable. Fails with {@link ApiException}.
-   *
-   * @param address an IP address or the name of a network interface, without a port
+   * Changes this node's addresses; completes when it listens there. The managers are notified as
+   * soon as one is reachable. Fails with {@link ApiException}, also if this host is a copy of a
+   * node that is alive.
    */
-  default CompletionStage<Void> move(String address, Meta meta) {
+  default CompletionStage<Void> move(NodeMove request, Meta meta) {
     return CompletableFuture.failedFuture(new ApiException(503, LocalNodeStatus.OUTSIDE_WORDS));
   }
 

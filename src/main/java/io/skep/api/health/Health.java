@@ -9,6 +9,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.diagnosis.health.ComponentHealth;
 import io.skep.entity.node.NodeState;
 import io.skep.model.NodeId;
+import io.skep.node.ManagerHints;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +43,9 @@ public final class Health {
   private static final String BETWEEN =
       "This node is changing its role in the swarm: ask again in a few seconds.";
   private static final String START_MANAGERS =
-      " Start the managers that are down and check that they reach each other. Only if they are gone"
-          + " for good: \"docker swarm init --force-new-cluster\" on one that is left. If instead"
+      " Start the managers that are down and check that they reach each other. "
+          + ManagerHints.ADVICE
+          + " Only if they are gone for good: \"docker swarm init --force-new-cluster\" on one that is left. If instead"
           + " \"docker node ls\" works on another manager and lacks this one, it was removed: see"
           + " \"Replace a lost manager\" in docs/backup.md.";
   private static final String RPC = "rpc error: code = Unknown desc = ";

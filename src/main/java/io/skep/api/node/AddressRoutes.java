@@ -1,17 +1,26 @@
 package io.skep.api.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.skep.api.gate.NodeMove;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ErrorResponses;
+import io.skep.ca.control.ControlClient;
+import io.skep.node.AdvertiseAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
-/** {@code POST /skep/v1/address}: changes the address that this node advertises. */
+/** {@code POST /skep/v1/address}: changes this node's addresses, or tells it those of managers. */
 public final class AddressRoutes {
   private static final String PATH = "/skep/v1/address";
+  private static final int MOST_MANAGERS = 16;
+  private static final int LONGEST_ADDRESS = 260;
 
   private final SwarmLifecycle lifecycle;
 
@@ -24,12 +33,14 @@ public final class AddressRoutes {
   }
 
   private CompletionStage<ApiResponse> move(ApiRequest request) {
-    String address = request.json().path("address").asText();
-    if (address.isEmpty()) {
+    JsonNode body = request.json();
+    NodeMove move =
+        new NodeMove(text(body, "address"), text(body, "dataPathAddress"), managers(body));
+    if (move.address() == null && move.dataPath() == null && move.managers().isEmpty()) {
       throw new ApiException(400, "address: missing (expected: an IP address or an interface)");
     }
     return lifecycle
-        .move(address, ErrorResponses.meta(request))
+        .move(move, ErrorResponses.meta(request))
         .thenApply(
             moved ->
                 ApiResponse.json(
@@ -37,5 +48,40 @@ public final class AddressRoutes {
                     JsonNodeFactory.instance
                         .objectNode()
                         .put("address", lifecycle.localStatus().address())));
+  }
+
+  private static @Nullable String text(JsonNode body, String field) {
+    String text = body.path(field).asText("");
+    return text.isEmpty() ? null : text;
+  }
+
+  private static List<String> managers(JsonNode body) {
+    JsonNode given = body.path("managers");
+    if (body.hasNonNull("managers") && (!given.isArray() || given.size() > MOST_MANAGERS)) {
+      throw new ApiException(
+          400,
+          "managers: not valid (expected: a list of at most %d addresses)"
+              .formatted(MOST_MANAGERS));
+    }
+    return given.valueStream().map(each -> manager(each.asText())).toList();
+  }
+
+  private static String manager(String text) {
+    try {
+      InetSocketAddress address = ControlClient.address(text);
+      if (address.getPort() > 0
+          && text.length() <= LONGEST_ADDRESS
+          && text.matches("[\\w.:\\[\\]-]+")) {
+        return new AdvertiseAddress.HostPort(address.getHostString(), address.getPort()).toString();
+      }
+    } catch (IllegalArgumentException malformed) {
+      throw badManager(text);
+    }
+    throw badManager(text);
+  }
+
+  private static ApiException badManager(String text) {
+    return new ApiException(
+        400, "manager: " + text + " (expected: HOST, HOST:PORT or [IPV6]:PORT)");
   }
 }

@@ -1,14 +1,17 @@
 package io.skep.api.swarm;
 
 import io.skep.api.http.ApiException;
-import java.net.Inet4Address;
+import io.skep.node.AdvertiseAddress;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** An address from {@code --listen-addr} or {@code --advertise-addr}. */
-record AddressOption(String host, int port) {
+/**
+ * An address from {@code --listen-addr} or {@code --advertise-addr}.
+ *
+ * @param device the network interface whose address the host is; null if none was named
+ */
+record AddressOption(String host, int port, @Nullable String device) {
   static final int DEFAULT_PORT = 2377;
   private static final int LARGEST_PORT = 65_535;
 
@@ -26,7 +29,7 @@ record AddressOption(String host, int port) {
     int port = bare ? defaultPort : port(plain.substring(colon + 1), refusal);
     String inner =
         host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
-    return new AddressOption(inner, port);
+    return new AddressOption(inner, port, null);
   }
 
   private static int port(String text, String refusal) {
@@ -43,9 +46,9 @@ record AddressOption(String host, int port) {
 
   /** Replaces the host, which may also be a network interface, with its IP address. */
   AddressOption resolved(String refusal) {
-    return literal(host)
-        .or(() -> ofInterface(host))
-        .map(address -> new AddressOption(address.getHostAddress(), port))
+    String named = literal(host).isPresent() ? null : host;
+    return AdvertiseAddress.ipOf(host)
+        .map(address -> new AddressOption(address, port, named))
         .orElseThrow(() -> new ApiException(400, refusal));
   }
 
@@ -59,23 +62,6 @@ record AddressOption(String host, int port) {
       return Optional.of(InetAddress.ofLiteral(host));
     } catch (IllegalArgumentException notALiteral) {
       return Optional.empty();
-    }
-  }
-
-  private static Optional<InetAddress> ofInterface(String name) {
-    try {
-      NetworkInterface found = name.isEmpty() ? null : NetworkInterface.getByName(name);
-      if (found == null) {
-        return Optional.empty();
-      }
-      return found
-          .inetAddresses()
-          .filter(address -> !address.isLinkLocalAddress())
-          .min(
-              (a, b) ->
-                  Boolean.compare(!(a instanceof Inet4Address), !(b instanceof Inet4Address)));
-    } catch (SocketException unreadable) {
-      throw new ApiException(500, "network interface " + name + ": " + unreadable.getMessage());
     }
   }
 }

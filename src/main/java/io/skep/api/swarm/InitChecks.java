@@ -1,5 +1,6 @@
 package io.skep.api.swarm;
 
+import io.skep.api.gate.InterfaceNames;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.gate.SwarmJoin;
 import io.skep.api.http.ApiException;
@@ -62,7 +63,8 @@ public final class InitChecks {
         availability,
         asked.autoLockManagers() || spec.locksManagers(),
         overlays.pools(),
-        overlays.subnetSize());
+        overlays.subnetSize(),
+        interfaces(listen, advertise, dataPath));
   }
 
   /** Validates a request to join a swarm; throws {@link ApiException}. */
@@ -91,7 +93,16 @@ public final class InitChecks {
         managers,
         asked.joinToken() == null ? "" : asked.joinToken(),
         availability(asked.availability()),
-        dataPath == null ? null : dataPath.host());
+        dataPath == null ? null : dataPath.host(),
+        interfaces(listen, advertise, dataPath));
+  }
+
+  private static InterfaceNames interfaces(
+      AddressOption listen, @Nullable AddressOption advertise, @Nullable AddressOption dataPath) {
+    return new InterfaceNames(
+        listen.device(),
+        advertise == null ? null : advertise.device(),
+        dataPath == null ? null : dataPath.device());
   }
 
   private static String manager(String address) {

@@ -1,6 +1,7 @@
 package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
@@ -8,18 +9,22 @@ import io.skep.cli.client.ApiClientOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep move}: changes the address that this node advertises. */
+/** {@code skep move}: changes this node's addresses, or tells it those of managers. */
 @Command(
     name = "move",
     description = {
-      "Change the address that this node advertises to the other nodes.",
+      "Change this node's address, or tell it the new address of a manager.",
       "Run the command on the node itself. Its containers keep running."
     })
 public final class MoveCommand implements Callable<Integer> {
@@ -27,14 +32,37 @@ public final class MoveCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "ADDRESS",
-      description = "an IP address of this host, or the name of a network interface")
+      arity = "0..1",
+      description =
+          "the address to advertise: an IP address, which is fixed, or the name of a network"
+              + " interface, whose address the node follows")
   String address = "";
+
+  @Option(
+      names = "--manager",
+      paramLabel = "HOST[:PORT]",
+      description = "the new address of a manager, for a node that reaches none; repeatable")
+  List<String> managers = new ArrayList<>();
+
+  @Option(
+      names = "--data-path-addr",
+      paramLabel = "ADDRESS",
+      description = "the IP address or network interface for the traffic of containers")
+  String dataPath = "";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() {
-    String ask = ApiClient.JSON.createObjectNode().put("address", address).toString();
+    if (address.isEmpty() && dataPath.isEmpty() && managers.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "Missing required parameter: 'ADDRESS', or --manager or --data-path-addr");
+    }
+    ObjectNode body =
+        ApiClient.JSON.createObjectNode().put("address", address).put("dataPathAddress", dataPath);
+    managers.forEach(body.putArray("managers")::add);
+    String ask = body.toString();
     try (ApiClient apiClient =
             ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv());
         Response moved = apiClient.send(Request.Method.POST, "/skep/v1/address", ask)) {
@@ -44,6 +72,12 @@ public final class MoveCommand implements Callable<Integer> {
           apiClientOptions.json
               ? answer.toPrettyString()
               : "This node advertises " + answer.path("address").asText() + " now.");
+      if (!apiClientOptions.json && !managers.isEmpty()) {
+        out.println(
+            "It looks for managers at "
+                + String.join(", ", managers)
+                + "; \"skep health\" shows whether it has found them.");
+      }
       out.flush();
       return 0;
     } catch (IOException e) {

@@ -2,7 +2,6 @@ package io.skep.daemon.manager;
 
 import io.skep.access.Access;
 import io.skep.agent.engine.ContainerLogs;
-import io.skep.api.control.AddressChangeRoute;
 import io.skep.api.control.ContainerAttachmentRoute;
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.NeededImagesRoute;
@@ -341,7 +340,7 @@ public final class SwarmManager implements AutoCloseable {
                     context.clock(),
                     ids)
                 .routes())
-        .and(new AddressChangeRoute(system, context.clock(), ids).routes())
+        .and(AddressControl.routes(context, system, links, node.actors(), gate, ids))
         .and(new ContainerAttachmentRoute(system, context.clock(), ids).routes())
         .and(new RecordsRoute(system, context.clock()).routes())
         .and(new NeededImagesRoute(system.view(), journal, readers).routes())

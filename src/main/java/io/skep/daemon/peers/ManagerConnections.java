@@ -8,6 +8,7 @@ import io.skep.ca.control.ControlManagerCalls;
 import io.skep.ca.control.ManagerRenewalClient;
 import io.skep.ca.control.RenewalClient;
 import io.skep.ca.control.SelfRenewalClient;
+import io.skep.node.ManagerHints;
 import io.skep.protocol.Frame;
 import io.skep.protocol.ManagerCalls;
 import io.skep.protocol.TaskLogs;
@@ -43,7 +44,9 @@ public final class ManagerConnections {
       "this node knows no manager of its swarm: run \"docker swarm leave\" here, and join again";
 
   private static final String WAY =
-      ": start the managers, or see to it that this host reaches them. Containers here run on";
+      ": start the managers, or see to it that this host reaches them. "
+          + ManagerHints.ADVICE
+          + " Containers here run on";
 
   private static final String SHUT_OUT =
       ". This node may also have been removed from the swarm: only if \"docker node ls\" on a"
@@ -56,6 +59,7 @@ public final class ManagerConnections {
   private final NodeContext context;
   private final NodeGossip gossip;
   private final ManagerDiscovery discovery;
+  private final ManagerHints hints = new ManagerHints();
   private final Consumer<List<String>> saveManagers;
   private final ActorRef<AgentLink.Message> link;
   private final ActorRef<CertificateRenewer.Message> renewal;
@@ -153,6 +157,17 @@ public final class ManagerConnections {
         context.state().member() ? seen.managers() : context.state().managersWith(seen.managers());
     link.tell(
         new AgentLink.Know(new Frame.Managers(seen.term(), seen.leader(), seen.gossip(), all)));
+  }
+
+  /** The addresses at which managers may be, besides the known ones. */
+  public ManagerHints hints() {
+    return hints;
+  }
+
+  /** Also calls these addresses, which the operator has given, when the known ones fail. */
+  public void tryManagers(List<String> given) {
+    hints.give(given);
+    link.tell(new AgentLink.Discovered(hints.all()));
   }
 
   /** Sends a message to the agent's session actor. */
@@ -276,7 +291,11 @@ public final class ManagerConnections {
 
     @Override
     public void notReached(String why) {
-      discovery.search(found -> link.tell(new AgentLink.Discovered(found)));
+      discovery.search(
+          found -> {
+            hints.discover(found);
+            link.tell(new AgentLink.Discovered(hints.all()));
+          });
       String now = unreached(plain(why), managers) + remedy(why);
       if (!removed && (failure.isEmpty() || (now.endsWith(SHUT_OUT) && !now.equals(failure)))) {
         LOG.warn("{}", now);

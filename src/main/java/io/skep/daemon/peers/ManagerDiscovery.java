@@ -56,7 +56,8 @@ public final class ManagerDiscovery {
         managers,
         join.token(),
         join.availability(),
-        join.dataPathHost());
+        join.dataPathHost(),
+        join.interfaces());
   }
 
   private static List<String> find(List<Discovery> places) throws IOException {

@@ -4,6 +4,7 @@ import io.skep.api.control.SwarmJoinService;
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.ca.control.ControlException;
 import io.skep.daemon.manager.SwarmManager;
+import io.skep.node.ManagerHints;
 import io.skep.node.SwarmState;
 import java.util.List;
 import java.util.Optional;
@@ -35,16 +36,32 @@ record DockerInfoStatus(
   }
 
   private String error() {
+    return address.refusal().orElseGet(this::ownError);
+  }
+
+  private String ownError() {
     String error =
         manager == null || (!state.member() && !connectionError.isEmpty())
             ? connectionError
             : unread().or(this::waiting).orElse("");
     // A missing address explains other errors, so it replaces them. Only the error that the
     // manager has no data yet is kept and comes first.
-    return address
-        .trouble()
+    return addressError()
         .map(lost -> error.startsWith(LocalNodeStatus.UNREAD_WORDS) ? error + ": " + lost : lost)
         .orElse(error);
+  }
+
+  private Optional<String> addressError() {
+    Optional<String> trouble = address.trouble();
+    if (address.isManagerCutOff()) {
+      String moved =
+          "The swarm does not have a leader, and this manager has moved to "
+              + state.advertiseAddress()
+              + ": start the managers that are down";
+      return Optional.of(trouble.orElse(moved) + ". " + ManagerHints.ADVICE);
+    }
+    boolean connected = manager != null || connectionError.isEmpty();
+    return trouble.map(lost -> connected ? lost : lost + ". " + ManagerHints.ADVICE);
   }
 
   /** Why this manager's view has no data of the swarm yet; empty if it has, and on workers. */

@@ -9,18 +9,20 @@ import io.skep.model.ClusterId;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.node.AddressSource;
+import io.skep.node.AddressUse;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.ListenPorts;
 import io.skep.node.NodeKeys;
+import io.skep.node.OwnAddress;
 import io.skep.node.SwarmState;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares a machine's request to join a swarm, and stores the result. */
@@ -28,9 +30,14 @@ final class NodeEnrollment {
   private final SwarmJoin request;
   private final AdvertiseAddress.HostPort listen;
   private final AdvertiseAddress.HostPort advertise;
+  private final Map<AddressUse, AddressSource> sources;
 
   private NodeEnrollment(
-      SwarmJoin request, AdvertiseAddress.HostPort listen, AdvertiseAddress.HostPort advertise) {
+      SwarmJoin request,
+      AdvertiseAddress.HostPort listen,
+      AdvertiseAddress.HostPort advertise,
+      Map<AddressUse, AddressSource> sources) {
+    this.sources = sources;
     this.request = request;
     this.listen = listen;
     this.advertise = advertise;
@@ -51,16 +58,19 @@ final class NodeEnrollment {
             : new AdvertiseAddress.HostPort(towards(request.managers().getFirst()), listen.port());
     int port = request.advertiseHost() == null ? listen.port() : request.advertisePort();
     return new NodeEnrollment(
-        request, listen, new AdvertiseAddress.HostPort(advertise.host(), port));
+        request,
+        listen,
+        new AdvertiseAddress.HostPort(advertise.host(), port),
+        AddressSources.of(request.interfaces(), request.advertiseHost(), defaultAdvertise));
   }
 
   /** The local address used for connections to a manager. Sends no packet. */
   private static String towards(String manager) throws AdvertiseAddress.Unusable {
     int colon = manager.lastIndexOf(':');
     String host = manager.substring(0, colon).replaceAll("[\\[\\]]", "");
-    try (DatagramSocket socket = new DatagramSocket()) {
-      socket.connect(new InetSocketAddress(host, Integer.parseInt(manager.substring(colon + 1))));
-      return socket.getLocalAddress().getHostAddress();
+    try {
+      return SourceAddress.towards(host, Integer.parseInt(manager.substring(colon + 1)))
+          .getHostAddress();
     } catch (SocketException | IllegalArgumentException e) {
       throw new AdvertiseAddress.Unusable(
           "could not find this machine's address towards "
@@ -105,6 +115,7 @@ final class NodeEnrollment {
    */
   SwarmState keep(JoinedNode joinedNode, Path folder) throws IOException {
     Files.createDirectories(folder);
+    new OwnAddress(folder).choose(sources);
     NodeKeys nodeKeys = NodeKeys.empty(folder);
     var _ = Credentials.create(nodeKeys.keyStore(), joinedNode.certified());
     ListenPorts listenPorts = ListenPorts.choose(listen, advertise.host());

@@ -1,6 +1,5 @@
 package io.skep.daemon.swarm;
 
-import io.skep.api.control.AddressChangeRoute;
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.ManagerPromotion.Ready;
 import io.skep.api.control.ManagerPromotion.Taken;
@@ -13,7 +12,6 @@ import io.skep.node.AdvertiseAddress;
 import io.skep.node.NodeKeys;
 import io.skep.node.SwarmState;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -114,47 +112,6 @@ final class RaftGroupJoin {
                   refused.accept(notYet);
                   LockSupport.parkNanos(pause.toNanos());
                   pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
-                } catch (InterruptedException closing) {
-                  return;
-                }
-              }
-            });
-  }
-
-  /**
-   * Reports this node's new address to the managers until the leader has recorded it.
-   *
-   * @param noted is called after success
-   * @return the thread that runs the attempts; interrupt it to stop
-   */
-  Thread tellAddress(Supplier<SwarmState> state, Runnable noted) {
-    return Thread.ofVirtual()
-        .name("new-address")
-        .start(
-            () -> {
-              while (!Thread.currentThread().isInterrupted()) {
-                SwarmState now = state.get();
-                List<String> managers = new ArrayList<>(now.managers());
-                if (now.isManager()) {
-                  managers.add(now.advertised()); // this node may be the leader
-                }
-                try {
-                  requests.first(
-                      requests.leadersFirst(managers),
-                      to ->
-                          client.post(
-                              to,
-                              AddressChangeRoute.ADDRESS,
-                              AddressChangeRoute.Moved.to(now),
-                              AddressChangeRoute.Noted.class),
-                      LeaderRequests.ASKING);
-                  noted.run();
-                  return;
-                } catch (ControlException notYet) {
-                  LOG.info(
-                      "could not report this node's new address, will retry: {}",
-                      notYet.getMessage());
-                  LockSupport.parkNanos(LONGEST_PAUSE.toNanos());
                 } catch (InterruptedException closing) {
                   return;
                 }

@@ -31,10 +31,13 @@ import io.skep.model.spec.node.Reachability;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.FirstNode;
 import io.skep.node.NodeKeys;
+import io.skep.node.OwnAddress;
 import io.skep.node.PortRefused;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -99,14 +102,20 @@ public final class SwarmBootstrap {
             new ManagerStatus(true, Reachability.REACHABLE, state.advertised()));
   }
 
-  /** The initial state of a new swarm's first node. Chooses free ports. */
-  static SwarmState state(SwarmInit request, @Nullable String defaultAdvertise)
+  /**
+   * The initial state of a new swarm's first node. Chooses free ports, and stores the sources of
+   * its addresses in the swarm's directory.
+   */
+  static SwarmState state(SwarmInit request, @Nullable String defaultAdvertise, Path folder)
       throws IOException, AdvertiseAddress.Unusable {
     AdvertiseAddress.HostPort listen =
         new AdvertiseAddress.HostPort(request.listenHost(), request.listenPort());
     AdvertiseAddress.HostPort advertise =
         AdvertiseAddress.advertise(request.advertiseHost(), defaultAdvertise, listen);
     int port = request.advertiseHost() == null ? listen.port() : request.advertisePort();
+    Files.createDirectories(folder);
+    new OwnAddress(folder)
+        .choose(AddressSources.of(request.interfaces(), request.advertiseHost(), defaultAdvertise));
     return FirstNode.state(
         new ClusterId(new IdSource(new SecureRandom()).next()),
         listen,

@@ -7,6 +7,7 @@ import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ContainerAttachments;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.gate.LocalNodeStatus;
+import io.skep.api.gate.NodeMove;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.gate.SwarmJoin;
 import io.skep.api.gate.SwarmLifecycle;
@@ -21,7 +22,6 @@ import io.skep.model.NodeId;
 import io.skep.node.AdvertiseAddress;
 import io.skep.node.DataDirectory;
 import io.skep.node.NodeKeys;
-import io.skep.node.OwnAddress;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
 import io.skep.orchestrator.oneoff.Leases;
@@ -172,10 +172,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     swarmNode = next;
     next.manager().ifPresent(managing);
     entering.run();
-    if (next.address().trouble().isPresent()) {
-      LOG.error("{}", next.localStatus().error());
-      soon(() -> awaitAddress(next));
-    }
+    next.address().watch(found -> later(() -> follow(next, found)));
     swarmListeners.tell(next);
   }
 
@@ -311,52 +308,43 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     }
   }
 
-  /**
-   * Waits until this host has the advertised address, which may be assigned after the daemon has
-   * started. Then reopens the node's ports.
-   */
-  private void awaitAddress(SwarmNode in) {
-    if (in != swarmNode) {
-      return;
-    }
-    if (in.address().trouble().isPresent()) {
-      soon(() -> awaitAddress(in));
-      return;
-    }
+  /** Restarts the node at the addresses that its host has now. */
+  private void follow(SwarmNode in, SwarmState found) {
     try {
-      replace(in, () -> SwarmNode.restore(in.state(), in.context().keys(), around()));
+      if (in == swarmNode && in.address().follow(found)) {
+        restart(in);
+      }
     } catch (IOException | RuntimeException e) {
       LOG.warn("could not open this node's ports at its address; will retry", e);
     }
   }
 
-  @Override
-  public CompletionStage<Void> move(String address, Meta meta) {
-    return CompletableFuture.runAsync(() -> move(address), changes);
+  private void restart(SwarmNode in) throws IOException {
+    replace(in, () -> SwarmNode.restore(in.state(), in.context().keys(), around()));
   }
 
-  private void move(String address) {
+  @Override
+  public CompletionStage<Void> move(NodeMove request, Meta meta) {
+    return CompletableFuture.runAsync(() -> move(request), changes);
+  }
+
+  private void move(NodeMove request) {
     SwarmNode in = swarmNode;
     if (in == null) {
-      throw new ApiException(503, LocalNodeStatus.OUTSIDE_WORDS);
+      throw new ApiException(
+          503, locked == null ? LocalNodeStatus.OUTSIDE_WORDS : LocalNodeStatus.LOCKED_WORDS);
     }
-    SwarmState before = in.state();
     try {
-      AdvertiseAddress.HostPort listen =
-          new AdvertiseAddress.HostPort("0.0.0.0", before.listenPort());
-      SwarmState next = before.at(AdvertiseAddress.advertise(address, null, listen).host());
-      if (!next.equals(before)) {
-        replace(
-            in,
-            () -> {
-              new OwnAddress(data.swarm()).moved();
-              next.write(data.swarm());
-              return SwarmNode.restore(next, in.context().keys(), around());
-            });
-        LOG.info("changed this node's address to {} (was {})", address, before.advertiseAddress());
+      if (in.address().move(request)) {
+        restart(in);
       }
-    } catch (AdvertiseAddress.Unusable | IOException | StartupException e) {
-      throw SwarmBootstrap.refusal(e);
+    } catch (AdvertiseAddress.Unusable bad) {
+      throw new ApiException(400, String.valueOf(bad.getMessage()));
+    } catch (IOException | StartupException e) {
+      throw new ApiException(500, "could not move this node: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(503, "the daemon is stopping");
     }
   }
 

@@ -54,7 +54,6 @@ import io.skep.protocol.Frame;
 import io.skep.raft.GroupConfig;
 import io.skep.state.SwarmView;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -119,7 +118,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     StoredFormat format = new StoredFormat(around.folder());
     this.surroundings = around;
     this.kept = new SwarmStateFile(state, around.folder());
-    this.address = new NodeAddress(around.folder(), kept::now);
+    this.address = new NodeAddress(around.folder(), kept);
     Settings settings = around.options().settings();
     Engine engine = around.options().containers();
     this.calls = new EngineCalls(settings.agent().calls(), settings.agent().longCalls());
@@ -233,8 +232,8 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
   /** Creates a swarm. The state is written last, so that an interrupted attempt leaves no swarm. */
   static SwarmNode make(SwarmInit request, Meta meta, Surroundings around)
       throws IOException, AdvertiseAddress.Unusable {
-    SwarmState state = SwarmBootstrap.state(request, around.options().defaultAdvertiseAddress());
-    Files.createDirectories(around.folder());
+    SwarmState state =
+        SwarmBootstrap.state(request, around.options().defaultAdvertiseAddress(), around.folder());
     NodeKeys nodeKeys = NodeKeys.empty(around.folder());
     SwarmBootstrap swarmBootstrap =
         new SwarmBootstrap(request, state, nodeKeys, around.options().containers(), meta);
@@ -257,7 +256,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
     founded.complete(null);
     networks.reportTo(attachments);
     links.begin();
-    address.begin(context.client());
+    address.begin(context.client(), links, manager == null ? null : manager.system());
     gossip.start(context, manager == null ? peer -> true : manager.admission());
     if (manager != null && !state().member()) {
       entry =

@@ -2,6 +2,7 @@ package io.skep.diagnosis.doctor;
 
 import io.skep.agent.network.Requirements;
 import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.node.ManagerHints;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -72,7 +73,8 @@ final class HostChecks {
             "ports",
             "This node does not reach "
                 + String.join(", ", closed)
-                + ": run \"systemctl start skep\" there, or open these TCP ports in the firewall.");
+                + ": run \"systemctl start skep\" there, or open these TCP ports in the firewall. "
+                + ManagerHints.ADVICE);
   }
 
   private static Optional<String> refusal(String address) {

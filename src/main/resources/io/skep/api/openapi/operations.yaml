@@ -43,7 +43,7 @@ paths:
     post:
       operationId: changeAddress
       tags: [Operations]
-      summary: Changes the address that this node advertises. Its containers keep running
+      summary: Changes this node's addresses, or tells it those of managers. Its containers keep running
       requestBody:
         required: true
         content: { application/json: { schema: { $ref: "#/components/schemas/AddressRequest" } } }
@@ -54,6 +54,9 @@ paths:
           content: { application/json: { schema: { $ref: "#/components/schemas/Address" } } }
         "400":
           description: not an address
+          content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+        "409":
+          description: this host is a copy of a node that still answers at its address
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503":
           description: this node is in no swarm
@@ -189,11 +192,19 @@ components:
         detail: { type: string, description: "what was found, and what to do" }
     AddressRequest:
       type: object
-      required: [address]
+      description: needs at least one of its fields
       properties:
         address:
           type: string
-          description: an IP address, or the name of a network interface; without a port
+          description: >-
+            the address to advertise, without a port: an IP address, which is fixed, or the name of
+            a network interface, whose address the node follows
+        dataPathAddress: { type: string, description: the same for the traffic of containers }
+        managers:
+          type: array
+          maxItems: 16
+          items: { type: string }
+          description: new addresses of managers, as HOST or HOST:PORT, for a node that reaches none
     Address: { type: object, required: [address], properties: { address: { type: string } } }
     JoinTokenRequest:
       type: object

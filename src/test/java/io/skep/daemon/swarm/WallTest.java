@@ -49,6 +49,8 @@ public final class WallTest {
       POST logs/{id}                | 401      in       in       in       shut     shut     shut     shut     shut
       GET tunnel/{id}               | 401      in       in       in       shut     shut     shut     shut     shut
       POST address                  | 401      in       in       in       shut     shut     shut     shut     shut
+      POST address/check            | 401      in       in       in       shut     shut     shut     shut     shut
+      POST address/search           | 401      403      in       403      shut     shut     shut     shut     shut
       POST attach                   | 401      in       in       in       shut     shut     shut     shut     shut
       POST detach                   | 401      in       in       in       shut     shut     shut     shut     shut
       POST observe                  | 401      in       in       in       shut     shut     shut     shut     shut

@@ -1,0 +1,48 @@
+package io.skep.api.control;
+
+import io.skep.access.Access;
+import io.skep.ca.control.ControlJson;
+import io.skep.ca.control.ControlRequest;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.model.NodeId;
+import io.skep.node.ManagerHints;
+import io.skep.node.SwarmState;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The route by which a manager without a leader exchanges addresses with another manager. */
+public record ManagerSearchRoute(SwarmState self, ManagerHints hints) {
+  public static final String SEARCH = "/control/v1/address/search";
+
+  /**
+   * The answer of a manager.
+   *
+   * @param raft host and port of its Raft server
+   * @param control host and port of its control port
+   * @param others the control addresses that other managers have told it
+   */
+  public record Found(String node, String raft, String control, List<String> others) {
+    /** Copies the list. */
+    public Found {
+      others = List.copyOf(others);
+    }
+  }
+
+  public ControlRoutes routes() {
+    return ControlRoutes.none().with("POST", SEARCH, Access.MANAGER, this::answer);
+  }
+
+  private CompletionStage<HttpResponse> answer(ControlRequest request) {
+    NodeId caller = request.identity().node();
+    return request
+        .json(AddressChangeRoute.Moved.class)
+        .thenApply(
+            at -> {
+              hints.announce(caller, at.checked().control());
+              return ControlJson.ok(
+                  new Found(
+                      self.nodeId().value(), self.raft(), self.advertised(), hints.announced()));
+            });
+  }
+}

@@ -1,0 +1,30 @@
+package io.skep.daemon.manager;
+
+import io.skep.api.control.AddressChangeRoute;
+import io.skep.api.control.LocalManager;
+import io.skep.api.control.ManagerSearchRoute;
+import io.skep.ca.control.ControlRoutes;
+import io.skep.daemon.peers.ManagerConnections;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.dispatcher.SessionServer;
+import io.skep.model.IdSource;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** The routes of the control port for nodes and managers that have new addresses. */
+final class AddressControl {
+  private AddressControl() {}
+
+  static ControlRoutes routes(
+      NodeContext context,
+      LocalManager manager,
+      ManagerConnections links,
+      ActorSystem<?> actors,
+      ActorRef<SessionServer.Message> gate,
+      IdSource ids) {
+    AddressChangeRoute.Hosts hosts = (node, from) -> SessionServer.judge(actors, gate, node, from);
+    return new AddressChangeRoute(manager, context.state(), hosts, context.clock(), ids)
+        .routes()
+        .and(new ManagerSearchRoute(context.state(), links.hints()).routes());
+  }
+}

@@ -1,0 +1,84 @@
+package io.skep.daemon.swarm;
+
+import io.skep.api.control.AddressChangeRoute.Moved;
+import io.skep.api.control.ManagerSearchRoute;
+import io.skep.api.control.ManagerSearchRoute.Found;
+import io.skep.ca.control.ControlClient;
+import io.skep.model.NodeId;
+import io.skep.node.ManagerHints;
+import io.skep.node.SwarmState;
+import io.skep.raft.Managers;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Finds the other managers while this one has no leader, in case they have new addresses. Each call
+ * tells the other manager this one's address, and returns those that it has been told, so it is
+ * enough that every manager knows the same one.
+ */
+final class ManagerSearch {
+  private static final Duration ANSWER = Duration.ofSeconds(5);
+
+  /** The limit of the addresses that are tried on the word of other managers. */
+  private static final int MOST_OTHERS = 32;
+
+  private final ControlClient client;
+  private final Managers group;
+  private final ManagerHints hints;
+  private List<String> others = List.of();
+
+  ManagerSearch(ControlClient client, Managers group, ManagerHints hints) {
+    this.client = client;
+    this.group = group;
+    this.hints = hints;
+  }
+
+  /** Calls these control addresses, and redirects Raft to the managers that answer. Blocks. */
+  void run(SwarmState self, List<String> known) {
+    List<Found> found =
+        Stream.concat(known.stream(), others.stream())
+            .distinct()
+            .filter(address -> !address.equals(self.advertised()))
+            .map(address -> ask(address, self))
+            .toList()
+            .stream()
+            .flatMap(answer -> answer.join().stream())
+            .toList();
+    others =
+        found.stream().flatMap(it -> it.others().stream()).distinct().limit(MOST_OTHERS).toList();
+    for (Found manager : choose(group.members(), self.nodeId(), found)) {
+      hints.announce(new NodeId(manager.node()), manager.control());
+      group.redirect(manager.node(), manager.raft());
+    }
+  }
+
+  /**
+   * One answer for each other member that has answered. The one from the address that the group has
+   * wins, because a second host with the same identity is a copy of that manager.
+   */
+  static List<Found> choose(List<Managers.Manager> members, NodeId self, List<Found> answers) {
+    return members.stream()
+        .filter(member -> !member.id().equals(self.value()))
+        .flatMap(
+            member ->
+                answers.stream()
+                    .filter(answer -> answer.node().equals(member.id()))
+                    .min(Comparator.comparing(answer -> !answer.raft().equals(member.address())))
+                    .stream())
+        .toList();
+  }
+
+  private CompletableFuture<List<Found>> ask(String address, SwarmState self) {
+    return client
+        .post(
+            ControlClient.address(address), ManagerSearchRoute.SEARCH, Moved.to(self), Found.class)
+        .toCompletableFuture()
+        .thenApply(List::of)
+        .completeOnTimeout(List.of(), ANSWER.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(unanswered -> List.of());
+  }
+}

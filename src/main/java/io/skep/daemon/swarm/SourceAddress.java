@@ -1,0 +1,44 @@
+package io.skep.daemon.swarm;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.Optional;
+
+/** Finds the address from which this host calls another. The methods block. */
+final class SourceAddress {
+  private static final int CONNECT_MILLIS = 2_000;
+
+  private SourceAddress() {}
+
+  /** By the routing table alone; sends no packet. */
+  static InetAddress towards(String host, int port) throws SocketException {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(new InetSocketAddress(host, port));
+      return socket.getLocalAddress();
+    }
+  }
+
+  /** Like {@link #towards}; empty if there is no route. */
+  static Optional<InetAddress> routedTo(InetSocketAddress to) {
+    try {
+      return Optional.of(towards(to.getHostString(), to.getPort()));
+    } catch (SocketException noRoute) {
+      return Optional.empty();
+    }
+  }
+
+  /** By a TCP connection; empty if none can be opened. */
+  static Optional<InetAddress> connectedTo(InetSocketAddress to) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(to.getHostString(), to.getPort()), CONNECT_MILLIS);
+      return Optional.of(socket.getLocalAddress());
+    } catch (IOException unreachable) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.skep.node;
+
+import java.util.EnumMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The addresses that an operator gives with {@code skep move}.
+ *
+ * @param advertised null to keep it
+ * @param dataPath null to keep it, or to move it with the advertised address if it is the same
+ */
+public record AddressMove(@Nullable Given advertised, @Nullable Given dataPath) {
+  /** An IP address, and how it was given. */
+  public record Given(String address, AddressSource source) {}
+
+  /**
+   * Resolves IP addresses or names of interfaces.
+   *
+   * @throws AdvertiseAddress.Unusable if one is neither
+   */
+  public static AddressMove of(@Nullable String advertised, @Nullable String dataPath)
+      throws AdvertiseAddress.Unusable {
+    return new AddressMove(given("advertise", advertised), given("data path", dataPath));
+  }
+
+  private static @Nullable Given given(String use, @Nullable String text)
+      throws AdvertiseAddress.Unusable {
+    if (text == null) {
+      return null;
+    }
+    try {
+      var any = new AdvertiseAddress.HostPort("0.0.0.0", AdvertiseAddress.DEFAULT_PORT);
+      String address = AdvertiseAddress.advertise(text, null, any).host();
+      return new Given(address, AdvertiseAddress.source(text));
+    } catch (AdvertiseAddress.Unusable e) {
+      throw new AdvertiseAddress.Unusable(
+          "%s address: %s (expected: a non-zero IP address, or a network interface that has one)"
+              .formatted(use, text));
+    }
+  }
+
+  /** The state after the move. */
+  public SwarmState applyTo(SwarmState state) {
+    SwarmState next = advertised == null ? state : state.at(advertised.address());
+    return dataPath == null ? next : AddressUse.DATA_PATH.set(next, dataPath.address());
+  }
+
+  /** The sources of those addresses of the state after the move that the move has given. */
+  public Map<AddressUse, AddressSource> sources(SwarmState after) {
+    Map<AddressUse, AddressSource> sources = new EnumMap<>(AddressUse.class);
+    for (AddressUse use : AddressUse.values()) {
+      Given given = use == AddressUse.DATA_PATH && dataPath != null ? dataPath : advertised;
+      if (given != null && use.in(after).filter(given.address()::equals).isPresent()) {
+        sources.put(use, given.source());
+      }
+    }
+    return sources;
+  }
+}

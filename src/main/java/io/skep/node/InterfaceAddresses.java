@@ -1,0 +1,79 @@
+package io.skep.node;
+
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The addresses at which other hosts can reach this one, at one moment. */
+public record InterfaceAddresses(List<Entry> all) {
+  /** Java does not tell the flags of IPv6 addresses. */
+  private static final Path IPV6_FLAGS = Path.of("/proc/net/if_inet6");
+
+  private static final int TEMPORARY_OR_DEPRECATED = 0x01 | 0x20;
+  private static final int DUPLICATE_OR_TENTATIVE = 0x08 | 0x40;
+
+  /**
+   * An address of a network interface.
+   *
+   * @param address without a zone
+   * @param expires whether it is a temporary or deprecated IPv6 address
+   */
+  public record Entry(String device, InetAddress address, boolean expires) {}
+
+  /** Copies the list. */
+  public InterfaceAddresses {
+    all = List.copyOf(all);
+  }
+
+  /** Reads the interfaces. Leaves out link-local addresses, and those that cannot be bound yet. */
+  public static InterfaceAddresses read() throws IOException {
+    Map<String, Integer> flags = ipv6Flags();
+    List<Entry> all = new ArrayList<>();
+    for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
+      for (InetAddress address : device.inetAddresses().toList()) {
+        int state = flags.getOrDefault(HexFormat.of().formatHex(address.getAddress()), 0);
+        if (!address.isLinkLocalAddress() && (state & DUPLICATE_OR_TENTATIVE) == 0) {
+          InetAddress withoutZone = InetAddress.getByAddress(address.getAddress());
+          all.add(new Entry(device.getName(), withoutZone, (state & TEMPORARY_OR_DEPRECATED) != 0));
+        }
+      }
+    }
+    return new InterfaceAddresses(all);
+  }
+
+  private static Map<String, Integer> ipv6Flags() throws IOException {
+    Map<String, Integer> flags = new HashMap<>();
+    if (Files.isReadable(IPV6_FLAGS)) {
+      for (String line : Files.readAllLines(IPV6_FLAGS)) {
+        String[] columns = line.trim().split("\\s+", -1);
+        flags.put(columns[0], Integer.parseUnsignedInt(columns[4], 16));
+      }
+    }
+    return flags;
+  }
+
+  /** The address that the name of an interface stands for: an IPv4 address, if it has one. */
+  public Optional<InetAddress> ofInterface(String device) {
+    return all.stream()
+        .filter(each -> each.device().equals(device))
+        .min(
+            Comparator.comparing((Entry each) -> !(each.address() instanceof Inet4Address))
+                .thenComparing(Entry::expires))
+        .map(Entry::address);
+  }
+
+  /** The interface that has this address. */
+  Optional<String> deviceOf(InetAddress address) {
+    return all.stream().filter(each -> each.address().equals(address)).map(Entry::device).findAny();
+  }
+}

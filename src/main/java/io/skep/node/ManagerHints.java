@@ -1,0 +1,46 @@
+package io.skep.node;
+
+import io.skep.model.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Control addresses at which managers may be, besides those in the swarm's own data, which a
+ * renumbering outdates. They are only tried: certificates decide who is a manager. Thread-safe.
+ */
+public final class ManagerHints {
+  /** For messages about managers that do not answer. */
+  public static final String ADVICE =
+      "If managers have new addresses, run \"skep move --manager ADDRESS\" here with one of them;"
+          + " see \"Renumber a swarm\" in docs/nodes.md.";
+
+  private final Map<NodeId, String> announced = new ConcurrentHashMap<>();
+  private volatile List<String> given = List.of();
+  private volatile List<String> discovered = List.of();
+
+  /** Replaces the addresses that the operator has given. */
+  public void give(List<String> addresses) {
+    given = List.copyOf(addresses);
+  }
+
+  /** Replaces the addresses from the discovery sources. */
+  public void discover(List<String> addresses) {
+    discovered = List.copyOf(addresses);
+  }
+
+  /** Notes the address that a manager has named as its own. */
+  public void announce(NodeId manager, String address) {
+    announced.put(manager, address);
+  }
+
+  /** The addresses that managers have named as their own. */
+  public List<String> announced() {
+    return List.copyOf(announced.values());
+  }
+
+  public List<String> all() {
+    return Stream.of(given, discovered, announced()).flatMap(List::stream).distinct().toList();
+  }
+}
