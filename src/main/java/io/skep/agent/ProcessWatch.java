@@ -14,11 +14,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -51,8 +49,10 @@ final class ProcessWatch {
   private volatile Map<TaskId, Seen> running = Map.of();
   private final Map<TaskId, Seen> finished = new HashMap<>();
   private final Map<TaskId, Integer> missed = new HashMap<>();
-  private final Set<TaskId> reported = new HashSet<>();
   private @Nullable Map<String, Seen> told;
+
+  /** The status that each report has replaced; a later one of the controller takes it back. */
+  private final Map<TaskId, TaskStatus> reported = new HashMap<>();
 
   /**
    * Creates the watch.
@@ -152,7 +152,7 @@ final class ProcessWatch {
   private List<TaskReport> reports(Map<TaskId, Known> known, Instant now) {
     List<TaskReport> reports = new ArrayList<>();
     missed.keySet().retainAll(running.keySet());
-    reported.retainAll(running.keySet());
+    reported.keySet().retainAll(running.keySet());
     running.forEach(
         (task, seen) -> {
           Known it = Objects.requireNonNull(known.get(task));
@@ -161,12 +161,12 @@ final class ProcessWatch {
           int patience = it.desired() == TaskState.RUNNING ? PATIENCE : LONG_PATIENCE;
           if (seen.runs()) {
             missed.remove(task);
-            if (reported.remove(task)) {
+            if (reported.remove(task) != null) {
               reports.add(new TaskReport(task, status.withError(now, status.err()), it.cause()));
             }
           } else if (before + 1 < patience) {
             missed.put(task, before + 1);
-          } else if (reported.add(task)) {
+          } else if (!status.equals(reported.put(task, status))) {
             TaskStatus ended = status.withError(now, TaskStatus.CONTAINER_ENDED);
             reports.add(new TaskReport(task, ended, it.cause()));
           }

@@ -10,6 +10,7 @@ import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
+import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeCondition;
@@ -44,6 +45,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -112,6 +115,9 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private final NodeMonitor nodes;
   private final Supplier<Set<NodeId>> unreachable;
   private final HostProbe hosts;
+  private final AbsentNodes absentNodes;
+  private final EndedContainers ended;
+  private final LongSupplier nanos;
   private final NodeClocks clocks;
   private SwarmView seen;
 
@@ -134,6 +140,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     this.ids = ids;
     this.unreachable = nodeMonitoring.unreachable();
     this.hosts = nodeMonitoring.hosts();
+    this.absentNodes = new AbsentNodes(nodeMonitoring.tasks().get());
+    this.nanos = nodeMonitoring.nanos();
     this.clocks = nodeMonitoring.clocks();
     this.agentSessions = new AgentSessions(term, new Assignment(decrypter));
     this.nodes =
@@ -151,6 +159,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     this.driverSecrets = new DriverSecrets(drivers, self::tell, this::reject);
     agentSessions.supplyBy(tasks -> driverSecrets.supply(seen, tasks));
     nodes.takeOver(seen);
+    this.ended =
+        new EndedContainers(seen, nodeMonitoring.settings().restartGrace(), nanos.getAsLong());
     timers.startSingleTimer(Tick.LOOK, LOOK);
   }
 
@@ -217,6 +227,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> stopListening() {
     live.unlisten(backlog);
     driverSecrets.close();
+    absentNodes.close();
     return this;
   }
 
@@ -281,6 +292,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
 
   private Behavior<DispatcherMessage> applied(NetworksApplied message) {
     agentSessions.applied(message.node(), message.agent(), message.version());
+    absentNodes.applied(seen, message.node());
     Instant now = clock.instant();
     Instant last = repaired.get(message.node());
     if (!message.repairs().isEmpty() && (last == null || last.plus(REPAIRS).isBefore(now))) {
@@ -328,16 +340,26 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    */
   private Behavior<DispatcherMessage> look() {
     agentSessions.releaseDrained(seen, clock.instant());
-    hosts.ask(nodes.silent(seen));
+    Map<NodeId, String> silent = nodes.silent(seen);
+    hosts.ask(silent);
+    ended
+        .look(seen, absentNodes.ask(seen, silent.keySet()), nanos.getAsLong(), clock.instant())
+        .forEach(this::settle);
+    Predicate<NodeId> intact = node -> hosts.answers(node) && !absentNodes.hasRebooted(seen, node);
     Set<NodeId> absent = new HashSet<>(unreachable.get());
     absent.addAll(hosts.absent(agentSessions::isOpen));
     nodes.look(
         seen,
-        new LifeSigns(
-            absent, hosts::answers, node -> !agentSessions.isOpen(node) && hosts.answers(node)));
+        new LifeSigns(absent, intact, node -> !agentSessions.isOpen(node) && intact.test(node)));
     Duration calm = Collections.min(List.of(nodes.calm(), CALM_LOOK));
     timers.startSingleTimer(Tick.LOOK, Collections.max(List.of(calm, LOOK)));
     return this;
+  }
+
+  private void settle(TaskId task, TaskStatus status) {
+    Cause cause = Cause.event(EndedContainers.cause(seen, task));
+    Meta meta = new Meta(clock.instant(), Principal.system("dispatcher"), cause);
+    var _ = commands.task(task, new SettleTaskStatus(status), meta);
   }
 
   private Behavior<DispatcherMessage> gone(Gone gone) {
@@ -373,6 +395,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     agentSessions.follow(before, seen, part.events(), clock.instant());
     agentSessions.releaseDrained(seen, clock.instant());
     part.events().forEach(nodes::follow);
+    ended.follow(seen, part.events(), nanos.getAsLong());
     OverlapWarnings.log(before, seen, part.events());
   }
 

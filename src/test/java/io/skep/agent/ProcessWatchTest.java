@@ -76,6 +76,16 @@ final class ProcessWatchTest {
   }
 
   @Test
+  void theEndIsReportedAgainAfterAnotherReportOfTheRunningTask() throws IOException {
+    process(42, CONTAINER, 5);
+    looks(1);
+    end(42);
+    looks(2);
+    watch.reported(TASK, status(TaskState.RUNNING).withError(Instant.EPOCH, "waiting for it"));
+    assertThat(looks(30)).singleElement().matches(TaskStatus::hasLostContainer);
+  }
+
+  @Test
   void anEndThatTheEngineTellsIsNotReported() throws IOException {
     process(42, CONTAINER, 5);
     looks(1);
