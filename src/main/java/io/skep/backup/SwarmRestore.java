@@ -1,5 +1,6 @@
 package io.skep.backup;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import io.skep.audit.output.OutputFiles;
 import io.skep.ca.RootCa;
@@ -10,8 +11,12 @@ import io.skep.journal.copy.EventSource;
 import io.skep.journal.copy.EventTarget;
 import io.skep.journal.raft.RaftEventTarget;
 import io.skep.model.EntityKind;
+import io.skep.model.FormerNodes;
 import io.skep.model.Meta;
+import io.skep.model.NodeId;
 import io.skep.model.Sealed;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
 import io.skep.node.AddressSource;
 import io.skep.node.AddressUse;
 import io.skep.node.AdvertiseAddress;
@@ -28,12 +33,17 @@ import io.skep.state.Versioned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -211,6 +221,9 @@ public final class SwarmRestore {
     if (old.hasOldKeys()) {
       keys.lock(past.cluster().unlockKey());
     }
+    if (request.takeOver() || !request.drain()) {
+      noteFormerNodes(folder);
+    }
     JournalPlace.record(folder, JournalPlace.RAFT);
     noteAddressSources(folder, request);
     state.write(folder); // last, since it makes the directory a swarm's
@@ -223,6 +236,28 @@ public final class SwarmRestore {
         stopped,
         past.view().shared().volumes().names().keySet().stream().sorted().toList(),
         past.view().policy().ca() != null && !old.hasOldKeys());
+  }
+
+  /** Lets the agent stop what the old swarm has left on this host. A drill leaves it alone. */
+  private void noteFormerNodes(Path folder) throws IOException {
+    Map<String, Long> services = new HashMap<>();
+    past.view()
+        .services()
+        .forEach(
+            (id, service) ->
+                services.put(
+                    id.value(),
+                    Optional.ofNullable(service.value().spec().taskTemplate())
+                        .map(TaskSpec::containerSpec)
+                        .map(ContainerSpec::stopGracePeriod)
+                        .orElse(0L)));
+    Set<String> nodes =
+        past.view().nodes().keySet().stream().map(NodeId::value).collect(Collectors.toSet());
+    Files.write(
+        Files.createDirectories(folder.resolve("agent")).resolve(FormerNodes.FILE),
+        new ObjectMapper().writeValueAsBytes(new FormerNodes(nodes, services)),
+        StandardOpenOption.CREATE,
+        StandardOpenOption.SYNC);
   }
 
   private SwarmState state(Request request) throws IOException {

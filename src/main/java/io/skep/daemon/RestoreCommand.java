@@ -264,6 +264,11 @@ final class RestoreCommand implements Callable<Integer> {
     if (restored.clientCaLost()) {
       out.println("The client CA has lost its key. After the start, run: skep access rotate-ca");
     }
+    out.println(
+        takeOver || !drain
+            ? "If containers of the old swarm still run on this host, the daemon stops them before"
+                + " it starts their replacements, unless their own daemon runs too. It removes none."
+            : "Containers of the old swarm on this host are left alone while this node is drained.");
     if (!takeOver) {
       out.println(
           "This is a separate swarm: it leaves the old one's webhooks, audit trail and discovery keys"
