@@ -35,7 +35,9 @@ public final class KeyStoreFile {
   /** The entry with the key by which a manager signs checkpoints of its log. */
   public static final String SIGNER = "signer";
 
-  private static final String FILE = "chest.json";
+  /** The name of the file. */
+  public static final String FILE = "chest.json";
+
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final Path file;
@@ -101,7 +103,11 @@ public final class KeyStoreFile {
 
   private static Form form(Path file) {
     try {
-      return MAPPER.readValue(Files.readAllBytes(file), Form.class);
+      Form form = MAPPER.readValue(Files.readAllBytes(file), Form.class);
+      if (form == null || (form.open() == null && form.sealed() == null)) {
+        throw new IOException("no keys");
+      }
+      return form;
     } catch (IOException e) {
       throw new UncheckedIOException(file + ": " + e.getMessage(), e);
     }

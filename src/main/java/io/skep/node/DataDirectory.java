@@ -34,7 +34,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates and locks the directory.
+   * Creates and locks the directory, and restores a damaged {@code state.json} from its copy.
    *
    * @throws StartupException if another daemon uses it, or it is not writable
    */
@@ -58,7 +58,9 @@ public final class DataDirectory implements AutoCloseable {
       file.write(
           ByteBuffer.wrap(
               Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8)));
-      return new DataDirectory(root, file);
+      DataDirectory data = new DataDirectory(root, file);
+      StateCopy.repair(data.swarm());
+      return data;
     } catch (IOException e) {
       throw new StartupException("data directory " + root + ": " + e, e);
     }
@@ -83,9 +85,21 @@ public final class DataDirectory implements AutoCloseable {
     Files.move(swarm(), target, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Deletes what an interrupted {@code swarm init} has left behind. */
+  /**
+   * Deletes what an interrupted {@code swarm init} has left behind.
+   *
+   * @throws StartupException if the swarm was complete, and only its state is gone
+   */
   public void dropUnfinishedSwarm() throws IOException {
+    if (hasRun(swarm()) && !SwarmState.isIn(swarm())) {
+      throw DamagedFiles.error(swarm(), swarm().resolve(SwarmState.FILE), "it is missing");
+    }
     delete(swarm());
+  }
+
+  /** Whether the node has run in this swarm: its agent has stored the term of a leader. */
+  static boolean hasRun(Path swarm) {
+    return Files.exists(swarm.resolve("agent/term"));
   }
 
   /** Deletes a directory recursively, if it exists. */

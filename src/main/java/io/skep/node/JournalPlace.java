@@ -4,10 +4,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.skep.journal.cassandra.CassandraConfig;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Where a manager keeps its swarm's events: what the settings select, and what is recorded. */
 public final class JournalPlace {
@@ -18,6 +21,8 @@ public final class JournalPlace {
   public static final String RAFT = "raft";
 
   private static final String CASSANDRA = "cassandra, keyspace ";
+
+  private static final Logger LOG = LoggerFactory.getLogger(JournalPlace.class);
 
   private JournalPlace() {}
 
@@ -67,7 +72,9 @@ public final class JournalPlace {
   /** The {@link #place} of the events of the swarm in this directory. */
   public static String recorded(Path swarm) throws IOException {
     Path kept = swarm.resolve(KEPT);
-    return Files.exists(kept) ? Files.readString(kept).strip() : RAFT;
+    return Files.exists(kept)
+        ? new String(Files.readAllBytes(kept), StandardCharsets.UTF_8).strip()
+        : RAFT;
   }
 
   /** Records where the events of the swarm in this directory are. */
@@ -103,10 +110,18 @@ public final class JournalPlace {
    */
   private static void requireSame(Path swarm, Config all) throws IOException {
     Path kept = swarm.resolve(KEPT);
-    if (Files.exists(kept)) {
-      requireSame(recorded(swarm), all);
-    } else {
+    String recorded = recorded(swarm);
+    if (!Files.exists(kept)) {
       record(swarm, place(all));
+    } else if (recorded.equals(RAFT) || isCassandra(recorded)) {
+      requireSame(recorded, all);
+    } else if (!isInCassandra(all) && !Files.exists(folder(swarm).resolve("cassandra-tail"))) {
+      LOG.warn("{} was damaged; written again, as this manager has never used Cassandra", kept);
+      record(swarm, RAFT);
+    } else {
+      throw new StartupException(
+          "%s is damaged. Check that the settings select the journal of this swarm (they name %s), delete the file, and start the daemon."
+              .formatted(kept, place(all)));
     }
   }
 

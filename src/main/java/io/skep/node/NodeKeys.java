@@ -12,12 +12,14 @@ import io.skep.journal.PayloadKey;
 import io.skep.model.Sealed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.Collection;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,14 +46,25 @@ public final class NodeKeys {
   }
 
   public static boolean isLocked(Path swarm) {
-    return KeyStoreFile.isLocked(folder(swarm));
+    try {
+      return KeyStoreFile.isLocked(folder(swarm));
+    } catch (UncheckedIOException e) {
+      throw DamagedFiles.error(swarm, storeFile(swarm), e);
+    }
+  }
+
+  private static Path storeFile(Path swarm) {
+    return folder(swarm).resolve(KeyStoreFile.FILE);
+  }
+
+  private Path swarm() {
+    return Objects.requireNonNull(folder.getParent());
   }
 
   /** Opens the key store of this swarm. */
   public static NodeKeys open(Path swarm) {
     if (!KeyStoreFile.exists(folder(swarm))) {
-      throw new StartupException(
-          folder(swarm) + ": no keys (expected: those of the swarm that state.json names)");
+      throw DamagedFiles.error(swarm, storeFile(swarm), "it is missing");
     }
     return new NodeKeys(folder(swarm), KeyStoreFile.open(folder(swarm)));
   }
@@ -146,10 +159,23 @@ public final class NodeKeys {
   private synchronized PayloadKeys payloads() throws IOException {
     PayloadKeys open = payloads;
     if (open == null) {
-      open = PayloadKeys.open(payloadFile(), vault());
+      open = openPayloads();
       payloads = open;
     }
     return open;
+  }
+
+  /** New keys in the place of lost ones would leave all secrets and configs unreadable. */
+  private PayloadKeys openPayloads() throws IOException {
+    SecretCipher vault = vault();
+    if (Files.notExists(payloadFile()) && DataDirectory.hasRun(swarm())) {
+      throw DamagedFiles.error(swarm(), payloadFile(), "it is missing");
+    }
+    try {
+      return PayloadKeys.open(payloadFile(), vault);
+    } catch (CharacterCodingException | RuntimeException e) {
+      throw DamagedFiles.error(swarm(), payloadFile(), e);
+    }
   }
 
   /** Destroys the keys of these objects, whose content is then known to be lost. */
@@ -178,7 +204,12 @@ public final class NodeKeys {
 
   /** This node's credentials. Also writes the certificate files that Docker would have. */
   public Credentials credentials() {
-    Credentials own = Credentials.load(keyStore);
+    Credentials own;
+    try {
+      own = Credentials.load(keyStore);
+    } catch (PkiException | UncheckedIOException e) {
+      throw DamagedFiles.error(swarm(), storeFile(swarm()), e);
+    }
     CertificateFiles.keep(folder.resolveSibling("certificates"), own);
     return own;
   }
@@ -203,7 +234,8 @@ public final class NodeKeys {
   private byte[] read(String entry) {
     return keyStore
         .read(entry)
-        .orElseThrow(() -> new StartupException("the node's keys lack \"" + entry + "\""));
+        .orElseThrow(
+            () -> DamagedFiles.error(swarm(), storeFile(swarm()), "it lacks the key " + entry));
   }
 
   /**

@@ -6,6 +6,7 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.state.ViewListener;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,10 @@ public final class StoredFormat implements ViewListener {
       if (Files.exists(file)) {
         stored = Integer.parseInt(Files.readString(file).strip());
       }
-    } catch (IOException | NumberFormatException e) {
+    } catch (NumberFormatException | CharacterCodingException e) {
+      stored = 0;
+      LOG.warn("{} is damaged; it is written again from the swarm's events", file);
+    } catch (IOException e) {
       throw new StartupException(file + ": " + e, e);
     }
     requireReadable(swarm, stored);

@@ -56,9 +56,9 @@ public record SwarmState(
     managers = List.copyOf(managers);
   }
 
-  private static final String FILE = "state.json";
+  static final String FILE = "state.json";
   private static final String LOOPBACK = "127.0.0.1";
-  private static final String LEFT = "left.json";
+  static final String LEFT = "left.json";
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   /**
@@ -209,10 +209,18 @@ public record SwarmState(
       return Optional.empty();
     }
     try {
-      return Optional.of(MAPPER.readValue(Files.readAllBytes(file), SwarmState.class));
+      return Optional.of(parse(file));
     } catch (IOException e) {
-      throw new StartupException(file + ": " + e.getMessage(), e);
+      throw DamagedFiles.error(swarm, file, e);
     }
+  }
+
+  static SwarmState parse(Path file) throws IOException {
+    SwarmState state = MAPPER.readValue(Files.readAllBytes(file), SwarmState.class);
+    if (state == null) {
+      throw new IOException(file + " has no state");
+    }
+    return state;
   }
 
   /** Records that this node is leaving the swarm. After a crash the daemon continues to leave. */
@@ -224,6 +232,7 @@ public record SwarmState(
   /** Writes the state; it is on the disk when this returns. */
   public void write(Path swarm) throws IOException {
     replace(swarm.resolve(FILE), MAPPER.writeValueAsBytes(this));
+    StateCopy.keep(swarm);
   }
 
   /** Replaces a file atomically, and syncs it. */

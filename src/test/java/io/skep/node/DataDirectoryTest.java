@@ -86,4 +86,19 @@ final class DataDirectoryTest {
         .isInstanceOf(StartupException.class)
         .hasMessageContaining("state.json");
   }
+
+  /** Without its state, a swarm was taken for an interrupted attempt, and deleted. */
+  @Test
+  void aSwarmThatHasRunIsNotDeletedForLackOfItsState(@TempDir Path root) throws IOException {
+    try (DataDirectory data = DataDirectory.lock(root)) {
+      Files.writeString(
+          Files.createDirectories(data.swarm().resolve("agent")).resolve("term"), "1");
+      Path journal = Files.createDirectories(JournalPlace.folder(data.swarm()));
+
+      assertThatThrownBy(data::dropUnfinishedSwarm)
+          .hasMessageContainingAll(
+              "state.json is damaged (it is missing)", "This node is a manager");
+      assertThat(journal).exists();
+    }
+  }
 }

@@ -7,8 +7,10 @@ import io.skep.journal.SwarmJournal;
 import io.skep.journal.cassandra.CassandraJournalExtension;
 import io.skep.journal.raft.RaftJournalConfig;
 import io.skep.journal.raft.RaftJournalExtension;
+import io.skep.journal.raft.StoreRepair;
 import io.skep.membership.admission.NodeAuthorizer;
 import io.skep.model.NodeId;
+import io.skep.node.DamagedFiles;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
 import io.skep.node.StartupException;
@@ -79,6 +81,9 @@ public final class JournalOpening {
           ? CassandraJournalExtension.get(actors).journal()
           : raft;
     } catch (IOException | RuntimeException e) {
+      if (StoreRepair.isDamage(e)) {
+        throw DamagedFiles.error(swarm, JournalPlace.folder(swarm), rootOf(e));
+      }
       throw new StartupException(
           "the journal in " + JournalPlace.folder(swarm) + " does not open: " + rootOf(e), e);
     }

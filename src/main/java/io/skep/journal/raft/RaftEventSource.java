@@ -70,7 +70,7 @@ public final class RaftEventSource implements EventSource {
     return new RaftEventSource(store, () -> {});
   }
 
-  private static Optional<Path> newestCheckpoint(Path folder) throws IOException {
+  static Optional<Path> newestCheckpoint(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return Optional.empty();
     }
@@ -81,7 +81,7 @@ public final class RaftEventSource implements EventSource {
     }
   }
 
-  private static long raftIndex(Path checkpoint) {
+  static long raftIndex(Path checkpoint) {
     var name = checkpoint.getFileName().toString();
     return Long.parseLong(name.substring(name.indexOf('_') + 1));
   }

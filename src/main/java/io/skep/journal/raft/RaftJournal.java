@@ -7,10 +7,13 @@ import io.skep.journal.PayloadCipher;
 import io.skep.journal.PayloadCodec;
 import io.skep.journal.StoredEvent;
 import io.skep.journal.SwarmJournal;
+import io.skep.raft.GroupConfig;
 import io.skep.raft.Leadership;
 import io.skep.raft.Managers;
+import io.skep.raft.group.GroupStorage;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +34,7 @@ import java.util.stream.Stream;
  * <p>Thread-safe. Writes complete on the thread that applies the log, so callbacks must be fast.
  */
 public final class RaftJournal implements SwarmJournal {
+
   /** Each takes some 36 bytes of an entry, whose size is limited. */
   private static final int EMPTIED_TOGETHER = 5_000;
 
@@ -72,7 +76,7 @@ public final class RaftJournal implements SwarmJournal {
     Files.createDirectories(config.dir());
     boolean isNew = !Files.exists(config.storeDir().resolve("CURRENT"));
     var cipher = new AesGcmCipher(key(config, isNew));
-    var store = EventStore.open(config.storeDir());
+    var store = StoreRepair.open(config);
     try {
       var journal = new RaftJournal(store, new Applier(store), cipher, codec, config);
       journal.server.start();
@@ -81,6 +85,11 @@ public final class RaftJournal implements SwarmJournal {
       store.close();
       throw e;
     }
+  }
+
+  /** The number of managers that the stopped journal in this directory knew last; 0 if none. */
+  public static int members(Path journal) throws IOException {
+    return GroupStorage.members(GroupConfig.alone(journal.resolve("raft"), "reader").groupDir());
   }
 
   private static byte[] key(RaftJournalConfig config, boolean isNew) throws IOException {

@@ -37,6 +37,13 @@ final class StoreDirectory {
     delete(outgoing);
   }
 
+  /** Moves a damaged store out of the way, in the place of an earlier one, and says where to. */
+  Path setAside() throws IOException {
+    var damaged = store.resolveSibling(store.getFileName() + ".damaged");
+    delete(damaged);
+    return Files.move(store, damaged, StandardCopyOption.ATOMIC_MOVE);
+  }
+
   /** Writes the new store next to the old one. */
   void prepare(Path checkpoint) throws IOException {
     delete(incoming);

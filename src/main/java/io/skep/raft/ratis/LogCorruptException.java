@@ -15,13 +15,7 @@ public final class LogCorruptException extends RuntimeException {
    * Creates an exception with the file, the offset of the damaged record in bytes, and the error.
    */
   public LogCorruptException(Path file, long offset, String what) {
-    super(
-        file
-            + " is corrupt at offset "
-            + offset
-            + ": "
-            + what
-            + "; restore this file, or join as a new manager with an empty directory");
+    super(file + " is corrupt at offset " + offset + ": " + what);
     this.file = file;
     this.offset = offset;
   }

@@ -6,9 +6,11 @@ import io.skep.agent.engine.ContainerView;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.api.http.ListenAddress;
+import io.skep.daemon.DaemonMain;
 import io.skep.node.SwarmState;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -74,7 +76,12 @@ final class Host implements AutoCloseable {
     String own = "'ListenAddr':'%s','AdvertiseAddr':'127.0.0.1'".formatted(address);
     String last = command.substring(command.lastIndexOf(' ') + 1);
     Matcher join = JOIN.matcher(command);
-    if (command.startsWith("skep ")) {
+    if (command.startsWith("mv ")) {
+      return Ran.of(LocalDaemon.SOON, List.of(command.split(" "))).orThrow();
+    } else if (command.startsWith("skep restore ")) {
+      String[] arguments = command.substring("skep ".length()).split(" ");
+      return LocalDaemon.run(DaemonMain.commandLine(), arguments).orThrow();
+    } else if (command.startsWith("skep ")) {
       return api().skep(command.substring("skep ".length()).split(" ")).orThrow();
     } else if (join.matches()) {
       return post(
