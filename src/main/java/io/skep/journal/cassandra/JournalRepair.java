@@ -142,7 +142,7 @@ public final class JournalRepair implements AutoCloseable {
               + holes.getFirst().words()
               + ", and later events are never given up (expected: a repair from another manager or with --backup; or 'skep restore --at "
               + (holes.getFirst().from() - 1)
-              + "')");
+              + " --to NEW-DIRECTORY --advertise-addr ADDRESS --take-over')");
     }
     // They may contain the lost events.
     scans.deleteSnapshots();
