@@ -5,7 +5,6 @@ import static io.skep.daemon.recovery.Hosts.command;
 import static io.skep.daemon.recovery.Hosts.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.ca.RootCa;
@@ -137,8 +136,7 @@ final class ExpiredCertificatesTest {
     assertThatThrownBy(() -> worker.run(outdated)).hasMessageContaining("valid join token");
 
     manager.run("docker node rm --force " + id);
-    String refusal =
-        catchThrowable(() -> rejoin(worker, manager)).getMessage().replace("\\\"", "\"");
+    String refusal = Hosts.refusal(worker, manager.run("docker swarm join-token worker"));
     assertThat(refusal).contains("was removed");
 
     worker.run(command(refusal, "docker swarm leave"));

@@ -1,6 +1,7 @@
 package io.skep.daemon.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.skep.ca.CertificateAuthority;
@@ -93,6 +94,11 @@ final class Hosts implements AutoCloseable {
         Pattern.compile("\"(" + Pattern.quote(beginning) + "[^\"]*)\"").matcher(message);
     assertThat(quoted.find()).as("%s in: %s", beginning, message).isTrue();
     return quoted.group(1);
+  }
+
+  /** Runs a command that must fail, and returns its error. */
+  static String refusal(Host host, String command) {
+    return catchThrowable(() -> host.run(command)).getMessage().replace("\\\"", "\"");
   }
 
   static void eventually(ThrowingRunnable assertion) {
