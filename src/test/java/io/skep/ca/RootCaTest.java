@@ -1,7 +1,11 @@
 package io.skep.ca;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.skep.model.ClusterId;
+import io.skep.model.NodeId;
+import io.skep.model.spec.node.NodeRole;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -119,5 +123,25 @@ final class RootCaTest {
     try (InputStream in = RootCaTest.class.getResourceAsStream("swarm-ca.pem")) {
       return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
+
+  /** A swarm that was created on a host whose clock said 1970 has such a root from the start. */
+  @Test
+  void aRootThatHasExpiredCanBeReplaced() {
+    SecureRandom random = new SecureRandom();
+    RootCa expired = RootCa.create(Instant.EPOCH, random);
+    RootCa next = RootCa.create(Instant.now(), random);
+    String crossSigned = next.crossSignedBy(expired.certificate(), expired.key(), random);
+    Identity manager = new Identity(new ClusterId("c1"), new NodeId("n1"), NodeRole.MANAGER);
+    String chain =
+        CertificateAuthority.of(next.certificate(), next.key(), crossSigned)
+            .sign(
+                CertificateRequest.create(random).request(),
+                manager,
+                Duration.ofHours(1),
+                Instant.now());
+
+    assertThatCode(() -> JoinTrust.requireValid(chain, expired.certificate()))
+        .doesNotThrowAnyException();
   }
 }
