@@ -179,8 +179,7 @@ final class RestoreEvents {
     String name = EntityKind.NODE.persistenceId(id.value());
     NodeDecider ofNode = new NodeDecider(id.value());
     NodeStatus down =
-        new NodeStatus(
-            NodeState.DOWN, "the swarm was restored without this node", node.status().address());
+        new NodeStatus(NodeState.DOWN, NodeStatus.LEFT_BY_RESTORE, node.status().address());
     Node left = commands.execute(name, ofNode, node, new SetNodeStatus(down));
     if (NodeRole.MANAGER.is(node.spec().role())) {
       left = commands.execute(name, ofNode, left, new SetManagerStatus(null));

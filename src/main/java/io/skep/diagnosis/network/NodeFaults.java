@@ -2,6 +2,7 @@ package io.skep.diagnosis.network;
 
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.entity.node.Node;
+import io.skep.entity.node.NodeStatus;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
@@ -71,7 +72,7 @@ final class NodeFaults {
               name(id),
               "",
               "is " + node.status().state() + (message.isEmpty() ? "" : ": " + message),
-              "start its daemon, or remove the node: docker node rm --force " + id));
+              absent(id, node)));
     }
     Optional<NodeCondition> moved = node.condition(NodeCondition.Type.ADDRESS_CHANGED);
     if (moved.isPresent()) {
@@ -88,6 +89,24 @@ final class NodeFaults {
                     reason.contains("the program")
                         ? "apt install " + PACKAGES + ", then restart its daemon"
                         : "see \"What a node needs\" in docs/networking.md"));
+  }
+
+  /** A manager from before a restore or a forced cluster would compete with the present ones. */
+  private String absent(NodeId id, Node node) {
+    String remove =
+        node.managerStatus() == null
+            ? "docker node rm --force " + id
+            : "docker node demote " + id + " && docker node rm --force " + id;
+    if (NodeStatus.LEFT_BY_RESTORE.equals(node.status().message())) {
+      return "it belongs to the swarm before the restore; remove it: " + remove;
+    }
+    boolean wasForced = view.cluster() != null && !view.cluster().value().branches().isEmpty();
+    return "start its daemon"
+        + (wasForced && node.managerStatus() == null
+            ? " (never that of a manager which a forced cluster has demoted)"
+            : "")
+        + ", and run \"skep health\" there; if it is gone for good, remove the node: "
+        + remove;
   }
 
   /** What a node lacks to carry networks, in its own words; empty if it lacks nothing. */

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 @DockerJson
 public record NodeStatus(
     String state, @Nullable String message, @JsonProperty("Addr") @Nullable String address) {
+  /** The message of a node that does not obey the manager of a restored swarm. */
+  public static final String LEFT_BY_RESTORE = "the swarm was restored without this node";
+
   /** The message of a node in state unknown whose host may have failed. */
   public static final String SILENT = "it does not answer; its tasks are kept until it is down";
 

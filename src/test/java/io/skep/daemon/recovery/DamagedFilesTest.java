@@ -95,7 +95,9 @@ final class DamagedFilesTest {
         command(advice, "skep restore")
             .replace("FILE", backup.toString())
             .replace("KEY", key.toString()));
-    manager.start().run("docker node rm " + old);
+    String faults = manager.start().api().skep("net", "check").out();
+    assertThat(faults).contains(old).doesNotContain("start its daemon");
+    manager.run(faults.replaceAll("(?s).*(docker node rm --force " + old + ").*", "$1"));
     assertWorks(manager, worker);
   }
 
