@@ -293,15 +293,16 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> applied(NetworksApplied message) {
     agentSessions.applied(message.node(), message.agent(), message.version());
     absentNodes.applied(seen, message.node());
-    Instant now = clock.instant();
+    Instant now = steady();
     Instant last = repaired.get(message.node());
     if (!message.repairs().isEmpty() && (last == null || last.plus(REPAIRS).isBefore(now))) {
       repaired.put(message.node(), now);
       Principal node = Principal.node(message.node());
-      Meta meta = new Meta(now, node, Cause.command(ids.next(), "repair of the networks"));
+      Meta meta =
+          new Meta(clock.instant(), node, Cause.command(ids.next(), "repair of the networks"));
       var _ = commands.node(message.node(), new ReportRepairs(message.repairs()), meta);
     }
-    agentSessions.releaseDrained(seen, clock.instant());
+    agentSessions.releaseDrained(seen, steady());
     return this;
   }
 
@@ -339,7 +340,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    * session: if there is one but no heartbeats arrive, more than the daemon has failed.
    */
   private Behavior<DispatcherMessage> look() {
-    agentSessions.releaseDrained(seen, clock.instant());
+    agentSessions.releaseDrained(seen, steady());
     Map<NodeId, String> silent = nodes.silent(seen);
     hosts.ask(silent);
     ended
@@ -354,6 +355,11 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     Duration calm = Collections.min(List.of(nodes.calm(), CALM_LOOK));
     timers.startSingleTimer(Tick.LOOK, Collections.max(List.of(calm, LOOK)));
     return this;
+  }
+
+  /** The time for waits, which no step of the clock changes. */
+  private Instant steady() {
+    return Instant.EPOCH.plusNanos(nanos.getAsLong());
   }
 
   private void settle(TaskId task, TaskStatus status) {
@@ -392,8 +398,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     SwarmView before = seen;
     seen = part.view();
     driverSecrets.forgetSettled(seen);
-    agentSessions.follow(before, seen, part.events(), clock.instant());
-    agentSessions.releaseDrained(seen, clock.instant());
+    agentSessions.follow(before, seen, part.events(), steady());
+    agentSessions.releaseDrained(seen, steady());
     part.events().forEach(nodes::follow);
     ended.follow(seen, part.events(), nanos.getAsLong());
     OverlapWarnings.log(before, seen, part.events());

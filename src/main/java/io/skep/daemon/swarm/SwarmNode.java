@@ -53,6 +53,7 @@ import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.Frame;
 import io.skep.raft.GroupConfig;
 import io.skep.state.SwarmView;
+import io.skep.timer.SteadyClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,7 +136,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
       this.certified =
           new CertifiedEngine(
               engine, credentials, state.dataPathAddress(), networks, around.images());
-      this.volumes = new NodeVolumes(around.options().drivers(), certified, around.clock());
+      this.volumes = new NodeVolumes(around.options().drivers(), certified, new SteadyClock());
       ActorRef<AgentMessage> agent =
           node.agent(
               Agent.create(
