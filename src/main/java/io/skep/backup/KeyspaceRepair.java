@@ -156,7 +156,7 @@ public final class KeyspaceRepair implements AutoCloseable {
   private List<CopiedEvent> branch(EventSource log, long shared, Meta meta) {
     PastSwarm past = PastSwarm.at(log.last(), log, swarm.cipher());
     OfflineCommands commands =
-        new OfflineCommands(past.last(), past.numbers(), swarm.cipher(), meta);
+        new OfflineCommands(past.last(), past.numbers(), swarm.cipher(), past.stamp(meta));
     commands.execute(
         EntityKind.SWARM.persistenceId("swarm"),
         new ClusterDecider(),

@@ -12,6 +12,7 @@ import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.copy.EventSource;
+import io.skep.model.Meta;
 import io.skep.node.StartupException;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -151,5 +152,11 @@ record PastSwarm(CopiedEvent last, SwarmView view, Map<String, Long> numbers) {
     } catch (NotSerializableException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns the metadata for events that follow this past, by the clock of its last one. */
+  Meta stamp(Meta meta) {
+    long offset = view().clockOffset();
+    return meta.at(meta.time(), offset == 0 ? null : offset);
   }
 }

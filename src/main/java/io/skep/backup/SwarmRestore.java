@@ -199,7 +199,8 @@ public final class SwarmRestore {
     RootCa ca = request.takeOver() ? oldCa(keys) : RootCa.create(meta.time(), random);
     FirstNode.certify(past.cluster().spec(), state, keys, ca, meta, random);
     PayloadCipher cipher = new AesGcmCipher(keys.journal().bytes());
-    OfflineCommands commands = new OfflineCommands(past.last(), past.numbers(), cipher, meta);
+    OfflineCommands commands =
+        new OfflineCommands(past.last(), past.numbers(), cipher, past.stamp(meta));
     RestoreEvents appended = new RestoreEvents(past, commands, request.takeOver());
     List<String> stopped = List.of();
     if (!request.takeOver()) {
