@@ -84,6 +84,7 @@ final class DaemonCommand implements Callable<Integer> {
             Settings.load(config).checked(),
             defaultAdvertiseAddress,
             Optional.ofNullable(metrics).map(DaemonOptions::metrics));
+    RepeatedMessages.install();
     Daemon.run(options);
     return 0;
   }

@@ -1,0 +1,218 @@
+package io.skep.daemon;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggerContextListener;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.helpers.FormattingTuple;
+import org.slf4j.helpers.MessageFormatter;
+
+/**
+ * Keeps a lasting failure from flooding the log, which is often on the disk that is full. Of one
+ * kind of message it lets ten pass, and then logs the last one of each minute with their number.
+ * The stack trace of a kind is logged once in an hour.
+ *
+ * <p>Warnings and errors are of one kind if they differ only in their arguments, or in words with
+ * digits, since libraries log finished texts. Other messages must be equal. The filter holds for
+ * all loggers and for any configuration, but not for a logger at the level DEBUG. Thread-safe.
+ */
+final class RepeatedMessages extends TurboFilter implements LoggerContextListener {
+  private static final int BURST = 10;
+  private static final long PERIOD = Duration.ofMinutes(1).toNanos();
+  private static final long TRACE_PERIOD = Duration.ofHours(1).toNanos();
+  private static final int MOST_KINDS = 1_000;
+  private static final int MOST_CAUSES = 20;
+  private static final int LONGEST_KIND = 200;
+  private static final Pattern WORD = Pattern.compile("\\S+");
+
+  /** Set while the filter itself logs. */
+  private static final ScopedValue<Boolean> OWN = ScopedValue.newInstance();
+
+  private final LongSupplier nanos;
+  private final Executor inAMinute;
+  private final Map<Kind, Series> kinds = new LinkedHashMap<>();
+
+  private record Kind(String logger, Level level, String text, String thrown) {}
+
+  private enum Verdict {
+    WHOLE,
+    WITHOUT_TRACE,
+    COUNTED
+  }
+
+  private static final class Series {
+    long allowed = BURST;
+    long countedAt;
+    long nextTrace;
+    long held;
+    String last = "";
+
+    Series(long now) {
+      countedAt = now;
+      nextTrace = now;
+    }
+
+    void renew(long now) {
+      long periods = (now - countedAt) / PERIOD;
+      countedAt += periods * PERIOD;
+      allowed = Math.min(BURST, allowed + periods);
+    }
+  }
+
+  RepeatedMessages(LongSupplier nanos, Executor inAMinute) {
+    this.nanos = nanos;
+    this.inAMinute = inAMinute;
+  }
+
+  /** Applies the filter to the log of this process. */
+  static void install() {
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+      Executor later =
+          CompletableFuture.delayedExecutor(
+              PERIOD, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
+      new RepeatedMessages(System::nanoTime, later).installIn(context);
+    }
+  }
+
+  void installIn(LoggerContext context) {
+    context.addListener(this);
+    onReset(context);
+  }
+
+  @Override
+  public FilterReply decide(
+      @Nullable Marker marker,
+      Logger logger,
+      Level level,
+      @Nullable String format,
+      Object @Nullable [] arguments,
+      @Nullable Throwable given) {
+    Level least = logger.getEffectiveLevel();
+    if (format == null
+        || !level.isGreaterOrEqual(least)
+        || !least.isGreaterOrEqual(Level.INFO)
+        || OWN.isBound()) {
+      return FilterReply.NEUTRAL;
+    }
+    FormattingTuple message = MessageFormatter.arrayFormat(format, arguments);
+    Throwable thrown = given != null ? given : message.getThrowable();
+    String text = message.getMessage();
+    // A format such as "{}: {}" says nothing about the kind.
+    String form = format.chars().anyMatch(Character::isLetter) ? format : text;
+    Kind kind =
+        new Kind(
+            logger.getName(),
+            level,
+            level.isGreaterOrEqual(Level.WARN)
+                ? withoutNumbers(cut(form))
+                : Integer.toHexString(text.hashCode()),
+            thrown == null ? "" : thrown.getClass().getName());
+    String line = thrown == null ? text : text + ": " + root(thrown);
+    return switch (count(kind, logger, line)) {
+      case WHOLE -> FilterReply.NEUTRAL;
+      case COUNTED -> FilterReply.DENY;
+      case WITHOUT_TRACE -> {
+        log(logger, level, line);
+        yield FilterReply.DENY;
+      }
+    };
+  }
+
+  private synchronized Verdict count(Kind kind, Logger logger, String line) {
+    long now = nanos.getAsLong();
+    Series series = kinds.remove(kind);
+    Series its = series == null ? new Series(now) : series;
+    kinds.put(kind, its);
+    if (kinds.size() > MOST_KINDS) {
+      kinds.remove(kinds.keySet().iterator().next());
+    }
+    its.renew(now);
+    if (its.allowed <= 0 || its.held > 0) {
+      its.last = line;
+      if (its.held++ == 0) {
+        inAMinute.execute(() -> log(logger, kind.level(), summary(its)));
+      }
+      return Verdict.COUNTED;
+    }
+    its.allowed--;
+    if (now - its.nextTrace < 0 && !kind.thrown().isEmpty()) {
+      return Verdict.WITHOUT_TRACE;
+    }
+    its.nextTrace = now + TRACE_PERIOD;
+    return Verdict.WHOLE;
+  }
+
+  private synchronized String summary(Series series) {
+    series.renew(nanos.getAsLong());
+    series.allowed = Math.max(0, series.allowed - 1);
+    long held = series.held;
+    series.held = 0;
+    return held == 1
+        ? series.last
+        : "%s (the last of %d such messages in a minute)".formatted(series.last, held);
+  }
+
+  private static void log(Logger logger, Level level, String line) {
+    ScopedValue.where(OWN, true)
+        .run(
+            () ->
+                logger.log(
+                    null,
+                    Logger.FQCN,
+                    Level.toLocationAwareLoggerInteger(level),
+                    line,
+                    null,
+                    null));
+  }
+
+  private static String cut(String text) {
+    return text.substring(0, Math.min(text.length(), LONGEST_KIND));
+  }
+
+  private static String withoutNumbers(String text) {
+    return WORD.matcher(text)
+        .replaceAll(word -> word.group().chars().anyMatch(Character::isDigit) ? "#" : "$0");
+  }
+
+  private static String root(Throwable thrown) {
+    Throwable root = thrown;
+    for (int depth = 0; depth < MOST_CAUSES && root.getCause() != null; depth++) {
+      root = root.getCause();
+    }
+    return root.toString();
+  }
+
+  /** Logback drops its filters when it reads a changed configuration. */
+  @Override
+  public void onReset(LoggerContext context) {
+    start();
+    context.addTurboFilter(this);
+  }
+
+  @Override
+  public boolean isResetResistant() {
+    return true;
+  }
+
+  @Override
+  public void onStart(LoggerContext context) {}
+
+  @Override
+  public void onStop(LoggerContext context) {}
+
+  @Override
+  public void onLevelChange(Logger logger, Level level) {}
+}
