@@ -17,6 +17,8 @@ import java.util.function.LongConsumer;
  * <p>Thread-safe.
  */
 public interface SwarmJournal extends AutoCloseable {
+  /** The folder in a journal's directory whose files only hold space, see {@link #makeRoom}. */
+  String RESERVE = "reserve";
 
   /** All events, in order. */
   EventLog log();
@@ -32,6 +34,15 @@ public interface SwarmJournal extends AutoCloseable {
 
   /** Why writes are refused at present; empty if they are accepted. */
   Optional<JournalUnavailableException> unavailable();
+
+  /**
+   * Lets a journal with a full disk write some more, from its reserve, for a request that may free
+   * space. Completes at once if the disk is not full, and otherwise when the journal can write or
+   * has given up; never fails.
+   */
+  default CompletionStage<Void> makeRoom() {
+    return CompletableFuture.completedStage(null);
+  }
 
   /**
    * How long the oldest write has been waiting for its result. Zero if none does, or if the journal

@@ -136,7 +136,9 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
 
   /** The state of this manager's journal. */
   public interface Journal {
-    /** Why no manager can write at present; empty if writes may be possible. */
+    /**
+     * Why no write through this manager can succeed at present; empty if writes may be possible.
+     */
     Optional<String> trouble();
 
     /** Whether this manager can write. */

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Checks that this daemon can answer requests for swarm objects, and routes them to the leader
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  */
 public final class Gate {
   private static final int UNAVAILABLE = 503;
+  private static final Pattern FREEING = Pattern.compile("/(services|nodes)/[^/]+/update|.*/prune");
   public static final String NO_MANAGER =
       "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to"
           + " connect this node to swarm and try again.";
@@ -123,7 +125,15 @@ public final class Gate {
    * and reports the error.
    */
   public Handler leading(Handler handler) {
-    return request -> begun(() -> led(handler, request));
+    return request ->
+        mayFreeSpace(request)
+            ? lifecycle.makeRoom().thenCompose(_ -> begun(() -> led(handler, request)))
+            : begun(() -> led(handler, request));
+  }
+
+  /** Whether it removes something, or changes a service or a node, as scaling and draining do. */
+  private static boolean mayFreeSpace(ApiRequest request) {
+    return request.method().equals("DELETE") || FREEING.matcher(request.path()).matches();
   }
 
   private CompletionStage<ApiResponse> led(Handler handler, ApiRequest request) {

@@ -37,6 +37,11 @@ public interface SwarmLifecycle {
   /** The status of this node, and the managers that it knows. */
   LocalNodeStatus localStatus();
 
+  /** Lets a manager with a full disk write, for a request that may free space. Never fails. */
+  default CompletionStage<Void> makeRoom() {
+    return CompletableFuture.completedStage(null);
+  }
+
   /** Why a join that is in progress has not succeeded yet. */
   default Optional<String> joinObstacle() {
     return Optional.empty();

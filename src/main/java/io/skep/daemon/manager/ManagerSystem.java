@@ -207,12 +207,23 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
         ? Optional.empty()
         : Optional.of(
             LocalNodeStatus.UNREAD_WORDS
-                + stuck().or(journal::databaseTrouble).map(why -> ": " + why).orElse(""));
+                + stuck().or(this::trouble).map(why -> ": " + why).orElse(""));
   }
 
   @Override
   public Optional<String> trouble() {
-    return journal.databaseTrouble();
+    return journal.databaseTrouble().or(this::stoppedByDisk);
+  }
+
+  /** A Raft member that a full disk has stopped knows no leader, and no other managers. */
+  private Optional<String> stoppedByDisk() {
+    return journal
+        .unavailable()
+        .filter(
+            why ->
+                why.reason() == JournalUnavailableException.Reason.DISK_FULL
+                    && managers.members().isEmpty())
+        .map(Throwable::getMessage);
   }
 
   @Override

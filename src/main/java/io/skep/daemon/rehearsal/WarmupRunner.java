@@ -68,7 +68,9 @@ public final class WarmupRunner implements AutoCloseable {
         if (follows.filter(self -> self.system().leads()).isPresent()) {
           return;
         }
-      } while (follows.filter(self -> self.system().isSettled()).isEmpty());
+      } while (follows
+          .filter(self -> self.system().isSettled() && self.system().writes())
+          .isEmpty());
       LOG.info(
           "warming up with a temporary swarm; its lines (manager warmup, term 1) do not concern"
               + " the real one");

@@ -214,6 +214,14 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
+  public CompletionStage<Void> makeRoom() {
+    return membership()
+        .flatMap(SwarmNode::manager)
+        .map(self -> self.system().journal().makeRoom())
+        .orElseGet(SwarmLifecycle.super::makeRoom);
+  }
+
+  @Override
   public Optional<ContainerAttachments> attachments() {
     return membership().map(SwarmNode::attachments);
   }

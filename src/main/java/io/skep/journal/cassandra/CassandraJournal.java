@@ -132,6 +132,11 @@ public final class CassandraJournal implements SwarmJournal {
   }
 
   @Override
+  public CompletionStage<Void> makeRoom() {
+    return elections.makeRoom();
+  }
+
+  @Override
   public Optional<JournalUnavailableException> unavailable() {
     return Optional.ofNullable(loop.unavailable());
   }

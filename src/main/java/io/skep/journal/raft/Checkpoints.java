@@ -50,6 +50,7 @@ final class Checkpoints implements StateMachineStorage {
   private final long everyBytes;
   private final Runnable made;
   private final AtomicLong logged = new AtomicLong();
+  private final AtomicLong loggedInAll = new AtomicLong();
   private final AtomicBoolean running = new AtomicBoolean();
   private final AtomicLong unused = new AtomicLong();
   private volatile long compactedAt;
@@ -78,12 +79,18 @@ final class Checkpoints implements StateMachineStorage {
    * is called when it is complete.
    */
   void logged(int bytes) {
+    loggedInAll.addAndGet(bytes);
     boolean due = logged.addAndGet(bytes) >= everyBytes || isBeforeCompaction();
     if (due && running.compareAndSet(false, true)) {
       logged.set(0);
       compactedAt = 0;
       background.execute(this::makeAndRelease);
     }
+  }
+
+  /** The bytes that this process has applied from the log. */
+  long loggedInAll() {
+    return loggedInAll.get();
   }
 
   /** Whether the last but one checkpoint still has the files from before a compaction. */

@@ -1,9 +1,11 @@
 package io.skep.journal.raft;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +15,11 @@ final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
   /** The additional free space that is needed before writes resume: one file of the Raft log. */
-  private static final long RESUME_BYTES = 4L << 20;
+  static final long RESUME_BYTES = 4L << 20;
+
+  private static final int PROBE_BLOCK = 64 << 10;
+  private static final List<String> REFUSALS =
+      List.of("No space left", "quota exceeded", "Read-only file system");
 
   private final Path dir;
   private final long reserveBytes;
@@ -41,16 +47,40 @@ final class DiskSpace {
 
   /** Whether a failure was caused by a full disk, according to its message or the free space. */
   boolean wasMissing(Throwable error) {
+    return isRefusal(error) || !isEnough();
+  }
+
+  /** Whether the disk has refused a write, and may accept it later: it is full or read-only. */
+  static boolean isRefusal(Throwable error) {
     for (Throwable at = error; at != null; at = at.getCause()) {
       var message = at.getMessage();
-      if (message != null && message.contains("No space left")) {
+      if (message != null && REFUSALS.stream().anyMatch(message::contains)) {
         return true;
       }
     }
-    return !isEnough();
+    return false;
   }
 
-  private boolean hasFree(long bytes) {
+  /**
+   * Returns how many of these bytes can be written, by trying. The free space says nothing about
+   * quotas, inodes, a read-only disk or what is left for root.
+   */
+  long writable(long bytes) {
+    Path probe = dir.resolve("probe");
+    byte[] block = new byte[PROBE_BLOCK];
+    long written = 0;
+    try (OutputStream out = Files.newOutputStream(probe)) {
+      for (; written < bytes; written += block.length) {
+        out.write(block);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} takes {} of {} bytes", dir, written, bytes, e);
+    }
+    var _ = probe.toFile().delete();
+    return Math.min(written, bytes);
+  }
+
+  boolean hasFree(long bytes) {
     try {
       FileStore known = store;
       if (known == null) {

@@ -100,6 +100,11 @@ final class EventStore implements AutoCloseable {
     void run() throws IOException;
   }
 
+  /** Whether the disk was full when the files were opened, so that they take no writes. */
+  boolean isReadOnly() {
+    return reading(() -> files.isReadOnly());
+  }
+
   /** The progress of the store. */
   StoreState state() {
     var bytes = get(StoreFiles::meta, StoreKeys.STATE);

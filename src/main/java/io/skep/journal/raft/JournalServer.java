@@ -2,6 +2,7 @@ package io.skep.journal.raft;
 
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.JournalUnavailableException.Reason;
+import io.skep.raft.GroupConfig;
 import io.skep.raft.Leadership;
 import io.skep.raft.Managers;
 import io.skep.raft.group.ManagerGroup;
@@ -11,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Runs the journal's Raft member. Opens a term after an election, monitors the disk, and restarts
@@ -30,12 +31,23 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   private static final int OVERLAP_BYTES = 32 * 1024;
   private static final long HAND_OVER_MILLIS = 1_500;
 
+  /** What a start of the member writes: a file of the Raft log, and a few small ones. */
+  private static final long START_BYTES = 6L << 20;
+
+  /** The same if the store has failed, which must then write all that it had in memory. */
+  private static final long FLUSH_BYTES = 40L << 20;
+
+  private static final long ROOM_MILLIS = 10_000;
+  private static final long ROOM_POLL_MILLIS = 20;
+
   private final RaftJournalConfig config;
   private final EventStore store;
   private final Applier applier;
   private final StoreEventLog log;
   private final JournalThreads threads = new JournalThreads();
   private final DiskSpace disk;
+  private final DiskReserve reserve;
+  private final LowSpace lowSpace = new LowSpace();
   private final Checkpoints checkpoints;
   private final GroupCommit commit;
   private final LeaderTerm term;
@@ -48,13 +60,20 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   private long newestTerm = -1;
   private volatile @Nullable JournalUnavailableException unavailable;
 
-  JournalServer(RaftJournalConfig config, EventStore store, Applier applier, StoreEventLog log) {
+  JournalServer(
+      RaftJournalConfig config,
+      EventStore store,
+      Applier applier,
+      StoreEventLog log,
+      DiskSpace disk,
+      DiskReserve reserve) {
     this.config = config;
     this.store = store;
     this.applier = applier;
     this.log = log;
     this.managers = new RaftManagers(config.node(), config.limits().electionTimeout(), () -> group);
-    this.disk = new DiskSpace(config.dir(), config.limits().minFreeBytes());
+    this.disk = disk;
+    this.reserve = reserve;
     this.checkpoints =
         new Checkpoints(
             store,
@@ -74,12 +93,71 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
             config.node(), incarnation, commit, applier, threads, () -> group, this::mayWrite);
   }
 
-  void start() throws IOException {
-    group = startGroup(-1);
+  /**
+   * Starts the member. On a full disk, a journal that exists starts without it, and tries later.
+   */
+  void start(boolean isNew) throws IOException {
+    try {
+      if (!disk.isEnough()) {
+        var _ = reserve.provide(START_BYTES);
+      }
+      requireWritableStore();
+      group = startGroup(false);
+    } catch (IOException | RuntimeException e) {
+      if (isNew || config.start() == GroupConfig.Start.FORCE_NEW_GROUP || !DiskSpace.isRefusal(e)) {
+        throw e;
+      }
+      failed(e);
+    }
     // The member may have been elected before the group was assigned, so check again.
     term.elected();
     long pause = managers.lookInterval().toMillis();
     var _ = threads.main().scheduleWithFixedDelay(this::watch, pause, pause, TimeUnit.MILLISECONDS);
+  }
+
+  private void requireWritableStore() throws IOException {
+    if (store.isReadOnly()) {
+      throw new IOException("No space left on device, or it is read-only");
+    }
+  }
+
+  /** See {@link io.skep.journal.SwarmJournal#makeRoom}. */
+  CompletionStage<Void> makeRoom() {
+    if (!config.reserves() || (unavailable == null && disk.isEnough())) {
+      return CompletableFuture.completedStage(null);
+    }
+    var done =
+        new CompletableFuture<Void>().completeOnTimeout(null, ROOM_MILLIS, TimeUnit.MILLISECONDS);
+    threads.later(
+        () -> {
+          lowSpace.asked(checkpoints.loggedInAll());
+          if (isFull() && !isStopped()) {
+            term.elected();
+          }
+          watch();
+          awaitRoom(done);
+        });
+    // The request must not go on on the journal's thread.
+    return done.thenRunAsync(() -> {});
+  }
+
+  private void awaitRoom(CompletableFuture<Void> done) {
+    boolean follows = managers.leader().filter(leader -> !leader.equals(config.node())).isPresent();
+    if (!isFull() || follows || (isStopped() && !lowSpace.hasStarts())) {
+      done.complete(null);
+    } else if (!done.isDone()) {
+      threads.afterMillis(ROOM_POLL_MILLIS, () -> awaitRoom(done));
+    }
+  }
+
+  private boolean isFull() {
+    var current = unavailable;
+    return current != null && current.reason() == Reason.DISK_FULL;
+  }
+
+  private boolean isStopped() {
+    var running = group;
+    return running == null || broken || !running.isAlive();
   }
 
   Leadership leadership() {
@@ -219,14 +297,15 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     if (running != null) {
       running.close();
     }
-    if (!broken) {
+    if (!broken && disk.isEnough()) {
       checkpoints.make();
     }
     return null;
   }
 
-  private ManagerGroup startGroup(long term) throws IOException {
-    return new MemberStart(config, applier, checkpoints, this).start(term);
+  private ManagerGroup startGroup(boolean again) throws IOException {
+    return new MemberStart(config, applier, checkpoints, this, disk::isEnough)
+        .start(newestTerm, again);
   }
 
   private void purge() {
@@ -242,8 +321,12 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     }
   }
 
+  private boolean mayWriteLittle() {
+    return config.reserves() && lowSpace.mayWrite(checkpoints.loggedInAll());
+  }
+
   private boolean mayWrite() {
-    if (disk.isEnough()) {
+    if (disk.isEnough() || mayWriteLittle()) {
       unavailable = null;
       return true;
     }
@@ -254,31 +337,36 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     managers.look();
     try {
       var running = group;
-      var current = unavailable;
       if (running != null) {
         running.keepNotes();
       }
-      if (current == null) {
+      if (unavailable == null) {
         watchHealthy(running);
-      } else if (current.reason() == Reason.DISK_FULL && disk.isEnoughToResume()) {
-        resume(running);
+      } else if (isFull() && isStopped()) {
+        restartIfPossible(running);
+      } else if (isFull() && disk.isEnoughToResume()) {
+        resume();
+      }
+      if (term.leadership().isReady()
+          && !disk.isEnough()
+          && lowSpace.mayOfferLeadership(System.nanoTime())) {
+        managers.offerLeadership();
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn("the journal in {} is still unavailable", config.dir(), e);
     }
   }
 
-  private void watchHealthy(@Nullable ManagerGroup running) throws IOException {
-    if (!disk.isEnough()) {
+  private void watchHealthy(@Nullable ManagerGroup running) {
+    if (disk.isEnoughToResume()) {
+      lowSpace.ended();
+      threads.checkpoints().execute(reserve::grow);
+    }
+    if (!disk.isEnough() && !(term.leadership().isReady() && mayWriteLittle())) {
       refuse(
           Reason.DISK_FULL,
-          "less than "
-              + config.limits().minFreeBytes()
-              + " bytes are free in "
-              + config.dir()
-              + ": writes are refused until there is more");
-      // Another manager may have space. Tried only once: if that one is full too, it hands back.
-      var _ = managers.handOver();
+          "less than %d bytes are free in %s: writes are refused until there is more"
+              .formatted(config.limits().minFreeBytes(), config.dir()));
     } else if (running != null && !running.isAlive() && running.isRemoved()) {
       endRemoved();
     } else if (running != null && !running.isAlive()) {
@@ -288,35 +376,51 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     }
   }
 
-  private void resume(@Nullable ManagerGroup running) throws IOException {
-    if (running != null && !broken && running.isAlive()) {
-      if (managers.leader().filter(leader -> !leader.equals(config.node())).isPresent()) {
-        // Another manager accepts writes now. This one checks the disk again when it opens a term.
-        unavailable = null;
-      }
-      term.elected();
+  private void resume() {
+    if (managers.leader().filter(leader -> !leader.equals(config.node())).isPresent()) {
+      // Another manager accepts writes now. This one checks the disk again when it opens a term.
+      unavailable = null;
+    }
+    term.elected();
+  }
+
+  private void restartIfPossible(@Nullable ManagerGroup running) throws IOException {
+    long needed = storeFailed ? FLUSH_BYTES : START_BYTES;
+    boolean hasSpace = disk.isEnoughToResume() && disk.writable(needed) == needed;
+    if (!hasSpace && !(config.reserves() && lowSpace.mayStart())) {
       return;
     }
-    LOG.info("{} has free space again: restarting the Raft member", config.dir());
     if (running != null) {
       newestTerm = running.newestTerm();
       running.close();
     }
     group = null;
-    if (storeFailed) {
+    if (!hasSpace && !reserve.provide(needed)) {
+      return;
+    }
+    LOG.info("{} has free space again: restarting the Raft member", config.dir());
+    if (storeFailed || store.isReadOnly()) {
       store.reopen();
       applier.reload();
+      requireWritableStore();
       storeFailed = false;
     }
-    group = startGroup(newestTerm);
+    group = startGroup(true);
     broken = false;
   }
 
   private void refuse(Reason reason, String message) {
-    var why = new JournalUnavailableException(reason, message);
+    String remedy =
+        reason == Reason.DISK_FULL && config.reserves()
+            ? "; free some space there (removing a service or scaling it down still works)"
+            : "";
+    var why = new JournalUnavailableException(reason, message + remedy);
     unavailable = why;
-    LOG.atLevel(reason == Reason.CLOSED || reason == Reason.REMOVED ? Level.INFO : Level.ERROR)
-        .log(message);
+    if (reason == Reason.CLOSED || reason == Reason.REMOVED) {
+      LOG.info(message);
+    } else {
+      LOG.error(why.getMessage());
+    }
     commit.refuse(why);
   }
 }

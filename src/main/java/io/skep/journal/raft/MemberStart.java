@@ -1,26 +1,36 @@
 package io.skep.journal.raft;
 
+import io.skep.raft.GroupConfig;
 import io.skep.raft.group.ManagerGroup;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Starts the Raft member of a journal, at first and after it was stopped by a full disk.
  *
  * @param listener is notified about the member's state
+ * @param mayLead whether it accepts the leadership when that is offered
  */
 record MemberStart(
     RaftJournalConfig config,
     Applier applier,
     Checkpoints checkpoints,
-    JournalStateMachine.Listener listener) {
+    JournalStateMachine.Listener listener,
+    BooleanSupplier mayLead) {
 
   /**
    * Starts the member, after installing the latest checkpoint if it is ahead of the store.
    *
    * @param term the latest term that this process has seen, -1 if it has just started
+   * @param again whether the member has run before in this process
    */
-  ManagerGroup start(long term) throws IOException {
+  ManagerGroup start(long term, boolean again) throws IOException {
     var settings = config.group();
+    if (again && settings.start() == GroupConfig.Start.FORCE_NEW_GROUP) {
+      // Other managers may have joined since, and would be left in a group of their own.
+      settings =
+          settings.with(GroupConfig.Start.FOUND, settings.listen(), settings.electionTimeout());
+    }
     checkpoints.use(settings.groupDir().resolve("sm"));
     var newest = checkpoints.newest();
     if (newest != null && newest.getIndex() > applier.state().appliedIndex()) {
@@ -31,6 +41,7 @@ record MemberStart(
         settings,
         new JournalStateMachine(applier, checkpoints, listener),
         new ManagerGroup.Held(
-            applier.state().appliedIndex(), newest == null ? -1 : newest.getIndex(), term));
+            applier.state().appliedIndex(), newest == null ? -1 : newest.getIndex(), term),
+        mayLead);
   }
 }

@@ -53,14 +53,16 @@ public final class RaftJournal implements SwarmJournal {
       Applier applier,
       PayloadCipher cipher,
       PayloadCodec codec,
-      RaftJournalConfig config) {
+      RaftJournalConfig config,
+      DiskSpace disk,
+      DiskReserve reserve) {
     this.store = store;
     this.applier = applier;
     this.cipher = cipher;
     this.codec = codec;
     this.reader = new EventReader(cipher, codec);
     this.log = new StoreEventLog(store, applier, reader);
-    this.server = new JournalServer(config, store, applier, log);
+    this.server = new JournalServer(config, store, applier, log, disk, reserve);
   }
 
   /**
@@ -76,10 +78,18 @@ public final class RaftJournal implements SwarmJournal {
     Files.createDirectories(config.dir());
     boolean isNew = !Files.exists(config.storeDir().resolve("CURRENT"));
     var cipher = new AesGcmCipher(key(config, isNew));
+    var disk = new DiskSpace(config.dir(), config.limits().minFreeBytes());
+    var reserve =
+        new DiskReserve(
+            config.reserveDir(), disk, config.reserves() ? config.limits().minFreeBytes() : 0);
+    if (!disk.isEnough()) {
+      var _ = reserve.provide(DiskReserve.FILE_BYTES);
+    }
     var store = StoreRepair.open(config);
     try {
-      var journal = new RaftJournal(store, new Applier(store), cipher, codec, config);
-      journal.server.start();
+      var journal =
+          new RaftJournal(store, new Applier(store), cipher, codec, config, disk, reserve);
+      journal.server.start(isNew);
       return journal;
     } catch (IOException | RuntimeException e) {
       store.close();
@@ -115,6 +125,11 @@ public final class RaftJournal implements SwarmJournal {
   @Override
   public Optional<JournalUnavailableException> unavailable() {
     return server.unavailable();
+  }
+
+  @Override
+  public CompletionStage<Void> makeRoom() {
+    return server.makeRoom();
   }
 
   @Override

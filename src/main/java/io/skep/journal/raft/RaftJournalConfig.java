@@ -2,6 +2,7 @@ package io.skep.journal.raft;
 
 import com.typesafe.config.Config;
 import io.skep.journal.PayloadKey;
+import io.skep.journal.SwarmJournal;
 import io.skep.journal.TermOpened;
 import io.skep.raft.GroupConfig;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param listen where other managers reach this one; empty for a standalone journal without a port
  * @param key the swarm's key; if empty, the directory has its own key, which is created when needed
  * @param limits limits of memory, disk space and time
+ * @param reserves whether it keeps a reserve of disk space, and writes a little when space is low
  */
 public record RaftJournalConfig(
     Path dir,
@@ -29,7 +31,8 @@ public record RaftJournalConfig(
     GroupConfig.Start start,
     Optional<GroupConfig.Listen> listen,
     Optional<PayloadKey> key,
-    Limits limits) {
+    Limits limits,
+    boolean reserves) {
 
   /** Checks the name. */
   public RaftJournalConfig {
@@ -94,17 +97,26 @@ public record RaftJournalConfig(
   /** The settings of a standalone journal. */
   public static RaftJournalConfig alone(Path dir, String node, Limits limits) {
     return new RaftJournalConfig(
-        dir, node, GroupConfig.Start.FOUND, Optional.empty(), Optional.empty(), limits);
+        dir, node, GroupConfig.Start.FOUND, Optional.empty(), Optional.empty(), limits, false);
   }
 
   /** These settings for a manager of a swarm. */
   public RaftJournalConfig listening(GroupConfig.Listen where, GroupConfig.Start how) {
-    return new RaftJournalConfig(dir, node, how, Optional.of(where), key, limits);
+    return new RaftJournalConfig(dir, node, how, Optional.of(where), key, limits, reserves);
   }
 
   /** These settings with the key that all managers of the swarm share. */
   public RaftJournalConfig sealedWith(PayloadKey shared) {
-    return new RaftJournalConfig(dir, node, start, listen, Optional.of(shared), limits);
+    return new RaftJournalConfig(dir, node, start, listen, Optional.of(shared), limits, reserves);
+  }
+
+  /** These settings with a reserve of disk space, see {@link SwarmJournal#makeRoom}. */
+  public RaftJournalConfig reserving() {
+    return new RaftJournalConfig(dir, node, start, listen, key, limits, true);
+  }
+
+  Path reserveDir() {
+    return dir.resolve(SwarmJournal.RESERVE);
   }
 
   Path storeDir() {

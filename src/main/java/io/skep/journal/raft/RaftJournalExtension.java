@@ -33,12 +33,16 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /**
-   * Opens the journal with these settings.
+   * Opens a manager's journal with these settings, and a reserve of disk space.
    *
    * @throws IOException if it cannot be opened
    * @throws IllegalStateException if it is already open
    */
   public synchronized RaftJournal start(RaftJournalConfig config) throws IOException {
+    return open(config.reserving());
+  }
+
+  private RaftJournal open(RaftJournalConfig config) throws IOException {
     if (journal != null) {
       throw new IllegalStateException("the journal of " + system.name() + " is open already");
     }
@@ -55,7 +59,7 @@ public final class RaftJournalExtension implements Extension {
       return open;
     }
     try {
-      return start(RaftJournalConfig.of(system.settings().config().getConfig("skep.raft-journal")));
+      return open(RaftJournalConfig.of(system.settings().config().getConfig("skep.raft-journal")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,6 +1,7 @@
 package io.skep.journal.raft;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,15 +30,35 @@ final class StoreFiles implements AutoCloseable {
 
   private final List<AutoCloseable> resources;
   private final RocksDB db;
+  private final boolean readOnly;
   private final List<ColumnFamilyHandle> families;
 
-  private StoreFiles(List<AutoCloseable> resources, RocksDB db, List<ColumnFamilyHandle> families) {
+  private StoreFiles(
+      List<AutoCloseable> resources,
+      RocksDB db,
+      List<ColumnFamilyHandle> families,
+      boolean readOnly) {
+    this.readOnly = readOnly;
     this.resources = resources;
     this.db = db;
     this.families = families;
   }
 
+  /**
+   * Opens the files; only for reading if they exist and the disk refuses what an opening writes.
+   */
   static StoreFiles open(Path directory) throws RocksDBException {
+    try {
+      return open(directory, false);
+    } catch (RocksDBException e) {
+      if (DiskSpace.isRefusal(e) && Files.exists(directory.resolve("CURRENT"))) {
+        return open(directory, true);
+      }
+      throw e;
+    }
+  }
+
+  private static StoreFiles open(Path directory, boolean readOnly) throws RocksDBException {
     RocksDB.loadLibrary();
     var cache = new LRUCache(CACHE_BYTES);
     var bloom = new BloomFilter(BLOOM_BITS, false);
@@ -65,14 +86,21 @@ final class StoreFiles implements AutoCloseable {
     var handles = new ArrayList<ColumnFamilyHandle>();
     var resources = new ArrayList<AutoCloseable>(List.of(cache, bloom, plain, filtered, database));
     try {
-      var db = RocksDB.open(database, directory.toString(), descriptors, handles);
+      var db =
+          readOnly
+              ? RocksDB.openReadOnly(database, directory.toString(), descriptors, handles)
+              : RocksDB.open(database, directory.toString(), descriptors, handles);
       resources.add(db);
       resources.addAll(handles);
-      return new StoreFiles(resources, db, handles);
+      return new StoreFiles(resources, db, handles, readOnly);
     } catch (RocksDBException e) {
       closeAll(resources);
       throw e;
     }
+  }
+
+  boolean isReadOnly() {
+    return readOnly;
   }
 
   RocksDB db() {

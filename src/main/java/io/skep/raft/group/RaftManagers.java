@@ -37,6 +37,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   private static final long STOOD_STILL = TimeUnit.MILLISECONDS.toNanos(750);
 
   private static final long STEP_DOWN_MILLIS = 1_000;
+  private static final long OFFER_MILLIS = 1_500;
 
   private final String self;
   private final Supplier<@Nullable ManagerGroup> running;
@@ -185,6 +186,25 @@ public final class RaftManagers implements Managers, AutoCloseable {
         .findFirst()
         .map(this::handOver)
         .orElseGet(() -> CompletableFuture.completedStage(null));
+  }
+
+  /** Offers the leadership to each other manager once, until one takes it. Returns at once. */
+  public void offerLeadership() {
+    var group = running.get();
+    if (group == null) {
+      return;
+    }
+    CompletableFuture<?> offer = CompletableFuture.completedFuture(null);
+    for (var other : successors()) {
+      offer =
+          offer
+              .handle((_, _) -> group.isLeaderReady())
+              .thenComposeAsync(
+                  leads ->
+                      leads
+                          ? group.transfer(other.id(), OFFER_MILLIS)
+                          : CompletableFuture.completedFuture(null));
+    }
   }
 
   /** The candidates for the next leader, the best first. */

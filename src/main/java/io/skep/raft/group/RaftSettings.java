@@ -7,6 +7,7 @@ import io.skep.raft.ratis.PeerTls;
 import io.skep.raft.ratis.SingleMemberRpc;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -153,11 +154,13 @@ final class RaftSettings {
   }
 
   /** The settings that are objects: the TLS configuration and the listener for connections. */
-  static Parameters parameters(GroupConfig config, LeaderConnections lines) {
+  static Parameters parameters(
+      GroupConfig config, LeaderConnections lines, BooleanSupplier mayLead) {
     var parameters = new Parameters();
     config
         .listen()
-        .ifPresent(listen -> PeerTls.secure(parameters, config.self(), listen.security(), lines));
+        .ifPresent(
+            listen -> PeerTls.secure(parameters, config.self(), listen.security(), lines, mayLead));
     return parameters;
   }
 }

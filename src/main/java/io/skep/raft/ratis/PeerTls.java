@@ -2,6 +2,7 @@ package io.skep.raft.ratis;
 
 import io.skep.raft.TransportSecurity;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.ratis.conf.Parameters;
@@ -28,7 +29,11 @@ public final class PeerTls {
   private PeerTls() {}
 
   public static void secure(
-      Parameters parameters, String self, TransportSecurity security, LeaderConnections lines) {
+      Parameters parameters,
+      String self,
+      TransportSecurity security,
+      LeaderConnections lines,
+      BooleanSupplier mayLead) {
     BROKEN_CONNECTIONS.setLevel(Level.SEVERE);
     var builder = GrpcTlsConfig.newBuilder();
     builder
@@ -50,6 +55,7 @@ public final class PeerTls {
                 .sslContext(context)
                 .addTransportFilter(lines)
                 .intercept(lines)
+                .intercept(new TransferRefusal(mayLead))
                 .intercept(new PeerAuthenticator(self, security.peers())));
   }
 

@@ -1,0 +1,103 @@
+package io.skep.journal.raft;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Files of 1 MiB that only hold space on the journal's disk. They are deleted when the journal must
+ * write to a full disk, a few at a time, since whatever has filled it may take what they free.
+ * Thread-safe.
+ */
+final class DiskReserve {
+  static final int FILE_BYTES = 1 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
+  private static final long MOST_BYTES = 64L * FILE_BYTES;
+
+  /** So many files are taken at once, and from a disk that is nearly full. */
+  private static final int FIRST_FILES = 16;
+
+  /** How long freed space must stay free, about as long as a start of the Raft member takes. */
+  private static final Duration OTHER_WRITER = Duration.ofMillis(200);
+
+  private final Path dir;
+  private final DiskSpace disk;
+  private final long leastFreeBytes;
+  private final int wanted;
+  private int files;
+
+  /**
+   * Finds the files of an earlier process.
+   *
+   * @param leastFreeBytes how much must stay free beside the reserve, and its size up to 64 MiB
+   */
+  DiskReserve(Path dir, DiskSpace disk, long leastFreeBytes) {
+    this.dir = dir;
+    this.disk = disk;
+    this.leastFreeBytes = leastFreeBytes;
+    this.wanted = (int) (Math.min(MOST_BYTES, leastFreeBytes) / FILE_BYTES);
+    while (file(files).toFile().length() == FILE_BYTES) {
+      files++;
+    }
+  }
+
+  private Path file(int number) {
+    return dir.resolve(Integer.toString(number));
+  }
+
+  /** Takes some more space, unless that would bring the disk close to its limit. */
+  synchronized void grow() {
+    try {
+      while (files < wanted && disk.hasFree(mustStayFree())) {
+        Files.createDirectories(dir);
+        Files.write(file(files), new byte[FILE_BYTES]);
+        if (++files >= FIRST_FILES) {
+          return;
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("the reserve in {} cannot grow", dir, e);
+      var _ = file(files).toFile().delete();
+    }
+  }
+
+  private long mustStayFree() {
+    return leastFreeBytes + (files < FIRST_FILES ? 2 * DiskSpace.RESUME_BYTES : leastFreeBytes);
+  }
+
+  /**
+   * Gives up as much as is needed to write so many bytes. Gives up only one file if another writer
+   * takes that at once.
+   *
+   * @return whether there is enough space now
+   */
+  synchronized boolean provide(long bytes) {
+    long missing = bytes - disk.writable(bytes);
+    int before = files;
+    while (missing > 0 && files > 0 && file(files - 1).toFile().delete()) {
+      files--;
+      missing -= FILE_BYTES;
+      if (missing > 0 && files == before - 1 && isTakenAtOnce()) {
+        break;
+      }
+    }
+    if (files < before) {
+      LOG.warn(
+          "the disk of {} is full: gave up {} MiB of its reserve, {} MiB are left",
+          dir.getParent(),
+          before - files,
+          files);
+    }
+    return missing <= 0;
+  }
+
+  private boolean isTakenAtOnce() {
+    LockSupport.parkNanos(OTHER_WRITER.toNanos());
+    return disk.writable(1) == 0;
+  }
+}

@@ -1,0 +1,42 @@
+package io.skep.journal.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Nothing but a start or a request that may free space uses up what a full disk has left. */
+final class LowSpaceTest {
+  private static final long MEBIBYTE = 1 << 20;
+
+  private final LowSpace low = new LowSpace();
+
+  @Test
+  void aLeaderWritesALittleAndThenOnlyWhenAsked() {
+    assertThat(low.mayWrite(50 * MEBIBYTE)).isTrue();
+    assertThat(low.mayWrite(51 * MEBIBYTE)).isFalse();
+    low.asked(51 * MEBIBYTE);
+    assertThat(low.mayWrite(51 * MEBIBYTE)).isTrue();
+    assertThat(low.mayWrite(52 * MEBIBYTE)).isFalse();
+    low.ended();
+    assertThat(low.mayWrite(90 * MEBIBYTE)).isTrue();
+  }
+
+  @Test
+  void aMemberThatStopsLaterIsStartedFromTheReserveOnlyWhenAsked() {
+    assertThat(low.mayStart()).isTrue();
+    low.ended();
+    assertThat(low.mayStart()).isFalse();
+    low.asked(0);
+    assertThat(IntStream.range(0, 10).filter(_ -> low.mayStart())).hasSize(3);
+  }
+
+  @Test
+  void theLeadershipIsOfferedAtOnceAndThenEverMoreRarely() {
+    assertThat(
+            IntStream.range(0, 60)
+                .filter(second -> low.mayOfferLeadership(Duration.ofSeconds(second).toNanos())))
+        .containsExactly(0, 2, 6, 14, 30);
+  }
+}
