@@ -2,12 +2,12 @@ package io.skep.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.skep.ca.AtomicFile;
 import io.skep.journal.cassandra.CassandraConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,12 +79,8 @@ public final class JournalPlace {
 
   /** Records where the events of the swarm in this directory are. */
   public static void record(Path swarm, String place) throws IOException {
-    Path next = Files.writeString(swarm.resolve(KEPT + ".new"), place + "\n");
-    Files.move(
-        next,
-        swarm.resolve(KEPT),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    AtomicFile.replace(
+        swarm.resolve(KEPT), (place + "\n").getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
   }
 
   /**
