@@ -11,6 +11,7 @@ import io.skep.testbed.Ran;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,7 +76,23 @@ public final class Upgrade {
                         SkepDaemon.prepared(
                             host, host.folder().resolve("data"), options.apply(host)))
                 .toList())) {
-      new Upgrade(swarm).run(Path.of(arguments[0]).toAbsolutePath());
+      try {
+        new Upgrade(swarm).run(Path.of(arguments[0]).toAbsolutePath());
+      } catch (RuntimeException | AssertionError e) {
+        printLogs(swarm);
+        throw e;
+      }
+    }
+  }
+
+  /** The logs are deleted with the hosts. */
+  private static void printLogs(HostSwarm swarm) {
+    for (int node = 0; node <= WORKER; node++) {
+      try {
+        OUT.printf("== %s%n%s", swarm.host(node).name(), swarm.daemon(node).log());
+      } catch (UncheckedIOException e) {
+        OUT.println("no log: " + e.getMessage());
+      }
     }
   }
 
@@ -92,9 +109,7 @@ public final class Upgrade {
       daemon.restart();
     }
     swarm.docker(0).ok("swarm", "init", "--advertise-addr", swarm.host(0).address());
-    swarm.join(1);
-    swarm.join(2);
-    swarm.join(WORKER);
+    List.of(1, 2, WORKER).forEach(this::join);
     swarm.docker(0).ok("node", "promote", "m1", "m2");
     awaitWell();
     swarm.docker(0).ok("service create -q --name web --mode global busybox sleep 10000".split(" "));
@@ -136,6 +151,22 @@ public final class Upgrade {
     OUT.printf(
         "%d of %d writes were acknowledged; none is lost%s%n",
         acknowledged.size(), sent.get(), isFirst ? "" : ", no container was replaced");
+  }
+
+  /** A release without its start-up cache can take longer to join than the client waits. */
+  private void join(int node) {
+    String token = swarm.docker(0).ok("swarm", "join-token", "-q", "worker");
+    String own = swarm.host(node).address();
+    String manager = swarm.host(0).address() + ":2377";
+    DockerCli docker = swarm.docker(node);
+    Ran joined = docker.run("swarm", "join", "--token", token, "--advertise-addr", own, manager);
+    if (!joined.err().contains("will continue in the background")) {
+      joined.orThrow();
+    }
+    await()
+        .atMost(SOON)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> docker.ok("info", "-f", "{{.Swarm.LocalNodeState}}").equals("active"));
   }
 
   /** Whatever is allowed before the end of the upgrade must leave the way back open. */
