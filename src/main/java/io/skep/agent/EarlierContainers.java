@@ -108,8 +108,11 @@ final class EarlierContainers {
     return stopFormer(list());
   }
 
+  /** A user's container may have a task's labels too, from an image made by docker commit. */
   private List<ContainerSummary> list() {
-    return engine.list(Collections.singletonMap(TaskLabels.TASK_ID, null));
+    return engine.list(Collections.singletonMap(TaskLabels.TASK_ID, null)).stream()
+        .filter(each -> each.name().equals(each.label(TaskLabels.TASK_NAME)))
+        .toList();
   }
 
   private Set<String> stopFormer(List<ContainerSummary> containers) {

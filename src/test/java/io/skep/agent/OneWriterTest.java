@@ -152,6 +152,33 @@ final class OneWriterTest extends AgentBench {
   }
 
   @Test
+  void aUsersContainerWithTheLabelsOfATaskIsNeitherAwaitedNorStopped() {
+    AssignedTask committed = like("old", db.serviceId(), "all", 1, other);
+    ContainerRequest its = ContainerRequest.of(committed, Tasks.container(committed), List.of());
+    engine.start(
+        engine.create(
+            new ContainerRequest(
+                "debug",
+                its.labels(),
+                its.spec(),
+                null,
+                List.of(),
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                false,
+                List.of(),
+                its.publishing(),
+                its.devices())));
+    try (TestDispatcher dispatcher = dispatcher().open(db)) {
+      dispatcher.until(db, RUNNING);
+      assertThat(engine.containers()).hasSize(2).allMatch(each -> each.phase() == Phase.RUNNING);
+    }
+  }
+
+  @Test
   void aNodeThatWasSeenLiveStaysSoWhileItsDaemonRestarts(@TempDir Path memory) throws Exception {
     HostDaemons theirs = new HostDaemons(other, MemoryFolder.at(memory), () -> false);
     HostDaemons ours = new HostDaemons(Tasks.NODE, MemoryFolder.at(memory), () -> false);

@@ -58,6 +58,7 @@ final class ContainerReader {
   static ContainerSummary listed(JsonNode json) {
     return new ContainerSummary(
         json.path("Id").asText(),
+        named(json).name(),
         labels(json.path("Labels")),
         phase(json.path("State").asText()) == Phase.RUNNING,
         json.path("Mounts")

@@ -10,7 +10,11 @@ import java.util.Set;
  * @param writableVolumes the names of the volumes that it may write to
  */
 public record ContainerSummary(
-    String id, Map<String, String> labels, boolean running, Set<String> writableVolumes) {
+    String id,
+    String name,
+    Map<String, String> labels,
+    boolean running,
+    Set<String> writableVolumes) {
   /** Copies the collections. */
   public ContainerSummary {
     labels = Immutable.sortedOrEmpty(labels);

@@ -122,6 +122,7 @@ final class MemoryContainer {
     List<Mount> mounts = Objects.requireNonNullElse(request.spec().mounts(), List.of());
     return new ContainerSummary(
         id,
+        request.name(),
         request.labels(),
         phase == Phase.RUNNING,
         mounts.stream()
