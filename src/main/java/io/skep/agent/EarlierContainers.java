@@ -134,8 +134,9 @@ final class EarlierContainers {
             .filter(isLive.negate())
             .collect(Collectors.toSet());
     formerNodes.addAll(former);
+    OneWriter rule = new OneWriter(wanted::containsKey, former);
     for (ContainerSummary each : others) {
-      if (each.running() && former.contains(node(each)) && stopping.add(each.id())) {
+      if (each.running() && rule.isLeftOver(each) && stopping.add(each.id())) {
         Duration grace =
             services.getOrDefault(each.label(TaskLabels.SERVICE_ID), TaskWork.DEFAULT_GRACE);
         var _ = calls.runLong(grace.plus(callDeadline), () -> stop(each, grace));

@@ -72,12 +72,21 @@ record OneWriter(Predicate<String> wanted, Set<String> formerNodes) {
         .findFirst();
   }
 
+  /**
+   * Whether a former node has left the container, so that it is to be stopped. One with cluster
+   * volumes serves on until the leader takes these back.
+   */
+  boolean isLeftOver(ContainerSummary container) {
+    return formerNodes.contains(container.label(TaskLabels.NODE_ID))
+        && container.label(TaskLabels.VOLUMES).isEmpty();
+  }
+
   private Owner owner(AssignedTask task, ContainerSummary container) {
     String node = container.label(TaskLabels.NODE_ID);
     if (node.equals(task.nodeId().value())) {
       return Owner.THIS_NODE;
     }
-    return formerNodes.contains(node) ? Owner.FORMER_NODE : Owner.OTHER;
+    return isLeftOver(container) ? Owner.FORMER_NODE : Owner.OTHER;
   }
 
   private boolean isInTheWay(AssignedTask task, Obstacle candidate) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.engine.ContainerRequest;
+import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.ContainerView.Phase;
 import io.skep.agent.engine.EngineCalls;
+import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.memory.Call.Operation;
 import io.skep.model.FormerNodes;
 import io.skep.model.NodeId;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
@@ -176,6 +179,15 @@ final class OneWriterTest extends AgentBench {
       dispatcher.until(db, RUNNING);
       assertThat(engine.containers()).hasSize(2).allMatch(each -> each.phase() == Phase.RUNNING);
     }
+  }
+
+  @Test
+  void aContainerWithClusterVolumesIsLeftToTheLeader() {
+    Map<String, String> labels = Map.of(TaskLabels.NODE_ID, "former", TaskLabels.VOLUMES, "v1");
+    OneWriter rule = new OneWriter(_ -> false, Set.of("former"));
+
+    assertThat(rule.isLeftOver(new ContainerSummary("c1", "db.1.a", labels, true, Set.of())))
+        .isFalse();
   }
 
   @Test
