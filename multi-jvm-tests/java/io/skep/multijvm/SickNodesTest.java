@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A half-dead worker stayed ready and swallowed half of each deployment, and no manager said why.
@@ -71,6 +73,24 @@ final class SickNodesTest {
     }
     assertThat(task("old")).isEqualTo(old);
     docker("service rm web");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"full", "read-only"})
+  void aDaemonStartsOnADiskThatItCannotWriteAndStopsTasks(String disk) {
+    create("hog --constraint node.role==worker");
+    awaitRunning("hog", "w1");
+    worker.stop();
+
+    try (var _ = disk.equals("full") ? Sickness.fillDisk(worker) : Sickness.freezeDisk(worker)) {
+      worker.start();
+      docker("service rm hog");
+
+      await()
+          .atMost(SOON)
+          .until(() -> worker.host().docker().ok("ps", "-aqf", "name=hog").isEmpty());
+      await().atMost(SOON).until(() -> docker("node inspect w1").contains("disk " + disk));
+    }
   }
 
   @Test

@@ -6,7 +6,11 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -40,6 +44,9 @@ public final class DataDirectory implements AutoCloseable {
    */
   public static DataDirectory lock(Path root) {
     try {
+      if (isOnReadOnlyDisk(root.resolve("skep.lock"))) {
+        return lockReadOnly(root);
+      }
       Files.createDirectories(
           root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       FileChannel file =
@@ -64,6 +71,31 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw new StartupException("data directory " + root + ": " + e, e);
     }
+  }
+
+  /** Missing permissions do not count, as they are a mistake of the installation. */
+  private static boolean isOnReadOnlyDisk(Path file) throws IOException {
+    try {
+      file.getFileSystem().provider().checkAccess(file, AccessMode.WRITE);
+      return false;
+    } catch (AccessDeniedException | NoSuchFileException e) {
+      return false;
+    } catch (FileSystemException e) {
+      return Files.isRegularFile(file);
+    }
+  }
+
+  /**
+   * A worker must start on a disk that has become read-only, to stop its tasks and say what is
+   * wrong. There it can only get a shared lock, which still keeps out a daemon that could write.
+   */
+  private static DataDirectory lockReadOnly(Path root) throws IOException {
+    FileChannel file = FileChannel.open(root.resolve("skep.lock"), StandardOpenOption.READ);
+    if (file.tryLock(0, Long.MAX_VALUE, true) == null) {
+      file.close();
+      throw new StartupException("data directory " + root + " is in use by another daemon");
+    }
+    return new DataDirectory(root, file);
   }
 
   private static @Nullable FileLock tryLock(FileChannel file) throws IOException {
