@@ -1,10 +1,13 @@
 package io.skep.raft.ratis;
 
+import java.io.Closeable;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -58,14 +61,31 @@ public final class PeerAddresses {
   private void send(RaftPeer member) {
     if (server.getServerRpc() instanceof RaftServerRpcWithProxy<?, ?> rpc) {
       PeerProxyMap<?> proxies = rpc.getProxies();
-      proxies.resetProxy(member.getId()); // closes the connection to the old address
       try {
+        Object old;
         synchronized (Objects.requireNonNull(hidden("resetLock", proxies))) {
-          ((Map<?, ?>) Objects.requireNonNull(hidden("peers", proxies))).remove(member.getId());
+          old =
+              ((Map<?, ?>) Objects.requireNonNull(hidden("peers", proxies))).remove(member.getId());
           proxies.addRaftPeers(List.of(member));
+        }
+        if (old != null) {
+          disconnect(old);
         }
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("this version of Ratis stores addresses elsewhere", e);
+      }
+    }
+  }
+
+  /** Closes the connection of an entry once it is replaced; before, Ratis would open it again. */
+  private static void disconnect(Object entry) throws ReflectiveOperationException {
+    var take = entry.getClass().getDeclaredMethod("setNullProxyAndClose");
+    take.setAccessible(true);
+    if (((Optional<?>) take.invoke(entry)).orElse(null) instanceof Closeable connection) {
+      try {
+        connection.close();
+      } catch (IOException e) {
+        LOG.debug("could not close the connection to a former address", e);
       }
     }
   }
