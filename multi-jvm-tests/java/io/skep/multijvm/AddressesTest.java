@@ -143,6 +143,7 @@ final class AddressesTest {
     host("w1").powerOn();
     ADDRESSES.put("w1", swarm.lan().address("w1"));
     awaitWell();
+    assertThat(host("w1").daemon().log()).doesNotContain("gossip: cannot listen");
   }
 
   @Test

@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -32,6 +34,7 @@ public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
 
   private static final Duration WORKERS_WAIT = Duration.ofSeconds(2);
+  private static final Duration LONGEST_START = Duration.ofSeconds(15);
   private static final int MOST_MISSING = 4 * GossipCells.SIZE;
 
   private @Nullable Gossip gossip;
@@ -44,6 +47,7 @@ public final class NodeGossip implements AutoCloseable {
   private @Nullable Consumer<Frame.Neighbours> reports;
   private Frame.@Nullable Neighbours reported;
   private boolean closed;
+  private final Lock opening = new ReentrantLock();
   private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
   /**
@@ -56,7 +60,16 @@ public final class NodeGossip implements AutoCloseable {
     Duration delay = context.state().isManager() ? Duration.ZERO : WORKERS_WAIT;
     CompletableFuture.delayedExecutor(
             delay.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-        .execute(() -> open(context, allowed));
+        .execute(() -> openAlone(context, allowed));
+  }
+
+  private void openAlone(NodeContext context, Predicate<Identity> allowed) {
+    opening.lock();
+    try {
+      open(context, allowed);
+    } finally {
+      opening.unlock();
+    }
   }
 
   private synchronized boolean isClosed() {
@@ -199,10 +212,17 @@ public final class NodeGossip implements AutoCloseable {
 
   /**
    * Stops without leaving the cluster, as in a crash. The node will be back before the others
-   * detect it.
+   * detect it. Waits for a gossip that is just starting, because the next one needs its port.
    */
   public void vanish() {
     end(Gossip::kill);
+    try {
+      if (opening.tryLock(LONGEST_START.toMillis(), TimeUnit.MILLISECONDS)) {
+        opening.unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void end(Consumer<Gossip> how) {
