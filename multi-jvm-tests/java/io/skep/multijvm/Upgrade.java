@@ -110,7 +110,7 @@ public final class Upgrade {
     }
     swarm.docker(0).ok("swarm", "init", "--advertise-addr", swarm.host(0).address());
     List.of(1, 2, WORKER).forEach(this::join);
-    swarm.docker(0).ok("node", "promote", "m1", "m2");
+    List.of("m1", "m2").forEach(this::promote);
     awaitWell();
     swarm.docker(0).ok("service create -q --name web --mode global busybox sleep 10000".split(" "));
     kept = containers();
@@ -167,6 +167,20 @@ public final class Upgrade {
         .atMost(SOON)
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> docker.ok("info", "-f", "{{.Swarm.LocalNodeState}}").equals("active"));
+  }
+
+  /** Promotes one at a time: on a busy machine, releases have left one of two a worker for long. */
+  private void promote(String name) {
+    DockerCli docker = swarm.docker(0);
+    docker.ok("node", "promote", name);
+    await()
+        .atMost(SOON)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () ->
+                assertThat(
+                        docker.lines("node", "ls", "--format", "{{.Hostname}}/{{.ManagerStatus}}"))
+                    .containsAnyOf(name + "/Reachable", name + "/Leader"));
   }
 
   /** Whatever is allowed before the end of the upgrade must leave the way back open. */
