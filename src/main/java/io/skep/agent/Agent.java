@@ -85,6 +85,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final AssignmentFence fence;
   private final ContainerNetworks networks;
   private final UsageSampler usage;
+  private final ProcessWatch processes;
   private final NodeVolumes volumes;
   private final LeaderQuestions questions;
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
@@ -108,6 +109,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.volumes = volumes;
     this.usage = usage;
     this.networks = networks;
+    this.processes = ProcessWatch.start(calls, clock, networks, context.getSelf());
     networks.listen(state -> context.getSelf().tell(new AgentEvent.NetworksInLine(state)));
     this.node = node;
     this.settings = settings;
@@ -232,6 +234,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     managers.begin(contents);
     for (StoredTask task : contents.tasks()) {
       tasks.restore(task);
+      processes.restore(task);
       usage.assigned(task.task());
       usage.reported(task.task().id(), task.status(), false);
     }
@@ -251,6 +254,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         .onMessage(AgentMessage.Ask.class, it -> did(() -> questions.answer(it)))
         .onMessage(ReportsStored.class, this::onStored)
         .onMessage(AgentEvent.TaskReported.class, this::onReported)
+        .onMessage(ProcessWatch.Found.class, it -> did(() -> managers.report(it.report())))
         .onMessage(Sample.class, due -> onSample())
         .onMessage(AgentEvent.TaskGone.class, this::onTaskGone)
         .onMessage(AgentEvent.ControllerDied.class, it -> did(() -> tasks.replace(it)))
@@ -284,6 +288,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     getContext().watchWith(dispatcher, new AgentEvent.DispatcherGone(dispatcher));
     fence.reset();
     managers.connect(dispatcher);
+    networks.session(false);
     return this;
   }
 
@@ -304,6 +309,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> onDispatcherGone(AgentEvent.DispatcherGone message) {
     if (managers.isTo(message.dispatcher())) {
       managers.connect(null);
+      networks.session(false);
       LOG.info("lost the manager; the tasks keep running");
     }
     return this;
@@ -327,6 +333,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       monitor.tell(new EngineMonitor.Busy());
     }
     if (order.complete()) {
+      networks.session(true);
       Set<TaskId> all = new HashSet<>();
       order.tasks().forEach(task -> all.add(task.id()));
       tasks.tellAll(id -> !all.contains(id), Word.DROP);
@@ -338,6 +345,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     if (task.nodeId().equals(node)) {
       tasks.assign(task);
       usage.assigned(task);
+      processes.assigned(task);
     } else {
       LOG.warn("ignored task {}, which is for node {}", task.id(), task.nodeId());
     }
@@ -351,6 +359,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> onTaskGone(AgentEvent.TaskGone message) {
     tasks.forget(message.task());
     usage.forget(message.task());
+    processes.forget(message.task());
     return leftIfEmpty();
   }
 
@@ -392,6 +401,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private Behavior<AgentMessage> onReported(AgentEvent.TaskReported message) {
     usage.reported(message.report().id(), message.report().status(), true);
+    processes.reported(message.report().id(), message.report().status());
     return Behaviors.withTimers(
         timers -> {
           if (!message.passing()) {
@@ -455,7 +465,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
    * while one of its containers still serves.
    */
   private boolean isAlive() {
-    return !conditions.isPastEngineGrace();
+    return !conditions.isPastEngineGrace() || processes.hasRunningContainer();
   }
 
   private Behavior<AgentMessage> onTick(Tick tick) {
