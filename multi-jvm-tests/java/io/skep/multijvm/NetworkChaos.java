@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.awaitility.core.ConditionTimeoutException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -76,7 +77,7 @@ public final class NetworkChaos implements Callable<Integer> {
     try (Swarm swarm = Swarm.start(Member.Kind.SKEP, managers, workers)) {
       try (NetworkClients clients = prepare(swarm)) {
         for (NetworkFault fault : rounds == 0 ? order : order.subList(0, rounds)) {
-          List<String> violations = play(swarm, clients, fault, random);
+          List<String> violations = play(swarm, clients, fault.name(), fault::strike, random);
           violations.stream().limit(SHOWN).forEach(each -> System.out.println("  " + each));
           if (!violations.isEmpty()) {
             Evidence.keep(swarm, List.of()).forEach(each -> System.out.println("  " + each));
@@ -133,15 +134,19 @@ public final class NetworkChaos implements Callable<Integer> {
   }
 
   /** Plays one round, prints it, and returns how it broke the laws. */
-  private List<String> play(
-      Swarm swarm, NetworkClients clients, NetworkFault fault, Random random) {
+  List<String> play(
+      Swarm swarm,
+      NetworkClients clients,
+      String name,
+      Consumer<NetworkRound> fault,
+      Random random) {
     Traffic traffic = new Traffic();
     NetworkRound round = new NetworkRound(swarm, random, traffic, services);
     clients.recordIn(traffic);
     List<String> violations = new ArrayList<>();
     long began = System.nanoTime();
     try {
-      fault.strike(round);
+      fault.accept(round);
       round.awaitWell();
       round.lasts(CALM_MILLIS);
     } catch (ConditionTimeoutException | AssertionError e) {
@@ -152,9 +157,9 @@ public final class NetworkChaos implements Callable<Integer> {
     violations.addAll(NetworkTraces.heldTwice(swarm, NETWORK));
     System.out.printf(
         Locale.ROOT,
-        "%-16s %.0f s; names %d, virtual IP %d, published port %d; failed by the fault %d;"
+        "%-22s %.0f s; names %d, virtual IP %d, published port %d; failed by the fault %d;"
             + " violations %d%n",
-        fault,
+        name,
         (System.nanoTime() - began) / 1e9,
         traffic.good(Way.NAME),
         traffic.good(Way.VIRTUAL_IP),

@@ -36,6 +36,12 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
   /** How long clients may still be led to a node after it is shown as not ready. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /** How long clients may still be led to a task whose container has ended. */
+  private static final long NOTICE_MILLIS = 5_000;
+
+  /** Longer than a client waits for a connection. */
+  private static final long WATCHED_MILLIS = 8_000;
+
   /** A web server that says which task it is. */
   private static final String SERVER =
       """
@@ -49,6 +55,11 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
   Member anyHost() {
     List<Member> members = swarm.members();
     return members.get(random.nextInt(members.size()));
+  }
+
+  /** The leader in half of the cases, as then no leader or a new one has to notice the fault. */
+  Member leaderOrAnyHost() {
+    return random.nextBoolean() ? swarm.leader() : anyHost();
   }
 
   /** Lets a fault last; the clients go on meanwhile. */
@@ -92,6 +103,21 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
           healing.accept(host);
           awaitWell();
         });
+  }
+
+  /**
+   * Ends the task of a host. Clients may notice that for five seconds, and no longer.
+   *
+   * @param healing follows when they have had time to show that
+   */
+  void loses(Set<String> task, Runnable fault, Runnable healing) {
+    long from = System.nanoTime();
+    fault.run();
+    long known = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(NOTICE_MILLIS);
+    traffic.add(new Excuse(from, known, Excuse.ALL, Set.of()));
+    lasts(NOTICE_MILLIS + WATCHED_MILLIS);
+    traffic.add(new Gone(known, System.nanoTime(), task, Set.of()));
+    healing.run();
   }
 
   /** From now on, no client may hear of these tasks. */
@@ -170,7 +196,7 @@ record NetworkRound(Swarm swarm, RandomGenerator random, Traffic traffic, int se
   }
 
   /** The ids and addresses of the tasks on a host. */
-  private Set<String> tasksOn(Member host) {
+  Set<String> tasksOn(Member host) {
     Set<String> there = new HashSet<>();
     await(
         "a list of tasks",
