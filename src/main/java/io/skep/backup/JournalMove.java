@@ -3,6 +3,7 @@ package io.skep.backup;
 import com.typesafe.config.Config;
 import io.skep.backup.JournalCopy.Copied;
 import io.skep.journal.PayloadCipher;
+import io.skep.journal.SwarmJournal;
 import io.skep.journal.cassandra.CassandraKeyspace;
 import io.skep.journal.cassandra.JournalRepair;
 import io.skep.journal.copy.CopyFailedException;
@@ -104,6 +105,7 @@ public final class JournalMove {
     // From here on the events in Cassandra count. The old journal could still elect the leader, so
     // an interruption before the last step does no harm.
     JournalPlace.record(swarm.folder(), JournalPlace.place(cassandra));
+    DataDirectory.delete(journal.resolve(SwarmJournal.RESERVE));
     Files.move(
         journal,
         journal.resolveSibling("journal.until-" + copied.events()),

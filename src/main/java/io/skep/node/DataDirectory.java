@@ -1,5 +1,6 @@
 package io.skep.node;
 
+import io.skep.journal.SwarmJournal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,6 +21,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The daemon's data directory. A file lock, which the operating system releases when the process
@@ -29,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * swarm, and {@code left/} the data of swarms that this node has left, including their journals.
  */
 public final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
   private final Path root;
   private final FileChannel lockFile;
 
@@ -61,10 +66,7 @@ public final class DataDirectory implements AutoCloseable {
         throw new StartupException(
             "data directory " + root + " is in use by another daemon (pid " + holder + ")");
       }
-      file.truncate(0);
-      file.write(
-          ByteBuffer.wrap(
-              Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8)));
+      notePid(file);
       DataDirectory data = new DataDirectory(root, file);
       StateCopy.repair(data.swarm());
       return data;
@@ -98,6 +100,17 @@ public final class DataDirectory implements AutoCloseable {
     return new DataDirectory(root, file);
   }
 
+  /** Overwrites the old id, which needs no space. The lock holds without it, too. */
+  private static void notePid(FileChannel file) {
+    byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
+    try {
+      file.write(ByteBuffer.wrap(pid), 0);
+      file.truncate(pid.length);
+    } catch (IOException e) {
+      LOG.warn("cannot write the process id to skep.lock: {}", e.getMessage());
+    }
+  }
+
   private static @Nullable FileLock tryLock(FileChannel file) throws IOException {
     try {
       return file.tryLock();
@@ -112,6 +125,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Moves the data of a swarm that this node has left to {@code left/}. */
   public void keepLeftSwarm(String name, Instant now) throws IOException {
+    delete(JournalPlace.folder(swarm()).resolve(SwarmJournal.RESERVE));
     Path left = Files.createDirectories(root.resolve("left"));
     Path target = left.resolve(name + "-" + now.toEpochMilli());
     Files.move(swarm(), target, StandardCopyOption.ATOMIC_MOVE);

@@ -148,7 +148,9 @@ final class ScaleManager implements AutoCloseable {
 
   long diskMegabytes() {
     // A file that is compacted away meanwhile is an error for du, which still prints the sum.
-    String sum = Ran.of(Duration.ofMinutes(1), List.of("du", "-sm", folder.toString())).out();
+    String sum =
+        Ran.of(Duration.ofMinutes(1), List.of("du", "-sm", "--exclude=reserve", folder.toString()))
+            .out();
     return Long.parseLong(sum.split("\\s", 2)[0]);
   }
 

@@ -6,6 +6,7 @@ import io.skep.audit.retention.RetentionSettings;
 import io.skep.bench.CrashLoops;
 import io.skep.entity.CommandResult;
 import io.skep.journal.EventLog;
+import io.skep.journal.SwarmJournal;
 import io.skep.journal.raft.LongLog;
 import io.skep.journal.raft.RaftJournal;
 import io.skep.model.Recorded;
@@ -81,7 +82,11 @@ public final class RetentionBench {
     Set<Object> known = new HashSet<>();
     long bytes = 0;
     try (Stream<Path> files = Files.walk(dir)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+      for (Path file :
+          files
+              .filter(Files::isRegularFile)
+              .filter(each -> !each.getParent().endsWith(SwarmJournal.RESERVE))
+              .toList()) {
         bytes += known.add(Files.getAttribute(file, "unix:ino")) ? Files.size(file) : 0;
       }
     }
