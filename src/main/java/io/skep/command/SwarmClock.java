@@ -7,6 +7,8 @@ import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -30,11 +32,10 @@ public final class SwarmClock implements InstantSource {
   /** Smaller differences are errors of measurement. */
   private static final long SMALLEST_STEP = 1_000;
 
-  /**
-   * Two events are fresh if they give the same base within half a step, and arrive at least this
-   * far apart. A follower that catches up gets its events faster than they happened.
-   */
+  /** How far apart two events must arrive to show that they are fresh. */
   private static final long FRESH_APART = 2_000;
+
+  private static final int ARRIVALS = 16;
 
   /** For how long after a step a command may still arrive with a time from before it. */
   private static final long LATE_COMMANDS = 60_000;
@@ -42,15 +43,21 @@ public final class SwarmClock implements InstantSource {
   private final InstantSource wall;
   private final LongSupplier nanos;
   private final LongConsumer keeper;
+  private final Deque<Arrival> arrivals = new ArrayDeque<>();
   private @Nullable Long base;
   private @Nullable Long keptBase;
-  private @Nullable Arrival candidate;
   private boolean leads;
   private long offset;
   private @Nullable Step step;
   private @Nullable SwarmView shifted;
 
-  private record Arrival(long at, long base) {}
+  private record Arrival(long at, long base) {
+    /** Whether both came about as far apart as they happened, which they do not in a catch-up. */
+    boolean keepsPaceWith(Arrival earlier) {
+      long apart = at - earlier.at;
+      return apart >= FRESH_APART && Math.abs(base - earlier.base) <= apart / 4;
+    }
+  }
 
   private record Step(long at, long offsetBefore) {}
 
@@ -95,19 +102,22 @@ public final class SwarmClock implements InstantSource {
     long now = monotonic();
     long steady = last.time().toEpochMilli() - Objects.requireNonNullElse(last.clockOffset(), 0L);
     Arrival arrival = new Arrival(now, steady - now);
-    Arrival first = candidate;
-    if (first == null || Math.abs(first.base() - arrival.base()) > SMALLEST_STEP / 2) {
-      candidate = arrival;
-    } else if (now - first.at() >= FRESH_APART) {
-      candidate = arrival;
-      setBase(Math.max(first.base(), arrival.base()));
+    if (arrivals.stream().anyMatch(arrival::keepsPaceWith)) {
+      // An event arrives after it has happened, so the highest base is the nearest to the truth.
+      setBase(arrivals.stream().mapToLong(Arrival::base).reduce(arrival.base(), Math::max));
+    }
+    if (arrivals.isEmpty() || now - arrivals.getLast().at() >= FRESH_APART / 4) {
+      arrivals.addLast(arrival);
+    }
+    if (arrivals.size() > ARRIVALS) {
+      arrivals.removeFirst();
     }
   }
 
   /** Begins a term with a view that has all events of earlier ones. */
   public synchronized void lead(SwarmView view) {
     leads = true;
-    candidate = null;
+    arrivals.clear();
     step = null;
     offset = view.clockOffset();
     long now = monotonic();

@@ -126,6 +126,27 @@ final class SwarmClockTest {
     assertThat(age(follower, last)).isEqualTo(10);
   }
 
+  /**
+   * On a busy host no two events had the same delay, and the new leader cut a restart delay short.
+   */
+  @Test
+  void aFollowerLearnsFromEventsThatArriveUnevenlyLate() {
+    SwarmClock leader = new Host(1).lead();
+    Host other = new Host(9);
+    other.ahead = Duration.ofMinutes(10);
+    SwarmClock follower = other.start();
+    for (int late : new int[] {3, 0, 2, 1}) {
+      join(leader);
+      pass(late);
+      follower.observe(List.of(log.last()));
+      pass(3);
+    }
+    NodeId last = join(leader);
+    pass(10);
+    follower.lead(live.current());
+    assertThat(age(follower, last)).isEqualTo(10);
+  }
+
   @Test
   void oldEventsTeachAFollowerNothing() {
     SwarmClock leader = new Host(1).lead();
