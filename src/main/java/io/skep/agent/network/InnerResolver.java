@@ -1,11 +1,13 @@
 package io.skep.agent.network;
 
 import io.skep.agent.engine.NetworkedContainer;
+import io.skep.agent.network.TrackedConnections.Connection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -43,6 +45,9 @@ final class InnerResolver implements Closeable {
   static final String NO_REFUSAL =
       "ip saddr %s ip daddr != %s icmp type destination-unreachable drop"
           .formatted(ENGINE, PASSED_ON);
+
+  /** After this time, the engine has answered the questions of a container's first moment. */
+  private static final Duration FIRST_MOMENT = Duration.ofSeconds(5);
 
   /** The engine keeps three servers, of which the node's own is one. */
   private static final int KEPT_SERVERS = 2;
@@ -198,5 +203,22 @@ final class InnerResolver implements Closeable {
     if (outside != null) {
       outside.close();
     }
+  }
+
+  /**
+   * Brings the sockets here that began to ask before a container had its rules. Proxies keep theirs
+   * for good, and would get no answers while the engine hangs.
+   */
+  static void takeOverEarlySockets(long pid) {
+    StaleConnections.forgetAfter(FIRST_MOMENT, pid, InnerResolver::goesToEngine);
+  }
+
+  /** One that still waits for its answer stays, since it would lose that. */
+  private static boolean goesToEngine(Connection connection) {
+    return connection.protocol() == TrackedConnections.UDP
+        && connection.answered()
+        && connection.server().getHostAddress().equals(ENGINE)
+        && connection.serverPort() != PORT
+        && connection.serverPort() != PORT + 1;
   }
 }

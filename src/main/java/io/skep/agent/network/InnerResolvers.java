@@ -5,6 +5,7 @@ import io.skep.model.spec.Ipv4Block;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,9 @@ final class InnerResolvers implements Closeable {
   private final Semaphore passing = new Semaphore(MOST_PASSED, true);
   private final Map<Long, InnerResolver> byPid = new HashMap<>();
 
+  /** The containers whose rules are about to be written for the first time. */
+  private final Set<Long> opened = new HashSet<>();
+
   /**
    * Opens those that are missing. Returns their rules, by the first process of each container that
    * has one; the others go on asking the engine first.
@@ -43,6 +47,7 @@ final class InnerResolvers implements Closeable {
                 if (resolver == null) {
                   resolver = new InnerResolver(names, container, hidden, THREADS, passing);
                   byPid.put(pid, resolver);
+                  opened.add(pid);
                 }
                 boolean stray = hasResolver(container) && !names.serves(container, onHost);
                 rules.put(pid, resolver.rules(container, stray));
@@ -74,6 +79,8 @@ final class InnerResolvers implements Closeable {
       }
     }
     byPid.keySet().retainAll(clients.keySet());
+    opened.stream().filter(byPid::containsKey).forEach(InnerResolver::takeOverEarlySockets);
+    opened.clear();
   }
 
   private static Map<Long, NetworkedContainer> clients(

@@ -3,13 +3,17 @@ package io.skep.agent.network;
 import io.skep.agent.network.Connections.Ending;
 import io.skep.agent.network.TrackedConnections.Connection;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Makes the kernel forget connections in containers, behind the rounds. To list those of one
@@ -32,6 +36,12 @@ final class StaleConnections {
       WALKER.execute(() -> forget(pid));
     }
     waiting.computeIfAbsent(pid, key -> new ArrayList<>()).add(ending);
+  }
+
+  /** Forgets the chosen connections beside a process after this time. */
+  static void forgetAfter(Duration delay, long pid, Predicate<Connection> chosen) {
+    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, WALKER)
+        .execute(() -> TrackedConnections.forget(pid, chosen));
   }
 
   private synchronized List<Map<InetAddress, Ending>> take(long pid) {

@@ -31,6 +31,7 @@ final class TrackedConnections {
   private static final int SOURCE6 = 3;
   private static final int TRANSPORT = 2;
   private static final int PROTOCOL = 1;
+  private static final int SOURCE_PORT = 2;
   private static final int DESTINATION_PORT = 3;
   private static final int SEEN_REPLY = 0x2;
   private static final int TRANSLATED = 0x30;
@@ -41,11 +42,17 @@ final class TrackedConnections {
    * A connection.
    *
    * @param server from where replies are expected
+   * @param serverPort from which they are expected
    * @param port to which its client has sent it
    * @param translated whether a rule has changed an address or port of it
    */
   record Connection(
-      int protocol, InetAddress server, int port, boolean answered, boolean translated) {}
+      int protocol,
+      InetAddress server,
+      int serverPort,
+      int port,
+      boolean answered,
+      boolean translated) {}
 
   /**
    * Removes the chosen ones.
@@ -84,6 +91,7 @@ final class TrackedConnections {
     return new Connection(
         (int) transport.get(PROTOCOL).networkNumber(),
         (ipv4.isEmpty() ? addresses.get(SOURCE6) : ipv4).address(),
+        (int) entry.get(REPLY).get(TRANSPORT).get(SOURCE_PORT).networkNumber(),
         (int) transport.get(DESTINATION_PORT).networkNumber(),
         (status & SEEN_REPLY) != 0,
         (status & TRANSLATED) != 0);
