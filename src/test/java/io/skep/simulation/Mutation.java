@@ -78,7 +78,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "2/1 replicas after a node left",
             "orchestrator/ConstraintEnforcer",
-            "settle(view, id, draft, removal, (task, status) -> orphaned(now, status));",
+            "settle(view, id, draft, removal, task -> orphaned(now, task.value().status()));",
             ""),
         of(
             "tasks of a dead node are left there",
@@ -137,7 +137,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "start-first stops the old task first",
             "orchestrator/RollingUpdate",
-            "boolean keepsOld = isStartFirst() && !runs && !needsRoom;",
+            "boolean keepsOld = (isStartFirst() || waitsForData) && !runs && !needsRoom;",
             "boolean keepsOld = isStartFirst() && !runs && service.now().isBefore(Instant.EPOCH);"),
         of(
             "an update goes on after failures",
@@ -157,8 +157,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "constraints are not enforced on a node that changes",
             "orchestrator/ConstraintEnforcer",
-            "|| !isWanted(task)",
-            "|| !isWanted(task) || task.slot() >= 0"),
+            "&& task.isRunnable()",
+            "&& task.isRunnable() && task.slot() < 0"),
         of(
             "a drain does not wait for the replacement",
             "orchestrator/ReplicatedDrain",
