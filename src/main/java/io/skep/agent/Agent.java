@@ -229,7 +229,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private void begin(TaskStore.Contents contents) {
-    fence.begin(contents.term());
+    fence.begin(contents);
     contents.unreadable().forEach(file -> LOG.error(UNREADABLE, file));
     managers.begin(contents);
     for (StoredTask task : contents.tasks()) {
@@ -316,6 +316,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> onOrders(List<Assignments> orders) {
+    conditions.leaderChecked(fence.condition());
     orders.forEach(this::onOrder);
     return this;
   }
@@ -471,7 +472,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> onTick(Tick tick) {
     switch (tick) {
       case HEARTBEAT -> managers.heartbeat(clock.instant(), conditions.all(), isAlive());
-      case CHECK_HOST -> conditions.checkHost();
+      case CHECK_HOST -> {
+        conditions.checkHost();
+        fence.keepPosition();
+      }
       case ENGINE_GRACE -> conditions.endEngineGrace();
       case RELEASE -> managers.release();
       case RESEND -> managers.repeat();

@@ -1,10 +1,12 @@
 package io.skep.agent;
 
 import io.skep.agent.engine.EngineCalls;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,10 +15,19 @@ import org.slf4j.LoggerFactory;
  * Releases assignments only after the term of their leader has been written to disk, and rejects
  * those of older terms. So a deposed leader is not obeyed even after this node has restarted. If
  * the disk refuses the term, the assignments are released all the same, and the store writes it
- * later. Not thread-safe; used by the agent's actor only.
+ * later. It also rejects those of a leader that has lost events; see {@link ObeyedLog}. Not
+ * thread-safe; used by the agent's actor only.
  */
 final class AssignmentFence {
   private static final Logger LOG = LoggerFactory.getLogger(AssignmentFence.class);
+
+  private static final NodeCondition LEADER_BEHIND =
+      NodeCondition.Type.LEADER_BEHIND.because(
+          "The leader lacks changes that this node has carried out, as after a manager was put back"
+              + " to a snapshot or a copy. The node leaves its containers as they are and takes no"
+              + " orders. To go on from the leader's older state, which stops the tasks that it"
+              + " does not know, run \"docker swarm init --force-new-cluster\" on the leader. See"
+              + " \"A manager was put back\" in docs/backup.md first.");
 
   private final ActorContext<AgentMessage> context;
   private final EngineCalls calls;
@@ -25,6 +36,10 @@ final class AssignmentFence {
   private long term;
   private long refused = -1;
   private boolean writing;
+  private ObeyedLog obeyed = ObeyedLog.NONE;
+  private ObeyedLog stored = ObeyedLog.NONE;
+  private boolean opensSession = true;
+  private boolean hasOlderLeader;
 
   AssignmentFence(ActorContext<AgentMessage> context, EngineCalls calls, TaskStore store) {
     this.context = context;
@@ -32,23 +47,57 @@ final class AssignmentFence {
     this.store = store;
   }
 
-  /** Sets the term that was read from the store. */
-  void begin(long stored) {
-    term = stored;
+  /** Sets what was read from the store. */
+  void begin(TaskStore.Contents contents) {
+    term = contents.term();
+    obeyed = contents.obeyed();
+    stored = obeyed;
+  }
+
+  /** The condition of a node that refuses the orders of its present leader. */
+  Optional<NodeCondition> condition() {
+    return obeyed.isLost() || hasOlderLeader ? Optional.of(LEADER_BEHIND) : Optional.empty();
+  }
+
+  /** Stores how far the log went, if that has changed. An older value only protects less. */
+  void keepPosition() {
+    if (!obeyed.equals(stored)) {
+      ObeyedLog now = obeyed;
+      stored = now;
+      var _ =
+          calls.free(
+              () -> {
+                store.writeObeyed(now);
+                return now;
+              });
+    }
   }
 
   /** Takes new assignments, and returns those that may be carried out now. */
   List<Assignments> take(Assignments order) {
     if (order.term() < term) {
+      hasOlderLeader = opensSession;
       if (order.term() != refused) {
         refused = order.term();
         LOG.warn(
-            "an order of term {} is not carried out: this node has obeyed term {}. A leader"
-                + " that was deposed falls silent by itself; managers restored from a backup"
-                + " must be begun anew by \"docker swarm init --force-new-cluster\"",
+            "an order of term {} is not carried out: this node has obeyed term {}",
             order.term(),
             term);
       }
+      return List.of();
+    }
+    obeyed = obeyed.after(order.term(), order.position(), opensSession);
+    opensSession = false;
+    hasOlderLeader = false;
+    if (obeyed.isLost()) {
+      keepPosition();
+      return List.of();
+    }
+    return afterItsTerm(order);
+  }
+
+  private List<Assignments> afterItsTerm(Assignments order) {
+    if (order.term() < term) {
       return List.of();
     }
     if (order.term() == term && !writing) {
@@ -78,11 +127,13 @@ final class AssignmentFence {
     term = Math.max(term, message.term());
     List<Assignments> all = List.copyOf(held);
     held.clear();
-    return all.stream().flatMap(order -> take(order).stream()).toList();
+    return all.stream().flatMap(order -> afterItsTerm(order).stream()).toList();
   }
 
   /** Discards waiting assignments, as another dispatcher takes over. */
   void reset() {
+    opensSession = true;
+    hasOlderLeader = false;
     held.clear();
   }
 }

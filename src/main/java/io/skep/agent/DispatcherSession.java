@@ -159,7 +159,10 @@ final class DispatcherSession {
    */
   void heartbeat(Instant at, List<NodeCondition> conditions, boolean isAlive) {
     ActorRef<DispatcherMessage> to = dispatcher;
-    if (to != null && registered && isAlive) {
+    // If a node that refuses its orders counted as down, its tasks would run a second time.
+    boolean refusesOrders =
+        conditions.stream().anyMatch(each -> NodeCondition.Type.LEADER_BEHIND.is(each.type()));
+    if (to != null && (registered || refusesOrders) && isAlive) {
       to.tell(new DispatcherMessage.Heartbeat(node, self, at, conditions));
     } else if (to != null && !conditions.isEmpty()) {
       to.tell(new DispatcherMessage.Unwell(node, conditions));

@@ -27,6 +27,7 @@ final class OwnConditions {
   private final Supplier<List<NodeCondition>> hostCheck;
 
   private Optional<NodeCondition> ofEngine = Optional.empty();
+  private Optional<NodeCondition> ofLeader = Optional.empty();
   private List<NodeCondition> ofHost = List.of();
   private List<NodeCondition> all = List.of();
   private boolean isChecking;
@@ -73,6 +74,13 @@ final class OwnConditions {
     combine();
   }
 
+  void leaderChecked(Optional<NodeCondition> found) {
+    if (!found.equals(ofLeader)) {
+      ofLeader = found;
+      combine();
+    }
+  }
+
   boolean lacksEngine() {
     return ofEngine.isPresent();
   }
@@ -93,7 +101,7 @@ final class OwnConditions {
         ofHost.stream()
             .filter(
                 each -> !lacksEngine() || !NodeCondition.Type.NETWORK_UNAVAILABLE.is(each.type()));
-    all = Stream.concat(ofEngine.stream(), others).toList();
+    all = Stream.of(ofEngine.stream(), ofLeader.stream(), others).flatMap(each -> each).toList();
     missingFrom(before, all).forEach(each -> LOG.warn("{}: {}", each.summary(), each.message()));
     missingFrom(all, before).forEach(each -> LOG.info("{}: this has ended", each.summary()));
   }

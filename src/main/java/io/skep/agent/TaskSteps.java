@@ -146,7 +146,11 @@ final class TaskSteps {
             LOG.error("cannot delete the in-memory files of removed tasks", e);
           }
           return new TaskStore.Contents(
-              contents.tasks(), unreadable, contents.term(), work.lacking(contents));
+              contents.tasks(),
+              unreadable,
+              contents.term(),
+              contents.obeyed(),
+              work.lacking(contents));
         });
   }
 

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 final class TaskStore {
   private static final String SUFFIX = ".json";
   private static final String TERM = "term";
+  private static final String OBEYED = "log-position";
   private static final ObjectMapper JSON =
       JsonMapper.builder()
           .addModule(new JavaTimeModule())
@@ -57,7 +58,11 @@ final class TaskStore {
    * @param lacking tasks with a container whose secrets and configs are no longer in memory
    */
   record Contents(
-      List<StoredTask> tasks, List<String> unreadable, long term, List<TaskId> lacking) {}
+      List<StoredTask> tasks,
+      List<String> unreadable,
+      long term,
+      ObeyedLog obeyed,
+      List<TaskId> lacking) {}
 
   Contents readAll() {
     try {
@@ -68,7 +73,7 @@ final class TaskStore {
           read(String.valueOf(file.getFileName()), unreadable).ifPresent(tasks::add);
         }
       }
-      return new Contents(tasks, unreadable, readTerm(unreadable), List.of());
+      return new Contents(tasks, unreadable, readTerm(unreadable), readObeyed(), List.of());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -122,6 +127,15 @@ final class TaskStore {
       unreadable.add(folder.resolve(FormerNodes.FILE) + ": " + e.getMessage());
       return FormerNodes.NONE;
     }
+  }
+
+  private ObeyedLog readObeyed() throws IOException {
+    return ObeyedLog.parse(
+        new String(files.read(OBEYED).orElse(new byte[0]), StandardCharsets.UTF_8));
+  }
+
+  void writeObeyed(ObeyedLog obeyed) {
+    files.write(OBEYED, obeyed.text().getBytes(StandardCharsets.UTF_8));
   }
 
   /** Stores the highest term of a leader that this node has obeyed. */

@@ -1,5 +1,6 @@
 package io.skep.dispatcher;
 
+import io.skep.entity.cluster.Branch;
 import io.skep.entity.network.NetworkEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
@@ -8,6 +9,7 @@ import io.skep.model.TaskId;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.AssignedTask;
+import io.skep.protocol.LogPosition;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -59,6 +61,10 @@ final class AgentSessions {
 
   private final long term;
   private final int small;
+
+  /** Of the views seen so far; null before the first. */
+  private @Nullable LogPosition position;
+
   private final Assignment assignment;
   private final Map<NodeId, Session> sessions = new HashMap<>();
   private final Map<NodeId, Long> generations = new HashMap<>();
@@ -87,6 +93,7 @@ final class AgentSessions {
    * @param lacking tasks that need their secrets and configs although they have a container
    */
   void open(NodeId node, ActorRef<AgentMessage> agent, SwarmView view, List<TaskId> lacking) {
+    see(view);
     Session session = new Session(agent);
     session.generation = generations.getOrDefault(node, 0L);
     Session last = sessions.put(node, session);
@@ -104,6 +111,15 @@ final class AgentSessions {
     List<AssignedTask> tasks = assignment.all(view, node, lacking);
     tasks.forEach(task -> session.told.put(task.id(), task.causeIndex()));
     tell(node, session, true, tasks, List.of());
+  }
+
+  private void see(SwarmView view) {
+    List<Branch> branches = view.cluster() == null ? List.of() : view.cluster().value().branches();
+    position =
+        new LogPosition(
+            branches.isEmpty() ? "" : branches.getLast().id(),
+            position == null ? view.index() : position.inherited(),
+            view.index());
   }
 
   /** Has all further assignments completed by {@link DriverSecrets}. */
@@ -146,6 +162,8 @@ final class AgentSessions {
    * report themselves.
    */
   void follow(SwarmView before, SwarmView after, List<LoggedEvent> events, Instant now) {
+    see(before);
+    see(after);
     NetworkScopes known = scopes(before);
     tellNetworks(before, after, events);
     Map<NodeId, Delta> deltas = new LinkedHashMap<>();
@@ -298,6 +316,7 @@ final class AgentSessions {
     session.generation++;
     generations.put(node, session.generation);
     session.agent.tell(
-        new Assignments(term, session.generation, complete, supply.apply(tasks), dropped));
+        new Assignments(
+            term, session.generation, complete, supply.apply(tasks), dropped, position));
   }
 }

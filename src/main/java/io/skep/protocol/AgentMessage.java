@@ -3,6 +3,7 @@ package io.skep.protocol;
 import io.skep.model.TaskId;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** The messages from a manager to an agent. */
 public interface AgentMessage {
@@ -14,10 +15,26 @@ public interface AgentMessage {
    * @param complete whether these are all tasks of the node, so that it must remove any others
    * @param tasks the new or changed tasks
    * @param dropped removed tasks; the agent stops and removes what is left of them
+   * @param position null from leaders of earlier releases
    */
   record Assignments(
-      long term, long generation, boolean complete, List<AssignedTask> tasks, List<TaskId> dropped)
+      long term,
+      long generation,
+      boolean complete,
+      List<AssignedTask> tasks,
+      List<TaskId> dropped,
+      @Nullable LogPosition position)
       implements AgentMessage {
+    /** Without a position. */
+    public Assignments(
+        long term,
+        long generation,
+        boolean complete,
+        List<AssignedTask> tasks,
+        List<TaskId> dropped) {
+      this(term, generation, complete, tasks, dropped, null);
+    }
+
     /** Copies the lists. */
     public Assignments {
       tasks = List.copyOf(tasks);

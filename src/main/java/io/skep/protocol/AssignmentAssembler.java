@@ -27,7 +27,13 @@ public final class AssignmentAssembler {
       return Optional.empty();
     }
     Assignments whole =
-        new Assignments(part.term(), part.generation(), part.complete(), tasks, part.dropped());
+        new Assignments(
+            part.term(),
+            part.generation(),
+            part.complete(),
+            tasks,
+            part.dropped(),
+            part.position());
     tasks.clear();
     return Optional.of(whole);
   }

@@ -167,7 +167,8 @@ public sealed interface Frame {
       boolean complete,
       boolean more,
       List<AssignedTask> tasks,
-      List<TaskId> dropped)
+      List<TaskId> dropped,
+      @Nullable LogPosition position)
       implements Frame {
     /** Copies the lists. */
     public Assign {

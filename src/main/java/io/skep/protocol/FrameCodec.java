@@ -183,7 +183,8 @@ public final class FrameCodec {
               order.complete(),
               more,
               tasks.subList(from, to),
-              more ? List.of() : order.dropped()));
+              more ? List.of() : order.dropped(),
+              order.position()));
       from = to;
     } while (from < tasks.size());
     return parts;

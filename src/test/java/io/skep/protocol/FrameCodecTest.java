@@ -54,7 +54,8 @@ final class FrameCodecTest {
             true,
             false,
             List.of(task("t1").withRegistryAuth(new RegistryAuth("b64"))),
-            List.of(new TaskId("t0"))),
+            List.of(new TaskId("t0")),
+            null),
         new Frame.Stored(4),
         new Frame.Again(),
         new Frame.Managers(3, "10.0.0.1:2377", "10.0.0.1:7946", List.of("10.0.0.1:2377")),
@@ -124,7 +125,9 @@ final class FrameCodecTest {
   @Test
   void aLargeOrderGoesInPartsAndIsTakenWhole() {
     List<AssignedTask> tasks = IntStream.range(0, 1000).mapToObj(i -> task("t" + i)).toList();
-    Assignments order = new Assignments(3, 9, true, tasks, List.of(new TaskId("gone")));
+    Assignments order =
+        new Assignments(
+            3, 9, true, tasks, List.of(new TaskId("gone")), new LogPosition("b1", 40, 100));
     AssignmentAssembler parts = new AssignmentAssembler();
     List<Assignments> taken = new ArrayList<>();
     for (Assign part : FrameCodec.parts(order)) {

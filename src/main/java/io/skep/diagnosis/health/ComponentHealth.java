@@ -67,7 +67,11 @@ public final class ComponentHealth {
       case CERTIFICATE_INVALID -> Optional.of("certificate");
       case CLOCK_WRONG -> Optional.of("clock");
       case DRIVER_UNAVAILABLE -> Optional.of("drivers");
-      case ENGINE_UNAVAILABLE, ADDRESS_CHANGED, DUPLICATE_IDENTITY, NETWORK_UNSUPPORTED ->
+      case ENGINE_UNAVAILABLE,
+          ADDRESS_CHANGED,
+          DUPLICATE_IDENTITY,
+          LEADER_BEHIND,
+          NETWORK_UNSUPPORTED ->
           Optional.empty();
     };
   }

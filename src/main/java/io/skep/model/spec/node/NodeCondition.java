@@ -49,6 +49,8 @@ public record NodeCondition(
     ADDRESS_CHANGED("AddressChanged", "address changed", Blocks.ALL_TASKS),
     /** The node fails to apply the swarm's networks to its kernel. */
     NETWORK_UNAVAILABLE("NetworkUnavailable", "networks unavailable", Blocks.TASKS_WITH_NETWORKS),
+    /** The leader lacks events that the node has acted on, so the node takes no orders. */
+    LEADER_BEHIND("LeaderBehind", "leader behind", Blocks.NOTHING),
     /** A second host connects with the node's certificate. */
     DUPLICATE_IDENTITY("DuplicateIdentity", "duplicate identity", Blocks.NOTHING),
     /** The node's certificate or the root is not valid, or is about to expire. */

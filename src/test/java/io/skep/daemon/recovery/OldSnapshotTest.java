@@ -1,0 +1,100 @@
+package io.skep.daemon.recovery;
+
+import static io.skep.daemon.recovery.Hosts.assertWorks;
+import static io.skep.daemon.recovery.Hosts.awaitState;
+import static io.skep.daemon.recovery.Hosts.command;
+import static io.skep.daemon.recovery.Hosts.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.testbed.LocalDaemon;
+import io.skep.testbed.Ran;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The machine of a manager is put back to a snapshot, and nobody tells Skep. */
+@Tag("integration")
+final class OldSnapshotTest {
+  private final Hosts hosts;
+
+  OldSnapshotTest(@TempDir Path folder) {
+    hosts = new Hosts(folder);
+  }
+
+  @AfterEach
+  void stop() {
+    hosts.close();
+  }
+
+  private static void copy(Host host, String from, String to) {
+    host.close();
+    String script = "rm -rf \"$2\" && cp -a \"$1\" \"$2\"";
+    Ran.of(LocalDaemon.SOON, List.of("sh", "-c", script, "sh", host.data + from, host.data + to))
+        .orThrow();
+    host.start();
+  }
+
+  private static String awaitRefusal(Host manager, Host worker) {
+    eventually(() -> assertThat(manager.api().skep("health").out()).contains("put back"));
+    awaitState(manager, worker.id(), "ready");
+    return manager.api().skep("health").out();
+  }
+
+  /** With the same term as before, the worker obeyed, and removed the newer containers. */
+  @Test
+  void theWorkersOfTheOnlyManagerKeepTheirContainersUntilTheOperatorDecides() {
+    Host manager = hosts.first();
+    Host worker = hosts.join(manager, "worker");
+    copy(manager, "", ".snapshot");
+    assertWorks(manager, worker);
+    assertWorks(manager, worker);
+    List<String> newer = worker.containers();
+
+    copy(manager, ".snapshot", "");
+    awaitRefusal(manager, worker);
+    worker.close();
+    manager.close();
+    awaitState(manager.start(), worker.id(), "unknown");
+    worker.start();
+    String advice = awaitRefusal(manager, worker);
+    assertThat(worker.containers()).hasSize(2).isEqualTo(newer);
+
+    manager.run(command(advice, "docker swarm init"));
+    assertWorks(manager, worker);
+    eventually(() -> assertThat(worker.containers()).doesNotContainAnyElementsOf(newer));
+    eventually(() -> assertThat(manager.api().skep("health").out()).doesNotContain("put back"));
+  }
+
+  @Test
+  void oneOfThreeCatchesUpAndCountsForTheQuorum() {
+    Host first = hosts.first();
+    Host second = hosts.join(first, "manager");
+    Host third = hosts.join(first, "manager");
+    copy(third, "", ".snapshot");
+    assertWorks(first, second, third);
+
+    copy(third, ".snapshot", "");
+    eventually(() -> assertThat(third.health("leader")).isEqualTo("ok"));
+    assertWorks(third, first, second);
+    first.close();
+    eventually(() -> assertThat(third.health("leader")).isEqualTo("ok"));
+    third.api().create("without-the-first");
+    assertThat(third.api().get("/services")).hasSize(3);
+
+    String advice = leaderLost(second, third);
+    third.run(command(advice, "docker swarm init"));
+    for (Host lost : List.of(first, second)) {
+      third.run("docker node rm --force " + lost.id());
+    }
+    assertWorks(third);
+  }
+
+  private static String leaderLost(Host stopped, Host left) {
+    stopped.close();
+    eventually(() -> assertThat(left.health("leader")).contains("gone for good"));
+    return left.health("leader");
+  }
+}
