@@ -66,7 +66,8 @@ final class CommandLines {
     return typed;
   }
 
-  private Optional<String> fault(List<String> words, boolean inCheckout) {
+  /** Says what does not exist among the words after {@code skep}. */
+  Optional<String> fault(List<String> words, boolean inCheckout) {
     String first = words.getFirst();
     if (isName(first) && !skep.subcommands().containsKey(first) && Commands.launcherKnows(first)) {
       return inCheckout
