@@ -242,8 +242,9 @@ final class RoomsTest {
             "api.task.LogStream",
             "api.ui.OverviewRoute");
     assertThat(using(WAITING, in("daemon.*")))
-        .as("this node's start, its own membership and its own connections")
+        .as("this node's start, and its own log, membership and connections")
         .containsOnly(
+            "daemon.RepeatedMessages",
             "daemon.manager.LeaderAnnouncer",
             "daemon.manager.ManagerSystem",
             "daemon.manager.NodeDisconnector",
