@@ -74,7 +74,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     }
     if (!node.isReady()) {
       return new HealthVerdict(
-          node.isSilent() ? State.DEGRADED : State.CHANGING,
+          node.isSilent() || !node.conditions().isEmpty() ? State.DEGRADED : State.CHANGING,
           "unknown",
           message.isEmpty() ? "it has not reported yet" : message);
     }
