@@ -252,8 +252,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   /** Says why the task does not start, and writes it again after a pause. */
   private void awaitDisk() {
-    record =
-        wait.sayAtOnce(record, diskError.map("waiting for the node's disk: "::concat).orElse(""));
+    record = wait.sayAtOnce(record, diskError.map(TaskStatus.AWAITS_DISK::concat).orElse(""));
     unsaved = true;
     retryLater();
   }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Sets the status of tasks whose node cannot report it. Rejects tasks if their node no longer meets
@@ -124,6 +125,10 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
       case NodeEvent changed -> Set.of(new NodeId(event.id()));
       case TaskEvent.TaskAssigned assigned ->
           Eligibility.isOutdated(after, assigned) ? Set.of(assigned.nodeId()) : Set.of();
+      case TaskEvent.TaskStatusChanged changed when changed.status().awaitsDisk() ->
+          after.task(new TaskId(event.id())).stream()
+              .flatMap(task -> Stream.ofNullable(task.value().nodeId()))
+              .collect(Collectors.toSet());
       default -> Set.of();
     };
   }

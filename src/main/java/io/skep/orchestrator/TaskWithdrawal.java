@@ -77,6 +77,9 @@ final class TaskWithdrawal {
     if (task.state() != TaskState.STARTING) {
       return TaskState.STARTING.isAfter(task.state());
     }
+    if (task.status().awaitsDisk()) {
+      return true; // An agent starts no container before it has stored this state.
+    }
     RestartPolicy policy = task.spec().restartPolicy();
     ContainerStatus container = task.status().containerStatus();
     return task.desired() != TaskState.COMPLETE

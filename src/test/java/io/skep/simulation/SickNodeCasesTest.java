@@ -7,8 +7,12 @@ import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskCommand;
+import io.skep.model.NodeId;
+import io.skep.model.TaskId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -97,6 +101,33 @@ final class SickNodeCasesTest {
 
     assertThat(bench.service("web").updateStatus().state()).isEqualTo("completed");
     assertThat(bench.running("web")).hasSize(3).allMatch(task -> task.revision() == 2);
+  }
+
+  /** The last free bytes lasted until a migration was starting, and its deployment then hung. */
+  @Test
+  void aStartingJobLeavesOnlyIfItsNodeSaysThatItHasNotStartedIt() {
+    List<SimulatedNode> hosts = join(2);
+    hosts.forEach(host -> host.sickWith(NodeCondition.Type.ENGINE_UNAVAILABLE));
+    bench.deploy(Specs.job("migrate", 1, 1).image(Images.GOOD_JOB).build());
+    swarm.run(Duration.ofSeconds(2));
+    TaskId id = swarm.view().tasks().keySet().iterator().next();
+    NodeId node = swarm.view().tasks().get(id).value().nodeId();
+    hosts.stream().filter(host -> !host.id().equals(node)).forEach(host -> host.sickWith(null));
+
+    reportStarting(id, node, null);
+    assertThat(swarm.view().tasks().get(id).value().state()).isEqualTo(TaskState.STARTING);
+
+    reportStarting(id, node, TaskStatus.AWAITS_DISK + "No space left on device");
+    assertThat(swarm.view().tasks().values())
+        .extracting(task -> task.value().state())
+        .containsExactlyInAnyOrder(TaskState.REJECTED, TaskState.COMPLETE);
+  }
+
+  private void reportStarting(TaskId task, NodeId node, String error) {
+    TaskStatus status =
+        new TaskStatus(swarm.time().instant(), TaskState.STARTING, "starting", error, null, null);
+    swarm.log().task(task, new TaskCommand.ReportTaskStatus(node, status), swarm.user());
+    swarm.run(SOON);
   }
 
   @Test

@@ -30,6 +30,11 @@ public record TaskStatus(
   /** How the error of a task begins while its node cannot connect it to its networks. */
   public static final String AWAITS_NETWORKS = "the container's networks are not ready: ";
 
+  /**
+   * How the error begins while a task's container is not started, as its state cannot be stored.
+   */
+  public static final String AWAITS_DISK = "waiting for the node's disk: ";
+
   /** The message of a task that was rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";
 
@@ -92,6 +97,11 @@ public record TaskStatus(
   @JsonIgnore
   public boolean isWaiting() {
     return err != null && err.startsWith("waiting for ");
+  }
+
+  /** Whether its error begins with {@link #AWAITS_DISK}. */
+  public boolean awaitsDisk() {
+    return err != null && err.startsWith(AWAITS_DISK);
   }
 
   /** Whether the leader has taken the task from a node that could not start it. */
