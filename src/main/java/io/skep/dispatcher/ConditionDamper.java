@@ -41,10 +41,13 @@ final class ConditionDamper {
   private record Observation(NodeCondition condition, long at) {}
 
   private final Map<NodeId, Observation> observations = new HashMap<>();
-  private final RecentFalls recent;
+  private final FailureDetectorSettings settings;
+
+  /** How often each type has begun or changed; unknown types count as one. */
+  private final Map<Optional<NodeCondition.Type>, RecentFalls> recent = new HashMap<>();
 
   ConditionDamper(FailureDetectorSettings settings) {
-    this.recent = new RecentFalls(settings);
+    this.settings = settings;
   }
 
   /** Adds a condition to the node's next reports. With several copies of it, the first is named. */
@@ -73,7 +76,6 @@ final class ConditionDamper {
     Map<String, NodeCondition> next = new HashMap<>(recorded);
     Set<String> types = new HashSet<>(recorded.keySet());
     types.addAll(reported.keySet());
-    boolean worsens = false;
     for (String type : types) {
       NodeCondition is = reported.get(type);
       // A node that is not ready keeps its conditions: they may be why, and slots wait by them.
@@ -82,26 +84,28 @@ final class ConditionDamper {
       }
       Change change = new Change(type, is != null);
       long since = before.getOrDefault(change, now);
-      if (now - since < (recorded.containsKey(type) ? hold(id, now) : BEGIN).toNanos()) {
+      NodeCondition was = recorded.get(type);
+      if (now - since < (was == null ? BEGIN : hold(id, was, now)).toNanos()) {
         pending.computeIfAbsent(id, _ -> new HashMap<>()).put(change, since);
       } else if (is == null) {
         next.remove(type);
-      } else if (recorded.containsKey(type) || next.size() < NodeCondition.MAX_PER_NODE) {
+      } else if (was != null || next.size() < NodeCondition.MAX_PER_NODE) {
         next.put(type, is);
-        worsens = true;
+        recent(is).add(id, now);
       }
-    }
-    if (worsens) {
-      recent.add(id, now);
     }
     return next.equals(recorded)
         ? Optional.empty()
         : Optional.of(next.values().stream().sorted(MOST_SERIOUS_FIRST).toList());
   }
 
-  private Duration hold(NodeId id, long now) {
-    int times = recent.count(id, now);
-    return times < 2 ? END : recent.hold(times);
+  private Duration hold(NodeId id, NodeCondition condition, long now) {
+    int times = recent(condition).count(id, now);
+    return times < 2 ? END : recent(condition).hold(times);
+  }
+
+  private RecentFalls recent(NodeCondition condition) {
+    return recent.computeIfAbsent(condition.knownType(), _ -> new RecentFalls(settings));
   }
 
   private static Map<String, NodeCondition> byType(List<NodeCondition> conditions) {

@@ -57,6 +57,19 @@ final class ConditionDamperTest {
   }
 
   @Test
+  void earlierConditionsOfOtherTypesDoNotProlongOne() {
+    report(
+        200,
+        now ->
+            now / 25 % 2 == 0
+                ? List.of(NodeCondition.Type.CLOCK_WRONG.because("ahead"))
+                : List.of());
+    report(10, _ -> List.of(FULL));
+    report(6, _ -> List.of());
+    assertThat(recorded).doesNotContain(FULL);
+  }
+
+  @Test
   void aMessageThatKeepsChangingIsRecordedRarely() {
     report(3_600, now -> List.of(NodeCondition.Type.CLOCK_WRONG.because(now + " s ahead")));
     assertThat(events).hasSizeBetween(2, 60);
