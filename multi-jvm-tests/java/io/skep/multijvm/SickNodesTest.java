@@ -69,7 +69,8 @@ final class SickNodesTest {
       assertThat(Sickness.skep(swarm, "doctor").out()).contains("disk full on w1");
       assertThat(Sickness.skep(swarm, "api", "GET", "/skep/v1/metrics").out())
           .contains("skep_node_conditions{type=\"DiskFull\"} 1.0");
-      assertThat(docker("node inspect w1")).contains("\"Type\": \"DiskFull\"");
+      assertThat(Sickness.skep(swarm, "api", "GET", "/nodes/w1").out())
+          .containsPattern("\"Type\" ?: ?\"DiskFull\"");
     }
     assertThat(task("old")).isEqualTo(old);
     docker("service rm web");
