@@ -87,12 +87,20 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
     if (!from.equals(node)) {
       return Decision.refuse(new OnAnotherNode(id, node, from));
     }
-    // A task ends once. A node that could not store the end may see another one after a restart.
-    return changeStatus(
-        state,
-        state.state().isTerminal()
-            ? statuses.stream().filter(each -> each.state() == state.state()).toList()
-            : statuses);
+    return changeStatus(state, untilEnded(state.state(), statuses));
+  }
+
+  /** A task ends once. A node that could not store the end may see another one after a restart. */
+  private static List<TaskStatus> untilEnded(TaskState before, List<TaskStatus> statuses) {
+    List<TaskStatus> taken = new ArrayList<>();
+    TaskState reached = before;
+    for (TaskStatus status : statuses) {
+      if (!reached.isTerminal() || status.state() == reached) {
+        taken.add(status);
+        reached = Objects.requireNonNullElse(status.state(), TaskState.NEW);
+      }
+    }
+    return taken;
   }
 
   private static Decision<TaskEvent> changeStatus(Task first, List<TaskStatus> statuses) {
