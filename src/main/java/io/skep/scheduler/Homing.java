@@ -178,7 +178,8 @@ record Homing(
   }
 
   private Choice waitAtMost(Duration patience, Task task, NodeInfo node, Home home, String why) {
-    Instant changed = node.node().updatedAt();
+    // Only the view's times follow a step of the clock.
+    Instant changed = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
     // The time in which a sick node was ready does not count: its reboot must not cost the data.
     boolean wasSick = !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node);
     Instant since =

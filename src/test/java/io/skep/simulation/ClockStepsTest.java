@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testdata.Seeds;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -12,11 +13,33 @@ import org.junit.jupiter.api.Test;
 
 /** Stories keep their laws and {@link DelayLaws} while the clock jumps every few seconds. */
 final class ClockStepsTest {
-  private static final int SEEDS = Integer.getInteger("skep.simulation.seeds", 3);
+  private static final int SEEDS =
+      Math.max(1, Integer.getInteger("skep.simulation.seeds", 1_000) / 50);
 
   @Test
   void restartsUpdatesAndDrainsKeepTheirPace() {
     tell(seed -> new Story(Seeds.generator(seed), 0), Story::swarm, Story::run);
+  }
+
+  /** The scheduler's own copy of a node kept the old time, and the slot left its data at once. */
+  @Test
+  void aSlotWaitsForItsDataThroughAStepForward() {
+    VolumeBench bench = new VolumeBench(1, true);
+    SimulatedSwarm swarm = bench.swarm;
+    SimulatedNode home = swarm.join(Specs.node("active", Map.of()), Specs.description("n1", 4));
+    bench.deploy(Specs.replicated("db", 1).image(Images.GOOD).mounting(Specs.volume("data")));
+    swarm.run(Duration.ofSeconds(10));
+    swarm.join(Specs.node("active", Map.of()), Specs.description("n2", 4));
+    home.powerOff();
+    swarm.run(Duration.ofMinutes(1));
+
+    swarm.clock().set(swarm.clock().instant().plus(Duration.ofHours(1)));
+    bench.deploy(Specs.replicated("web", 1).image(Images.GOOD).build());
+    swarm.run(Duration.ofMinutes(3));
+    assertThat(bench.running("db")).isEmpty();
+
+    swarm.run(Duration.ofMinutes(2));
+    assertThat(bench.running("db")).hasSize(1);
   }
 
   @Test

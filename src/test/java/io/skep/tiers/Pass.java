@@ -28,7 +28,7 @@ enum Pass {
           "testbed.csi.DriverUnderSwarmTest");
 
   static final Set<String> WITH_ALL_SEEDS =
-      Set.of("simulation.SimulationTest", "simulation.StackLawsTest");
+      Set.of("simulation.ClockStepsTest", "simulation.SimulationTest", "simulation.StackLawsTest");
 
   boolean includes(Case test) {
     String name = test.className();
