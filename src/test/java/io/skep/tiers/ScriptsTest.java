@@ -78,6 +78,20 @@ final class ScriptsTest {
   }
 
   @Test
+  void anExhaustiveJobStartsOnlyIfItIsExpectedToEndInTime() throws IOException {
+    Ran report =
+        runJobs(
+            "SKEP_EXHAUSTIVE_UNTIL=$(($(date +%s) + 9000)) SKEP_EXHAUSTIVE_DUE=$(($(date +%s) + 600))",
+            "900 host exhaustive long Fails",
+            "60 host exhaustive short Passes",
+            "900 host integration always Passes");
+
+    assertThat(report.orThrow())
+        .contains("is used up: long")
+        .endsWith("2 passed, 0 failed, 0 skipped\n");
+  }
+
+  @Test
   void onlyAChangeOfCodeDrawsAnotherShare() {
     String script =
         """
@@ -112,6 +126,7 @@ final class ScriptsTest {
   private Ran shell(String script) {
     ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(home.toFile());
     shell.environment().remove("SKEP_EXHAUSTIVE_UNTIL");
+    shell.environment().remove("SKEP_EXHAUSTIVE_DUE");
     return Ran.of(LIMIT, shell);
   }
 }
