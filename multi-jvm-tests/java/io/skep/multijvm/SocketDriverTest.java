@@ -44,7 +44,8 @@ final class SocketDriverTest {
       SkepDaemon skep =
           SkepDaemon.prepared(
               host, host.folder().resolve("state"), "--config", settings.toString());
-      skep.environment("JAVA_TOOL_OPTIONS", "-Xlog:class+load:file=" + classes);
+      // Unlike JAVA_TOOL_OPTIONS, this comes after the -Xlog:disable of the launcher.
+      skep.environment("_JAVA_OPTIONS", "-Xlog:class+load:file=" + classes);
       skep.restart();
       DockerCli docker = skep.docker();
       docker.ok("swarm", "init", "--advertise-addr", host.address());
