@@ -109,6 +109,8 @@ public final class Upgrade {
       daemon.restart();
     }
     swarm.docker(0).ok("swarm", "init", "--advertise-addr", swarm.host(0).address());
+    // On a busy machine, a release without its start-up cache needs longer than the usual grace.
+    swarm.docker(0).ok("swarm", "update", "--dispatcher-heartbeat", "1m");
     List.of(1, 2, WORKER).forEach(this::join);
     List.of("m1", "m2").forEach(this::promote);
     awaitWell();
