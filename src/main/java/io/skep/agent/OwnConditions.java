@@ -101,7 +101,7 @@ final class OwnConditions {
         ofHost.stream()
             .filter(
                 each -> !lacksEngine() || !NodeCondition.Type.NETWORK_UNAVAILABLE.is(each.type()));
-    all = Stream.of(ofEngine.stream(), ofLeader.stream(), others).flatMap(each -> each).toList();
+    all = Stream.of(ofEngine.stream(), others, ofLeader.stream()).flatMap(each -> each).toList();
     missingFrom(before, all).forEach(each -> LOG.warn("{}: {}", each.summary(), each.message()));
     missingFrom(all, before).forEach(each -> LOG.info("{}: this has ended", each.summary()));
   }

@@ -23,6 +23,8 @@ public final class JournalUnavailableException extends RuntimeException {
      * keyspace.
      */
     ANOTHER_SWARM,
+    /** The leader lacks events that this manager has; the operator must choose between them. */
+    DIVERGED,
     /** Too many writes are waiting. */
     OVERLOADED,
     /** This manager was removed from the Raft group; the other managers accept writes. */

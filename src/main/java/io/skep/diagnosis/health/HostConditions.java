@@ -1,5 +1,6 @@
 package io.skep.diagnosis.health;
 
+import io.skep.journal.JournalUnavailableException;
 import io.skep.leader.WrongClocks;
 import io.skep.model.spec.node.NodeCondition;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ public final class HostConditions {
             disks(node.dataDirectory(), node.engineRoot()),
             node.addressTrouble().map(NodeCondition.Type.ADDRESS_CHANGED::because),
             node.networkFailure().map(HostConditions::networksFail),
+            node.asManager().flatMap(HostConditions::diverged),
             CertificateHealth.message(node, now)
                 .map(NodeCondition.Type.CERTIFICATE_INVALID::because),
             clock(node),
@@ -33,6 +35,14 @@ public final class HostConditions {
   private static Optional<NodeCondition> disks(Path own, Optional<Path> engineRoot) {
     return DiskConditions.ofDataDirectory(own)
         .or(() -> engineRoot.flatMap(DiskConditions::ofEngineRoot));
+  }
+
+  private static Optional<NodeCondition> diverged(ExaminedManager manager) {
+    return manager
+        .journal()
+        .unavailable()
+        .filter(why -> why.reason() == JournalUnavailableException.Reason.DIVERGED)
+        .map(why -> NodeCondition.Type.LEADER_BEHIND.because("Its journal: " + why.getMessage()));
   }
 
   private static NodeCondition networksFail(String why) {

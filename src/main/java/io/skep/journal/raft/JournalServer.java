@@ -240,11 +240,24 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   }
 
   @Override
+  public void diverged() {
+    refuse(
+        Reason.DIVERGED,
+        "this manager has events that the leader lacks, as after another manager was put back to a"
+            + " snapshot. It keeps them, and does not follow that leader. Choose which events to go"
+            + " on with, as in \"A manager was put back\" in docs/backup.md.");
+    stopMember(false);
+  }
+
+  @Override
   public void failed(Throwable cause) {
     var reason = disk.wasMissing(cause) ? Reason.DISK_FULL : Reason.IO_ERROR;
     refuse(reason, "the journal cannot write to " + config.dir() + ": " + cause.getMessage());
+    stopMember(cause instanceof StoreFailedException);
+  }
+
+  private void stopMember(boolean ofStore) {
     term.behind();
-    boolean ofStore = cause instanceof StoreFailedException;
     threads.later(
         () -> {
           broken = true;
@@ -254,8 +267,8 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   }
 
   /**
-   * Stops the Raft member after a disk failure. It can no longer write but would still respond to
-   * the leader, which would count it for the majority and wait for it at each write.
+   * Stops the Raft member after a failure. It can no longer write but would still respond to the
+   * leader, which would count it for the majority and wait for it at each write.
    */
   private void endBroken() {
     var running = group;

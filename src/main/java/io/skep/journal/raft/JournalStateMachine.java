@@ -3,6 +3,7 @@ package io.skep.journal.raft;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -34,6 +35,7 @@ final class JournalStateMachine extends BaseStateMachine {
   private final Applier applier;
   private final Checkpoints checkpoints;
   private final Listener listener;
+  private volatile boolean hasDiverged;
 
   JournalStateMachine(Applier applier, Checkpoints checkpoints, Listener listener) {
     this.applier = applier;
@@ -64,6 +66,9 @@ final class JournalStateMachine extends BaseStateMachine {
     /** This member was removed from the group and has stopped. */
     void removed();
 
+    /** The leader lacks entries that the store has. None of its entries are taken. */
+    void diverged();
+
     /** The disk of the Raft log or the store has failed. No more entries are applied. */
     void failed(Throwable cause);
   }
@@ -79,6 +84,26 @@ final class JournalStateMachine extends BaseStateMachine {
               checkpoints.use(storage.getStorageDir().getStateMachineDir().toPath());
               setLastAppliedTermIndex(TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
             });
+  }
+
+  /** Whether Ratis may see a request of a leader; false for good after a {@link Divergence}. */
+  boolean mayAppend(AppendEntriesRequestProto request) {
+    // The store is read first: a leader of the term that is read after it has all its entries.
+    if (!hasDiverged
+        && Divergence.isShownBy(request, applier.state())
+        && request.getLeaderTerm() >= currentTerm()) {
+      hasDiverged = true;
+      listener.diverged();
+    }
+    return !hasDiverged;
+  }
+
+  private long currentTerm() {
+    try {
+      return getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
+    } catch (IOException stopped) {
+      return Long.MAX_VALUE;
+    }
   }
 
   @Override

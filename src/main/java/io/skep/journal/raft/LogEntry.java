@@ -40,19 +40,27 @@ record LogEntry(long term, UUID incarnation, List<Operation> operations) {
 
   static LogEntry decode(byte[] bytes) {
     var in = new ByteReader(bytes);
-    int version = in.get();
-    if (version != VERSION) {
-      throw new IllegalArgumentException(
-          "entry of version " + version + " (expected: " + VERSION + "); a newer Skep wrote it");
-    }
-    long term = in.varLong();
-    var incarnation = new UUID(in.fixedLong(), in.fixedLong());
+    var header = readHeader(in);
     int count = in.varInt();
     var operations = new ArrayList<Operation>(Math.min(count, bytes.length));
     for (int i = 0; i < count; i++) {
       operations.add(readOperation(in));
     }
-    return new LogEntry(term, incarnation, operations);
+    return new LogEntry(header.term(), header.incarnation(), operations);
+  }
+
+  /** Returns an entry without its operations; {@link #HEADER_BYTES} of it are enough. */
+  static LogEntry decodeHeader(byte[] bytes) {
+    return readHeader(new ByteReader(bytes));
+  }
+
+  private static LogEntry readHeader(ByteReader in) {
+    int version = in.get();
+    if (version != VERSION) {
+      throw new IllegalArgumentException(
+          "entry of version " + version + " (expected: " + VERSION + "); a newer Skep wrote it");
+    }
+    return new LogEntry(in.varLong(), new UUID(in.fixedLong(), in.fixedLong()), List.of());
   }
 
   static byte[] encode(Operation operation) {

@@ -2,6 +2,7 @@ package io.skep.journal.raft;
 
 import io.skep.raft.GroupConfig;
 import io.skep.raft.group.ManagerGroup;
+import io.skep.raft.ratis.RequestGuard;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
@@ -37,11 +38,12 @@ record MemberStart(
       // The checkpoint came from the leader, or the store was lost.
       applier.install(newest.directory());
     }
+    var machine = new JournalStateMachine(applier, checkpoints, listener);
     return ManagerGroup.start(
         settings,
-        new JournalStateMachine(applier, checkpoints, listener),
+        machine,
         new ManagerGroup.Held(
             applier.state().appliedIndex(), newest == null ? -1 : newest.getIndex(), term),
-        mayLead);
+        new RequestGuard(mayLead, machine::mayAppend));
   }
 }

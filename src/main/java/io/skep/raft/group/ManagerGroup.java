@@ -9,12 +9,12 @@ import io.skep.raft.ratis.PeerConnections;
 import io.skep.raft.ratis.PeerRpc;
 import io.skep.raft.ratis.QuorumCheck;
 import io.skep.raft.ratis.RaftMetadataFiles;
+import io.skep.raft.ratis.RequestGuard;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -80,18 +80,16 @@ public final class ManagerGroup implements AutoCloseable {
    * Checks the log, then starts this member.
    *
    * @param held what the state machine has already applied
-   * @param mayLead whether the member accepts a transfer of the leadership
    * @throws LogCorruptException if the log is damaged; nothing is changed then
    * @throws IOException if the disk cannot be read or written
    */
   public static ManagerGroup start(
-      GroupConfig config, StateMachine machine, Held held, BooleanSupplier mayLead)
-      throws IOException {
+      GroupConfig config, StateMachine machine, Held held, RequestGuard guard) throws IOException {
     var storage = GroupStorage.prepare(config, held);
     var id = RaftGroupId.valueOf(config.group());
     var properties = RaftSettings.of(config, storage.isSole(config));
     var lines = new LeaderConnections();
-    var parameters = RaftSettings.parameters(config, lines, mayLead);
+    var parameters = RaftSettings.parameters(config, lines, guard);
     var senders = PeerRpc.Senders.of(parameters);
     var founders =
         config.start() == GroupConfig.Start.JOIN

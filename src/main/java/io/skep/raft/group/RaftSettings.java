@@ -4,10 +4,10 @@ import io.skep.raft.GroupConfig;
 import io.skep.raft.ratis.LeaderConnections;
 import io.skep.raft.ratis.PeerRpc;
 import io.skep.raft.ratis.PeerTls;
+import io.skep.raft.ratis.RequestGuard;
 import io.skep.raft.ratis.SingleMemberRpc;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -154,13 +154,12 @@ final class RaftSettings {
   }
 
   /** The settings that are objects: the TLS configuration and the listener for connections. */
-  static Parameters parameters(
-      GroupConfig config, LeaderConnections lines, BooleanSupplier mayLead) {
+  static Parameters parameters(GroupConfig config, LeaderConnections lines, RequestGuard guard) {
     var parameters = new Parameters();
     config
         .listen()
         .ifPresent(
-            listen -> PeerTls.secure(parameters, config.self(), listen.security(), lines, mayLead));
+            listen -> PeerTls.secure(parameters, config.self(), listen.security(), lines, guard));
     return parameters;
   }
 }

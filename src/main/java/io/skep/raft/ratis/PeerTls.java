@@ -2,7 +2,6 @@ package io.skep.raft.ratis;
 
 import io.skep.raft.TransportSecurity;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.ratis.conf.Parameters;
@@ -33,7 +32,7 @@ public final class PeerTls {
       String self,
       TransportSecurity security,
       LeaderConnections lines,
-      BooleanSupplier mayLead) {
+      RequestGuard guard) {
     BROKEN_CONNECTIONS.setLevel(Level.SEVERE);
     var builder = GrpcTlsConfig.newBuilder();
     builder
@@ -55,7 +54,7 @@ public final class PeerTls {
                 .sslContext(context)
                 .addTransportFilter(lines)
                 .intercept(lines)
-                .intercept(new TransferRefusal(mayLead))
+                .intercept(guard)
                 .intercept(new PeerAuthenticator(self, security.peers())));
   }
 

@@ -2,9 +2,10 @@ package io.skep.daemon.recovery;
 
 import static io.skep.daemon.recovery.Hosts.assertWorks;
 import static io.skep.daemon.recovery.Hosts.awaitState;
-import static io.skep.daemon.recovery.Hosts.command;
 import static io.skep.daemon.recovery.Hosts.eventually;
+import static io.skep.testbed.Advice.command;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The machine of a manager is put back to a snapshot, and nobody tells Skep. */
 @Tag("integration")
@@ -90,6 +93,52 @@ final class OldSnapshotTest {
       third.run("docker node rm --force " + lost.id());
     }
     assertWorks(third);
+  }
+
+  /** The third manager took that leader's entries on top of its own, and could lead with them. */
+  @Tag("exhaustive")
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aManagerKeepsWhatOnePutBackAndOneLaggingHaveLost(boolean goesOnWithIt) {
+    Host whole = hosts.first();
+    Host lagging = hosts.join(whole, "manager");
+    Host putBack = hosts.join(whole, "manager");
+    copy(putBack, "", ".snapshot");
+    assertWorks(whole, lagging, putBack);
+    lagging.close();
+    whole.api().create("acknowledged");
+    whole.close();
+    copy(putBack, ".snapshot", "");
+    lagging.start();
+    eventually(() -> assertThat(lagging.health("leader")).isEqualTo("ok"));
+    lagging.api().create("later");
+
+    whole.start();
+
+    eventually(() -> assertThat(whole.health("journal")).contains("A manager was put back"));
+    eventually(() -> assertThat(lagging.api().skep("health").out()).contains("It keeps them"));
+    if (goesOnWithIt) {
+      List.of(lagging, putBack).forEach(Host::close);
+      whole.run("docker swarm init --force-new-cluster");
+      List.of(lagging, putBack).forEach(lost -> whole.run("docker node rm --force " + lost.id()));
+      assertWorks(whole);
+      assertThat(services(whole)).contains("acknowledged").doesNotContain("later");
+    } else {
+      lagging.run("docker node demote " + whole.id());
+      eventually(() -> assertThatCode(() -> remove(lagging, whole)).doesNotThrowAnyException());
+      whole.run("docker swarm leave --force");
+      whole.run(lagging.run("docker swarm join-token manager"));
+      assertWorks(whole, lagging, putBack);
+      assertThat(services(whole)).contains("later").doesNotContain("acknowledged");
+    }
+  }
+
+  private static void remove(Host manager, Host node) {
+    manager.run("docker node rm --force " + node.id());
+  }
+
+  private static List<String> services(Host manager) {
+    return manager.api().get("/services").findValuesAsText("Name");
   }
 
   private static String leaderLost(Host stopped, Host left) {

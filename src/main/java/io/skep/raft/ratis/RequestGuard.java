@@ -1,0 +1,44 @@
+package io.skep.raft.ratis;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Refuses requests of other members before Ratis sees them.
+ *
+ * @param mayLead whether this member accepts a transfer of the leadership. Each new term makes all
+ *     members allocate a new file, so managers with full disks must not pass the leadership around.
+ * @param mayAppend whether it accepts these entries, or this heartbeat, of a leader
+ */
+public record RequestGuard(BooleanSupplier mayLead, Predicate<AppendEntriesRequestProto> mayAppend)
+    implements ServerInterceptor {
+  private static final String TRANSFER =
+      RaftServerProtocolServiceGrpc.getStartLeaderElectionMethod().getFullMethodName();
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    if (TRANSFER.equals(call.getMethodDescriptor().getFullMethodName())
+        && !mayLead.getAsBoolean()) {
+      call.close(Status.RESOURCE_EXHAUSTED.withDescription("its disk is full"), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+      @Override
+      public void onMessage(Q message) {
+        // The member is about to stop, which ends the call.
+        if (!(message instanceof AppendEntriesRequestProto entries) || mayAppend.test(entries)) {
+          super.onMessage(message);
+        }
+      }
+    };
+  }
+}

@@ -1,0 +1,60 @@
+package io.skep.journal.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class DivergenceTest {
+  private static final UUID OPENER = new UUID(1, 1);
+  private static final UUID OTHER = new UUID(2, 2);
+  private static final StoreState STORE = new StoreState(5, 40, 100, 5, OPENER);
+  private static final Operation WRITE = new Operation.DeleteEvents("task|a", 1);
+
+  @ParameterizedTest
+  @CsvSource({
+    "4, 39, false", "5, 39, false", "6, 39, true",
+    "4, 40, true", "5, 40, false", "6, 40, true",
+    "4, 41, true", "5, 41, false", "6, 41, false"
+  })
+  void aLogInWhichTermsWouldFallIsAnother(long term, long index, boolean diverges) {
+    var heartbeat =
+        AppendEntriesRequestProto.newBuilder()
+            .setPreviousLog(TermIndexProto.newBuilder().setTerm(term).setIndex(index));
+    var entries =
+        AppendEntriesRequestProto.newBuilder()
+            .addEntries(LogEntryProto.newBuilder().setTerm(term).setIndex(index));
+
+    assertThat(Divergence.isShownBy(heartbeat.build(), STORE)).isEqualTo(diverges);
+    assertThat(Divergence.isShownBy(entries.build(), STORE)).isEqualTo(diverges);
+    assertThat(Divergence.isShownBy(entries.build(), StoreState.EMPTY)).isFalse();
+  }
+
+  @Test
+  void onlyAWriteOfAnotherProcessInTheOpenTermShowsASecondLeader() {
+    assertThat(diverges(5, OTHER, WRITE)).isTrue();
+    assertThat(diverges(5, OPENER, WRITE)).isFalse();
+    assertThat(diverges(4, OTHER, WRITE)).isFalse();
+    assertThat(diverges(5, OTHER, new Operation.OpenTerm(5, "m2", 0))).isFalse();
+  }
+
+  private static boolean diverges(long term, UUID writer, Operation operation) {
+    byte[] data = LogEntry.encode(term, writer, List.of(LogEntry.encode(operation)));
+    var entry =
+        LogEntryProto.newBuilder()
+            .setTerm(5)
+            .setIndex(41)
+            .setStateMachineLogEntry(
+                StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(data)));
+    return Divergence.isShownBy(
+        AppendEntriesRequestProto.newBuilder().addEntries(entry).build(), STORE);
+  }
+}
