@@ -249,7 +249,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         .onMessage(AgentEvent.DispatcherGone.class, this::onDispatcherGone)
         .onMessage(Assignments.class, order -> onOrders(fence.take(order)))
         .onMessage(AgentEvent.TermKept.class, kept -> onOrders(fence.kept(kept)))
-        .onMessage(AgentMessage.Networks.class, it -> did(() -> networks.update(it.update())))
+        .onMessage(AgentMessage.Networks.class, this::onNetworks)
         .onMessage(AgentEvent.NetworksInLine.class, it -> did(() -> managers.inLine(it.state())))
         .onMessage(AgentMessage.Ask.class, it -> did(() -> questions.answer(it)))
         .onMessage(ReportsStored.class, this::onStored)
@@ -315,7 +315,13 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     return this;
   }
 
+  private Behavior<AgentMessage> onNetworks(AgentMessage.Networks message) {
+    fence.take(message.update());
+    return onOrders(List.of());
+  }
+
   private Behavior<AgentMessage> onOrders(List<Assignments> orders) {
+    fence.releaseNetworks().forEach(networks::update);
     conditions.leaderChecked(fence.condition());
     orders.forEach(this::onOrder);
     return this;

@@ -4,6 +4,7 @@ import io.skep.agent.engine.EngineCalls;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;
+import io.skep.protocol.NetworkUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,7 @@ final class AssignmentFence {
   private final EngineCalls calls;
   private final TaskStore store;
   private final List<Assignments> held = new ArrayList<>();
+  private final List<NetworkUpdate> heldNetworks = new ArrayList<>();
   private long term;
   private long refused = -1;
   private boolean writing;
@@ -94,6 +96,26 @@ final class AssignmentFence {
       return List.of();
     }
     return afterItsTerm(order);
+  }
+
+  /** Takes an update of the networks; see {@link #releaseNetworks}. */
+  void take(NetworkUpdate update) {
+    heldNetworks.add(update);
+  }
+
+  /**
+   * Returns the updates of the networks that may be applied now. They have no term, so they wait
+   * for the first assignments of their session. Those of a leader that is not obeyed are dropped,
+   * as they would cut off the containers that it does not know.
+   */
+  List<NetworkUpdate> releaseNetworks() {
+    boolean isRefused = hasOlderLeader || (obeyed.isLost() && !opensSession);
+    if (opensSession && !isRefused) {
+      return List.of();
+    }
+    List<NetworkUpdate> released = isRefused ? List.of() : List.copyOf(heldNetworks);
+    heldNetworks.clear();
+    return released;
   }
 
   private List<Assignments> afterItsTerm(Assignments order) {

@@ -10,6 +10,8 @@ import io.skep.agent.memory.Fault;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
+import io.skep.protocol.LogPosition;
+import io.skep.protocol.NetworkUpdate;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.Done;
@@ -110,6 +112,48 @@ final class AgentOrdersTest extends AgentBench {
       deposed.term(7).open(task, other).until(other, RUNNING);
       assertThat(engine.containers()).hasSize(2);
     }
+  }
+
+  /** They took the newer containers out of the routing mesh, although these were left running. */
+  @Test
+  void theNetworksOfALeaderThatIsNotObeyedAreNotApplied() {
+    try (TestDispatcher manager = dispatcher()) {
+      assertThat(appliedAfterSession(manager, 7, 20, 1)).isEqualTo(1);
+      assertThat(appliedAfterSession(manager, 6, 30, 2)).as("deposed").isZero();
+      assertThat(appliedAfterSession(manager, 8, 20, 3)).isEqualTo(3);
+      assertThat(appliedAfterSession(manager, 9, 10, 4)).as("put back").isZero();
+    }
+  }
+
+  /** Returns the version of the networks that the agent confirms; 0 for none. */
+  private static long appliedAfterSession(
+      TestDispatcher manager, long term, long events, long version) {
+    TestProbe<DispatcherMessage> leader = KIT.createTestProbe();
+    var update =
+        new NetworkUpdate(
+            version, true, false, 4789, List.of(), List.of(), List.of(), List.of(), List.of());
+    manager.agent().tell(new AgentMessage.Dispatched(leader.getRef()));
+    manager.agent().tell(new AgentMessage.Networks(update));
+    manager
+        .agent()
+        .tell(
+            new AgentMessage.Assignments(
+                term, 1, true, List.of(), List.of(), new LogPosition("", events, events)));
+    DispatcherMessage last =
+        leader
+            .fishForMessage(
+                Duration.ofSeconds(30),
+                message ->
+                    switch (message) {
+                      case DispatcherMessage.NetworksApplied it when it.version() == version ->
+                          FishingOutcomes.complete();
+                      case DispatcherMessage.Unwell _ -> FishingOutcomes.complete();
+                      case DispatcherMessage.Heartbeat it when !it.conditions().isEmpty() ->
+                          FishingOutcomes.complete();
+                      default -> FishingOutcomes.continueAndIgnore();
+                    })
+            .getLast();
+    return last instanceof DispatcherMessage.NetworksApplied applied ? applied.version() : 0;
   }
 
   @Test
