@@ -28,6 +28,13 @@ public final class SessionHolders {
   /** When a second host was first refused for the present session. */
   private final Map<NodeId, Long> challenged = new HashMap<>();
 
+  /** This manager, whose own agent needs no session while it leads. */
+  private final NodeId self;
+
+  SessionHolders(NodeId self) {
+    this.self = self;
+  }
+
   /**
    * Judges a session from this IP address.
    *
@@ -37,8 +44,8 @@ public final class SessionHolders {
     if (isKnownCopy(node, address)) {
       return Outcome.DUPLICATE;
     }
-    String holder = addresses.getOrDefault(id, address);
-    if (holder.equals(address) || address.equals(node.status().address()) || node.isSilent()) {
+    String holder = id.equals(self) ? node.status().address() : addresses.getOrDefault(id, address);
+    if (address.equals(holder) || address.equals(node.status().address()) || node.isSilent()) {
       return Outcome.ACCEPTED;
     }
     long since = challenged.computeIfAbsent(id, _ -> now);
@@ -46,11 +53,13 @@ public final class SessionHolders {
   }
 
   /**
-   * Whether the node's present session is that of a known copy, which a manager has let in while it
-   * did not lead.
+   * Whether the node's present session is that of a known copy or of a copy of this manager, which
+   * this manager has let in while it did not lead.
    */
   boolean isHeldByCopy(NodeId id, Node node) {
-    return isKnownCopy(node, addresses.getOrDefault(id, ""));
+    String address = addresses.getOrDefault(id, "");
+    return isKnownCopy(node, address)
+        || (id.equals(self) && !address.equals(node.status().address()));
   }
 
   /** A copy stays out until the node is down, so that it gains nothing by a restart or failover. */

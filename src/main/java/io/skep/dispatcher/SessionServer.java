@@ -102,7 +102,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private final ViewListener listener;
   private final RegistrationLimiter registrationLimiter;
   private final Map<NodeId, ActorRef<AgentMessage>> sessions = new HashMap<>();
-  private final SessionHolders holders = new SessionHolders();
+  private final SessionHolders holders;
   private boolean hasCells;
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private Frame.@Nullable Managers where;
@@ -113,10 +113,12 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private SessionServer(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
+      NodeId self,
       LiveView live,
       SessionSettings settings,
       GossipCells cells) {
     super(context);
+    this.holders = new SessionHolders(self);
     this.cells = cells;
     this.timers = timers;
     this.live = live;
@@ -135,11 +137,11 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
    * Creates the session server of a manager, which is a follower until it receives {@link Lead}.
    */
   public static Behavior<Message> create(
-      LiveView live, SessionSettings settings, GossipCells cells) {
+      NodeId self, LiveView live, SessionSettings settings, GossipCells cells) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new SessionServer(context, timers, live, settings, cells)));
+                timers -> new SessionServer(context, timers, self, live, settings, cells)));
   }
 
   /**

@@ -25,7 +25,7 @@ final class SessionHoldersTest {
   private static final Node READY = node(NodeState.READY, null, List.of());
   private static final List<NodeCondition> KNOWN = List.of(SessionHolders.condition(READY, COPY));
 
-  private final SessionHolders holders = new SessionHolders();
+  private final SessionHolders holders = new SessionHolders(new NodeId("leader"));
 
   static Node node(NodeState state, String message, List<NodeCondition> conditions) {
     return new Node(
@@ -66,6 +66,17 @@ final class SessionHoldersTest {
 
     holders.closed(ID);
     assertThat(judge(READY, COPY, 11)).isEqualTo(ACCEPTED);
+  }
+
+  @Test
+  void aCopyOfTheLeaderIsRefusedAlthoughTheLeaderHasNoSession() {
+    SessionHolders own = new SessionHolders(ID);
+    Duration silence = Duration.ofSeconds(10);
+
+    assertThat(own.judge(ID, READY, COPY, silence, 0)).isEqualTo(REFUSED);
+    assertThat(own.judge(ID, READY, COPY, silence, silence.toNanos() + 1)).isEqualTo(DUPLICATE);
+    own.opened(ID, COPY);
+    assertThat(own.isHeldByCopy(ID, READY)).isTrue();
   }
 
   @Test

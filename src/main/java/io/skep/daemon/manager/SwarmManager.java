@@ -171,7 +171,10 @@ public final class SwarmManager implements AutoCloseable {
         node.actors()
             .systemActorOf(
                 SessionServer.create(
-                    system.view(), context.settings().membership().session(), gossip.cells()),
+                    context.credentials().identity().node(),
+                    system.view(),
+                    context.settings().membership().session(),
+                    gossip.cells()),
                 "gate",
                 Props.empty());
     this.leaderAnnouncer = new LeaderAnnouncer(node.actors(), system, gossip, links, gate, clocks);

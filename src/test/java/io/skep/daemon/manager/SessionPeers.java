@@ -82,7 +82,11 @@ public final class SessionPeers {
       this.commands = commands;
       this.gate =
           system.systemActorOf(
-              SessionServer.create(live, SessionSettings.defaults(), new GossipCells()),
+              SessionServer.create(
+                  credentials.identity().node(),
+                  live,
+                  SessionSettings.defaults(),
+                  new GossipCells()),
               "gate",
               Props.empty());
       this.logs =
