@@ -10,20 +10,27 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds a disk of this node that is full or read-only. All methods block. */
 final class DiskConditions {
   /** A disk is full with less free space than this, or than a fiftieth of a small disk. */
   private static final long MIN_FREE_BYTES = 16L << 20;
 
+  /** The same for inodes; a container needs some dozens. */
+  private static final long MIN_FREE_INODES = 200;
+
   private static final int SMALL_DISK_SHARE = 50;
   private static final String PROBE = "write-probe";
   private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
   private static final int MOUNT_POINT_FIELD = 4;
 
+  /** Since Linux 6.15, ext4 stays "rw" after an error, and adds one of the last two. */
+  private static final Set<String> READ_ONLY = Set.of("ro", "emergency_ro", "shutdown");
+
   private DiskConditions() {}
 
-  /** Checks the daemon's own directory. Only a write finds a quota, or the lack of inodes. */
+  /** Checks the daemon's own directory. Only a write finds a quota. */
   static Optional<NodeCondition> ofDataDirectory(Path folder) {
     String what = "Skep's data directory " + folder;
     Path probe = folder.resolve(PROBE);
@@ -37,10 +44,11 @@ final class DiskConditions {
           Objects.requireNonNullElse(
               e instanceof FileSystemException failed ? failed.getReason() : e.getMessage(),
               "Permission denied");
-      boolean lacksSpace = reason.contains("space") || reason.contains("quota") || isFull(folder);
-      return Optional.of(lacksSpace ? full(what) : readOnly(what, reason));
+      boolean lacksSpace = reason.contains("space") || reason.contains("quota");
+      return shortage(folder, what)
+          .or(() -> Optional.of(lacksSpace ? full(what) : readOnly(what, reason)));
     }
-    return isFull(folder) ? Optional.of(full(what)) : Optional.empty();
+    return shortage(folder, what);
   }
 
   /**
@@ -55,7 +63,7 @@ final class DiskConditions {
     } catch (IOException notVisible) {
       return Optional.empty();
     }
-    return isFull(root) ? Optional.of(full(what)) : Optional.empty();
+    return shortage(root, what);
   }
 
   /**
@@ -70,15 +78,27 @@ final class DiskConditions {
       Path point = Path.of(fields[MOUNT_POINT_FIELD].replace("\\040", " "));
       if (path.startsWith(point) && point.getNameCount() >= depth) {
         depth = point.getNameCount();
-        readOnly = Arrays.asList(fields[fields.length - 1].split(",")).contains("ro");
+        readOnly =
+            Arrays.stream(fields[fields.length - 1].split(",")).anyMatch(READ_ONLY::contains);
       }
     }
     return readOnly;
   }
 
-  private static boolean isFull(Path folder) {
+  private static Optional<NodeCondition> shortage(Path folder, String what) {
     long size = folder.toFile().getTotalSpace();
-    return folder.toFile().getUsableSpace() < Math.min(MIN_FREE_BYTES, size / SMALL_DISK_SHARE);
+    if (folder.toFile().getUsableSpace() < Math.min(MIN_FREE_BYTES, size / SMALL_DISK_SHARE)) {
+      return Optional.of(full(what));
+    }
+    return Inodes.of(folder)
+        .filter(it -> it.free() < Math.min(MIN_FREE_INODES, it.total() / SMALL_DISK_SHARE))
+        .map(
+            _ ->
+                NodeCondition.Type.DISK_FULL.because(
+                    "There is no space left for more files on the device with "
+                        + what
+                        + ", as its inodes are used up. Remove files on the node; \"du --inodes -x\""
+                        + " shows where they are."));
   }
 
   private static NodeCondition full(String what) {

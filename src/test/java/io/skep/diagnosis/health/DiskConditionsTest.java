@@ -3,9 +3,11 @@ package io.skep.diagnosis.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.model.spec.node.NodeCondition;
+import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +41,25 @@ final class DiskConditionsTest {
 
     assertThat(found.type()).isEqualTo("DiskReadOnly");
     assertThat(found.message()).contains("(Is a directory)");
+  }
+
+  @Test
+  void inodesAreCountedAsStatDoes() {
+    String total =
+        Ran.of(Duration.ofMinutes(1), List.of("stat", "-f", "-c", "%c", "/dev/shm")).orThrow();
+
+    Inodes inodes = Inodes.of(Path.of("/dev/shm")).orElseThrow();
+
+    assertThat(inodes.total()).isEqualTo(Long.parseLong(total.strip()));
+    assertThat(inodes.free()).isBetween(0L, inodes.total());
+    assertThat(Inodes.of(folder.resolve("missing"))).isEmpty();
+  }
+
+  @Test
+  void aNewKernelMarksAFailedDiskByAnOptionOfItsOwn() {
+    String mount = "22 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw,errors=remount-ro,emergency_ro";
+
+    assertThat(DiskConditions.isOnReadOnlyFileSystem(Path.of("/var"), List.of(mount))).isTrue();
   }
 
   @Test
