@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.skep.cli.Main;
+import io.skep.testbed.Advice;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
@@ -164,7 +165,9 @@ final class AddressesTest {
       soon(() -> assertThat(Upkeep.Standing.of(copy).error()).contains(refusal));
       assertThat(skep("x1", "move", "eth0").err()).contains(refusal);
       List<String> before = containers("w1");
-      swarm.docker(copy).ok("swarm", "leave", "--force");
+      swarm
+          .docker(copy)
+          .ok(Advice.arguments(Upkeep.Standing.of(copy).error(), "docker swarm leave"));
       awaitWell();
       assertThat(containers("w1")).isEqualTo(before);
     } finally {

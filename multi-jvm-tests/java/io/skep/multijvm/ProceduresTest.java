@@ -3,6 +3,7 @@ package io.skep.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.testbed.Advice;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
@@ -108,8 +109,10 @@ final class ProceduresTest {
     String lost = node(2);
     replace(2);
     awaitDown(0, lost);
-    docker(0).ok("node", "demote", lost);
-    docker(0).ok("node", "rm", lost);
+    String checked = DAEMONS.get(0).skep("net", "check").out();
+    for (String command : Advice.command(checked, "docker node demote " + lost).split(" && ")) {
+      docker(0).ok(Advice.arguments(command, "docker"));
+    }
     join(2, 0);
     awaitManagers(0, "Leader", "Reachable", "Reachable");
     awaitWell(2);

@@ -3,6 +3,7 @@ package io.skep.multijvm;
 import static io.skep.multijvm.VolumeSwarm.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.testbed.Advice;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.csi.TestDriver;
 import java.io.IOException;
@@ -37,23 +38,24 @@ final class VolumeRecoveryTest {
       Path key = Files.writeString(folder.resolve("key"), swarm.ok("skep backup " + backup));
 
       manager.stop();
-      manager
-          .shell(
-              "find %s -mindepth 1 -delete && SKEP_NO_BUILD=1 %s restore %s --key-file %s --to %1$s --advertise-addr %s"
-                  .formatted(
-                      manager.state(),
-                      Path.of("skep").toAbsolutePath(),
-                      backup,
-                      key,
-                      manager.host().address()))
-          .orThrow();
+      String restored =
+          manager
+              .shell(
+                  "find %s -mindepth 1 -delete && SKEP_NO_BUILD=1 %s restore %s --key-file %s --to %1$s --advertise-addr %s"
+                      .formatted(
+                          manager.state(),
+                          Path.of("skep").toAbsolutePath(),
+                          backup,
+                          key,
+                          manager.host().address()))
+              .orThrow();
       int calls = driver.history("data").size();
       manager.start();
       swarm.awaitOutput("service ps --no-trunc db", "is suspended");
       assertThat(driver.history("data")).hasSize(calls);
       assertThat(manager.host().docker().ok("ps", "-q")).isEqualTo(old);
 
-      swarm.ok("volume update --availability=active data");
+      swarm.ok(Advice.command(restored, "volume update"));
       swarm.awaitHost("db");
       soon(() -> assertThat(driver.folder("data").resolve("hosts")).hasContent("m1\nm1"));
       assertThat(manager.host().docker().ok("ps", "-q")).hasLineCount(1).isNotEqualTo(old);
@@ -74,7 +76,7 @@ final class VolumeRecoveryTest {
       swarm.awaitOutput("service ps --no-trunc db", "it may be attached to m2 (down)");
       assertThat(swarm.ok("skep volume ls")).contains("m2 (presumed)");
       assertThat(driver.attachedTo("data")).isEmpty();
-      swarm.ok("skep volume release data");
+      swarm.ok(Advice.command(swarm.ok("service ps --no-trunc db"), "skep volume release"));
       assertThat(swarm.awaitHost("db")).isEqualTo("m1");
       assertThat(driver.violations()).isEmpty();
     }

@@ -17,9 +17,11 @@ import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AssignedTask;
+import io.skep.testbed.Advice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -146,11 +148,11 @@ final class OneWriterTest extends AgentBench {
   void aNamesakeOfAnotherSwarmIsAwaitedButNeverStopped() {
     AssignedTask namesake = leftBehind(like("old", new ServiceId("theirs"), "all", 1, other));
     try (TestDispatcher dispatcher = dispatcher().open(db)) {
-      assertThat(dispatcher.untilError(db, "leaves it alone")).endsWith("docker stop c1");
+      String[] stop = Advice.arguments(dispatcher.untilError(db, "leaves it alone"), "docker stop");
       assertThat(container(namesake).phase()).isEqualTo(Phase.RUNNING);
-      engine.crash(namesake.name(), 0);
-      dispatcher.until(db, RUNNING);
       assertThat(engine.calls()).noneMatch(call -> call.operation() == Operation.STOP);
+      engine.stop(stop[1], Duration.ZERO);
+      dispatcher.until(db, RUNNING);
     }
   }
 

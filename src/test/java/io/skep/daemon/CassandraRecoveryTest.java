@@ -8,6 +8,7 @@ import io.skep.api.http.RawClient;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.journal.cassandra.TestKeyspace;
 import io.skep.node.DataDirectory;
+import io.skep.testbed.Advice;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
@@ -57,7 +58,8 @@ final class CassandraRecoveryTest {
       Ran check = journal("check");
       assertThat(check.exit()).isOne();
       assertThat(check.out()).startsWith("missing: events " + (last - 2) + " to " + last);
-      assertThat(journal("repair").orThrow()).startsWith("events put back: 3");
+      assertThat(offline(Advice.arguments(check.out(), "skep journal repair")).orThrow())
+          .startsWith("events put back: 3");
       awaitWrites(daemon);
       daemon.create("later");
       daemon.awaitRunning(2);
@@ -119,20 +121,12 @@ final class CassandraRecoveryTest {
     forgetRows(keyspace.highest());
     keyspace.loseLog(hole, hole);
     keyspace.run("TRUNCATE ks.messages");
-    assertThat(journal("repair", "--accept-loss").err())
-        .contains("skep restore --at " + (hole - 1));
-    offline(
-            "restore",
-            "--at",
-            "" + (hole - 1),
-            "--to",
-            folder + "/new",
-            "--take-over",
-            "--advertise-addr",
-            "127.0.0.1",
-            "--listen-addr",
-            "127.0.0.1:" + FreePorts.next())
-        .orThrow();
+    String restore =
+        Advice.command(journal("repair", "--accept-loss").err(), "restore --at " + (hole - 1))
+            .replace("NEW-DIRECTORY", folder + "/new")
+            .replace("ADDRESS", "127.0.0.1 --listen-addr 127.0.0.1:" + FreePorts.next());
+    offline(restore.split(" ")).orThrow();
+
     try (LocalDaemon restored = new LocalDaemon(folder.resolve("new"))) {
       assertThat(restored.get("/configs").findValuesAsText("Name")).containsExactly("kept");
     }

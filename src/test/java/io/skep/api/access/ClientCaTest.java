@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.skep.ca.PemContext;
 import io.skep.daemon.DaemonMain;
 import io.skep.releases.Kept;
+import io.skep.testbed.Advice;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import java.io.IOException;
@@ -41,13 +42,13 @@ final class ClientCaTest {
         ("restore --export %1$s/export --to %1$s/new --advertise-addr 127.0.0.1"
                 + " --listen-addr 127.0.0.1:%2$d")
             .formatted(folder, FreePorts.next());
-    assertThat(LocalDaemon.run(DaemonMain.commandLine(), restore.split(" ")).orThrow())
-        .contains("skep access rotate-ca");
+    String restored = LocalDaemon.run(DaemonMain.commandLine(), restore.split(" ")).orThrow();
+    String[] rotate = Advice.arguments(restored, "skep access");
     String tls = "skep.tls.listen = \"127.0.0.1:" + port + "\"";
     try (LocalDaemon swarm = new LocalDaemon(folder.resolve("new"), tls)) {
       String[] issue = {"access", "certificate", "alice", "--out", folder + "/after"};
-      assertThat(swarm.skep(issue).err()).contains("skep access rotate-ca");
-      assertThat(swarm.skep("access", "rotate-ca").err()).contains("of alice", "--force");
+      assertThat(Advice.arguments(swarm.skep(issue).err(), "skep access")).isEqualTo(rotate);
+      assertThat(swarm.skep(rotate).err()).contains("of alice", "--force");
       assertThat(swarm.skep("access", "rotate-ca", "--force").orThrow()).contains("alice");
       swarm.skep(issue).orThrow();
       assertThat(status(pem("after/cert"), pem("after/key"), "")).isEqualTo(200);

@@ -17,8 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 
@@ -86,14 +84,6 @@ final class Hosts implements AutoCloseable {
   void offForAYear(Host... hosts) {
     Stream.of(hosts).forEach(Host::close);
     Stream.of(hosts).forEach(host -> issue(host, Instant.now().minus(Duration.ofDays(365))));
-  }
-
-  /** The first command that a message quotes and that begins with these words. */
-  static String command(String message, String beginning) {
-    Matcher quoted =
-        Pattern.compile("\"(" + Pattern.quote(beginning) + "[^\"]*)\"").matcher(message);
-    assertThat(quoted.find()).as("%s in: %s", beginning, message).isTrue();
-    return quoted.group(1);
   }
 
   /** Runs a command that must fail, and returns its error. */
