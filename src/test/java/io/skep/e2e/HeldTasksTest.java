@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.skep.cli.Main;
 import io.skep.daemon.DaemonMain;
+import io.skep.testbed.Advice;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
+import io.skep.testbed.ServedImages;
 import io.skep.testbed.SkepDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,6 +89,29 @@ final class HeldTasksTest {
       }
       awaitText(() -> docker(daemon, "service inspect db"), "update completed");
       assertThat(container(host, "db")).isNotEqualTo(old);
+    }
+  }
+
+  @Test
+  void aRefusedLoginIsNamedAndTheAdviceMendsIt(EngineHost host) throws IOException {
+    try (SkepDaemon daemon = SkepDaemon.start(host);
+        ServedImages images = new ServedImages(host)) {
+      String client = "--config " + Files.createTempDirectory(host.folder(), "client") + " ";
+      docker(daemon, "swarm init --advertise-addr 127.0.0.1");
+      images.push(1, "1");
+      docker(daemon, client + "login -u ci -p old " + images.requireLogin("ci", "old"));
+      docker(daemon, client + CREATE + "app --with-registry-auth --replicas 0 " + images.name("1"));
+      String registry = images.requireLogin("ci", "new");
+
+      docker(daemon, "service scale -d app=1");
+
+      awaitText(() -> ps(daemon, "app"), "the pull failed: unauthorized");
+      awaitText(() -> skep(daemon, "why app"), "unauthorized", "docker login");
+      String why = skep(daemon, "why app");
+      assertThat(why).doesNotContain("rollback");
+      docker(daemon, client + "login -u ci -p new " + registry);
+      docker(daemon, client + Advice.command(why, "service update --with-registry-auth"));
+      awaitText(() -> docker(daemon, "service ls"), "1/1");
     }
   }
 

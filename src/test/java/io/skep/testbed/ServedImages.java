@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +25,12 @@ public final class ServedImages implements AutoCloseable {
   private final Map<String, Reply> replies = new ConcurrentHashMap<>();
   private final Path folder;
   private final Process forward;
+  private volatile String authorization = "";
 
   public ServedImages(EngineHost host) throws IOException {
     folder = Files.createTempDirectory(host.folder(), "layers");
     replies.put("", Reply.json("{}"));
-    registry.reply(
-        request -> replies.getOrDefault(request.target().replaceFirst(".*/", ""), Reply.of(404)));
+    registry.reply(this::reply);
     String port = registry.host().replaceFirst(".*:", "");
     forward =
         new ProcessBuilder(
@@ -45,6 +46,22 @@ public final class ServedImages implements AutoCloseable {
                     + port)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
+  }
+
+  private Reply reply(MockRegistry.Request request) {
+    return authorization.isEmpty() || authorization.equals(request.authorization())
+        ? replies.getOrDefault(request.target().replaceFirst(".*/", ""), Reply.of(404))
+        : new Reply(
+            401,
+            List.of("WWW-Authenticate: Basic realm=\"test\"", "Content-Type: application/json"),
+            "{\"errors\":[{\"code\":\"UNAUTHORIZED\",\"message\":\"authentication required\"}]}");
+  }
+
+  /** Accepts only this login from now on, and returns the registry's address. */
+  public String requireLogin(String user, String password) {
+    authorization =
+        "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(ISO_8859_1));
+    return registry.host();
   }
 
   /** Returns the full name of a tag. */
