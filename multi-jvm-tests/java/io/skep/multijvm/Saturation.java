@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
  *
  * @param elections how many leaders began meanwhile
  * @param replaced how many tasks were replaced
+ * @param conditions how often the conditions of a node changed
  */
-record Saturation(int elections, int replaced, long writes) {
+record Saturation(int elections, int replaced, int conditions, long writes) {
   private static final Duration SPAN = Duration.ofMinutes(10);
   private static final int THREADS_A_CORE = 4;
   private static final int REPLICAS = 5;
@@ -34,7 +35,9 @@ record Saturation(int elections, int replaced, long writes) {
     }
     int replaced = api.list("/tasks", "service", "steady").size() - REPLICAS;
     api.send("DELETE", "/services/steady", "").ok();
-    return new Saturation(leaders(swarm) - before, replaced, writes);
+    String events = api.send("GET", "/skep/v1/events?type=node-conditions-changed", "").text();
+    int conditions = (int) events.lines().filter(line -> line.startsWith("data: ")).count();
+    return new Saturation(leaders(swarm) - before, replaced, conditions, writes);
   }
 
   private static void spin(long end) {
@@ -66,6 +69,7 @@ record Saturation(int elections, int replaced, long writes) {
 
   @Override
   public String toString() {
-    return "%d elections, %d tasks replaced, %,d writes".formatted(elections, replaced, writes);
+    return "%d elections, %d tasks replaced, %d conditions, %,d writes"
+        .formatted(elections, replaced, conditions, writes);
   }
 }
