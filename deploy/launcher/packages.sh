@@ -39,6 +39,7 @@ want_tests() {
   want wireguard-go wireguard-go # for kernels without WireGuard
   want conntrack conntrack
   want curl curl
+  want mkfs.ext4 e2fsprogs
   want socat socat
   # Tests with these are skipped without them. Ubuntu has Chromium only as a snap.
   if grep -qsx ID=debian /etc/os-release; then

@@ -41,6 +41,13 @@ enum Fault {
   WORKER_DISK_READ_ONLY(
       "a worker's disk is read-only", Sickness::workerDiskReadOnly, Sickness::isPossible),
   ENGINE_HANGS("SIGSTOP of a worker's engine", Sickness::engineHangs, Sickness::isPossible),
+  WORKER_ADDRESS_CHANGES(
+      "a worker loses its fixed address", Sickness::workerAddressChanges, Sickness::isPossible),
+  WORKER_CLONED("a copy of a worker starts", Sickness::workerIsCloned, Sickness::isPossible),
+  WORKER_CLOCK_WRONG(
+      "a worker's clock is set back by half an hour",
+      Sickness::workerClockIsWrong,
+      swarm -> Sickness.isPossible(swarm) && WrongClock.isPossible()),
   CLOCK_JUMPS("a manager's clock jumps by an hour", Trouble::clockJumps, Trouble::canJump),
   ALL_RESTART("power cut of all hosts, on again in any order", Crashes::allRestart),
   PROMOTION("promote and demote while the leader dies", Memberships::promotion),

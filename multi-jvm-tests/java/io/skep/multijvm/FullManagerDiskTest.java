@@ -153,6 +153,39 @@ final class FullManagerDiskTest {
     assertThat(docker.ok("service", "ls", "-q")).isEmpty();
   }
 
+  @Test
+  @Order(6)
+  void aLeaderWhoseDiskFailsIsNamedAndComesBackAfterTheRepair() throws IOException {
+    Member sick = swarm.leader();
+    sick.stop();
+    Ext4Disk disk = Ext4Disk.over(sick, sick.state(), 400, 5000);
+    sick.start();
+    until("three managers", () -> swarm.nodes(sick).stream().allMatch(Node::isWell));
+    // The others hand the leadership over as they stop.
+    until(
+        "its leadership",
+        () -> {
+          Member leader = swarm.leader();
+          if (!leader.equals(sick)) {
+            leader.stop();
+            leader.start();
+          }
+          return leader.equals(sick);
+        });
+
+    disk.fail();
+
+    Member other = swarm.followers().getFirst();
+    until("a write", () -> createLarge(other).status() == 201);
+    Sickness.awaitNamed(swarm, sick, "disk read-only", "dmesg");
+    sick.stop();
+    disk.repair();
+    sick.start();
+    Sickness.awaitWell(swarm, sick);
+    assertThat(swarm.docker(sick).lines("config", "ls", "-q"))
+        .isEqualTo(swarm.docker(other).lines("config", "ls", "-q"));
+  }
+
   private static void startWriter() {
     until(
         "the reserve",

@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -129,29 +131,79 @@ final class SickNodesTest {
   }
 
   @Test
+  void theDiskOfTheEngineRunsOutOfSpaceAndInodesAndFails() {
+    worker.host().stopEngine();
+    try {
+      Ext4Disk disk = Ext4Disk.over(worker, worker.host().folder().resolve("docker"), 200, 5000);
+      worker.host().startEngine();
+      awaitRecovery();
+      try (var _ = disk.fill()) {
+        assertAvoided("", "disk full", "Engine's directory", "Free space");
+      }
+      awaitRecovery();
+      try (var _ = disk.useUpInodes()) {
+        assertAvoided("", "disk full", "inodes", "Remove files");
+      }
+      awaitRecovery();
+      disk.fail();
+      assertAvoided("", "disk read-only", "Engine's directory", "dmesg");
+    } finally {
+      worker.powerOff();
+      worker.powerOn();
+    }
+  }
+
+  @Test
+  void aNodeThatCannotApplyNetworksStillTakesTasksWithoutAny() throws IOException {
+    String nft = worker.shell("readlink -f $(command -v nft)").orThrow().strip();
+    Path broken = worker.host().folder().resolve("nft");
+    Files.writeString(broken, "#!/bin/sh\necho 'Error: Operation not supported' >&2\nexit 1\n");
+    worker.shell("chmod +x %s && mount --bind %<s %s".formatted(broken, nft)).orThrow();
+    try {
+      assertAvoided(" -p 8080:80", "networks unavailable", "not supported", "skep net check");
+      create("plain --constraint node.role==worker");
+      awaitRunning("plain", "w1");
+      docker("service rm plain");
+    } finally {
+      worker.shell("umount -l " + nft).orThrow();
+    }
+  }
+
+  @Test
+  void aNodeThatLosesItsFixedAddressGetsNoTasks() {
+    try (var _ = Sickness.changeAddress(worker)) {
+      Sickness.awaitNamed(swarm, worker, "address changed"); // Until then, tasks start there.
+      assertAvoided("", "address changed", "skep move");
+    }
+  }
+
+  /** A new service runs on the manager alone, which says why. */
+  private static void assertAvoided(String options, String... words) {
+    create("new --replicas 4" + options);
+    try {
+      awaitRunning("new", "m1", "m1", "m1", "m1");
+      Sickness.awaitNamed(swarm, worker, words);
+    } finally {
+      docker("service rm new");
+    }
+  }
+
+  @Test
   void aCopyOfAWorkerIsRefusedAndLeavesAsAdvised() {
     String old = task("old");
-    Member copy = swarm.boot("c1");
-    copy.stop();
-    Ran.of(SOON, List.of("cp", "-a", files(worker) + "/swarm", files(copy))).orThrow();
-    copy.start();
+    Member copy = Sickness.clone(swarm, worker);
 
-    String advice = "run \"docker swarm leave\" on " + copy.host().address();
-    Sickness.awaitNamed(swarm, worker, "duplicate identity", worker.host().address(), advice);
+    Sickness.adviceForCopy(swarm, worker, copy);
     worker.stop();
     worker.start();
-    Sickness.awaitNamed(swarm, worker, "duplicate identity", advice);
-    swarm.docker(copy).ok("swarm", "leave");
+    swarm.docker(copy).ok(Sickness.adviceForCopy(swarm, worker, copy));
+
     awaitRecovery();
     swarm.discard("c1");
 
     assertThat(task("old")).isEqualTo(old);
     assertThat(docker("node inspect -f {{.Status.Addr}} w1")).isEqualTo(worker.host().address());
     assertThat(Sickness.skep(swarm, "log").out()).doesNotContainPattern("\\bc1\\b");
-  }
-
-  private static String files(Member member) {
-    return member.host().root() + member.state().toString();
   }
 
   private static String docker(String words) {

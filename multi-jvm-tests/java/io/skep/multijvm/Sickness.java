@@ -3,6 +3,7 @@ package io.skep.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.skep.testbed.Advice;
 import io.skep.testbed.Ran;
 import io.skep.testbed.Standstill;
 import java.time.Duration;
@@ -40,6 +41,68 @@ final class Sickness {
   static void engineHangs(Round round) {
     Member worker = round.any(round.swarm().workers());
     strike(round, worker, hangEngine(worker), "engine unavailable", "systemctl restart docker");
+  }
+
+  static void workerAddressChanges(Round round) {
+    Member worker = round.any(round.swarm().workers());
+    strike(round, worker, changeAddress(worker), "address changed", "skep move");
+  }
+
+  static void workerClockIsWrong(Round round) {
+    SkepMember worker = (SkepMember) round.any(round.swarm().workers());
+    WrongClock clock = WrongClock.in(worker.host());
+    round.cutOff(
+        List.of(worker),
+        () -> {
+          worker.stop();
+          clock.giveTo(worker.daemon());
+          worker.start();
+          worker.daemon().clearEnvironment();
+        });
+    clock.shift(Duration.ofMinutes(-30));
+    strike(round, worker, () -> clock.shift(Duration.ZERO), "clock wrong", "set it there");
+  }
+
+  static void workerIsCloned(Round round) {
+    Swarm swarm = round.swarm();
+    Member worker = round.any(swarm.workers());
+    Member copy = clone(swarm, worker);
+    try {
+      swarm.docker(copy).ok(adviceForCopy(swarm, worker, copy));
+      awaitWell(swarm, worker);
+    } finally {
+      swarm.discard(copy.name());
+    }
+  }
+
+  /** Starts a further host with a copy of a member's data directory. */
+  static Member clone(Swarm swarm, Member original) {
+    Member copy = swarm.boot("c1");
+    copy.stop();
+    String script =
+        "cp -a \"$1/swarm\" \"$2\" || [ -f \"$2/swarm/state.json\" ]"; // files come and go
+    Ran.of(LIMIT, List.of("sh", "-c", script, "sh", files(original), files(copy))).orThrow();
+    copy.start();
+    return copy;
+  }
+
+  private static String files(Member member) {
+    return member.host().root() + member.state().toString();
+  }
+
+  /** Returns the arguments of the {@code docker} command that a manager advises for the copy. */
+  static String[] adviceForCopy(Swarm swarm, Member original, Member copy) {
+    String where = " on " + copy.host().address();
+    awaitNamed(swarm, original, "duplicate identity", original.host().address(), where);
+    return Advice.arguments(skep(swarm, "why", original.name()).out(), "docker swarm leave");
+  }
+
+  /** The address of a member was given at its join, so it does not follow. */
+  static Sick changeAddress(Member member) {
+    String script = "ip -4 addr flush dev eth0 && ip addr add %s/24 dev eth0";
+    String address = member.host().address();
+    member.shell(script.formatted(address.replaceAll("\\d+$", "199"))).orThrow();
+    return () -> member.shell(script.formatted(address)).orThrow();
   }
 
   private static void strike(Round round, Member worker, Sick fault, String cause, String remedy) {

@@ -36,7 +36,7 @@ final class VolumeChaosTest {
   private static final List<String> VOLUMES = List.of("left", "right");
 
   /** The hosts of these would lack the driver, or have no volume's part in them. */
-  private static final String LEFT_OUT = "CASSANDRA_.*|PROMOTION|JOIN_AND_LEAVE";
+  private static final String LEFT_OUT = "CASSANDRA_.*|PROMOTION|JOIN_AND_LEAVE|WORKER_CLO.*";
 
   @Test
   @Divisible(3)
