@@ -2,12 +2,14 @@ package io.skep.agent;
 
 import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.ContainerSummary;
+import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeCondition;
@@ -277,10 +279,28 @@ public final class SteppedAgent {
       case TaskPlan.Rest rest -> List.of();
       case TaskPlan.Enter enter -> enter(record, enter);
       case TaskPlan.Prepare prepare -> result(record, work.create(task));
-      case TaskPlan.Start start -> result(record, work.start(task, record.hasContainer()));
+      case TaskPlan.Start start -> start(record);
       case TaskPlan.Look look -> result(record, work.look(task));
       case TaskPlan.ShutDown shutDown -> result(record, work.shutDown(task));
     };
+  }
+
+  private List<TaskStatus> start(TaskRecord record) {
+    AssignedTask task = record.task();
+    List<ContainerSummary> containers = OneWriter.applies(task) ? engine.list(Map.of()) : List.of();
+    return new OneWriter(id -> isWanted(new TaskId(id)), Set.of())
+        .obstacle(task, containers)
+        .filter(_ -> engine.inspect(task.name()).filter(ContainerView::started).isEmpty())
+        .map(found -> List.of(work.statuses().waiting(record.status(), found.message())))
+        .orElseGet(() -> result(record, work.start(task, record.hasContainer())));
+  }
+
+  /** Whether the managers want this node to run the task, as far as it has heard. */
+  public boolean isWanted(TaskId id) {
+    TaskRecord record = records.get(id);
+    return record != null
+        && !dropped.contains(id)
+        && !record.task().desired().isAfter(TaskState.COMPLETE);
   }
 
   private List<TaskStatus> enter(TaskRecord record, TaskPlan.Enter enter) {
@@ -320,10 +340,12 @@ public final class SteppedAgent {
 
   /** Whether the next step of a task leads to its start. */
   public boolean isToStart(TaskId id) {
-    TaskRecord record = records.get(id);
-    return !dropped.contains(id)
-        && !record.task().desired().isAfter(TaskState.COMPLETE)
-        && TaskState.RUNNING.isAfter(record.state());
+    return isWanted(id) && TaskState.RUNNING.isAfter(records.get(id).state());
+  }
+
+  /** Whether a task that the agent knows has local volumes. */
+  public boolean hasLocalVolumes(TaskId id) {
+    return !LocalVolumes.of(records.get(id).task().spec()).isEmpty();
   }
 
   /** Returns the state of a task, if the agent knows it. */

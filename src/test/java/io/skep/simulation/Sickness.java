@@ -28,9 +28,11 @@ final class Sickness {
     this.chance = swarm.chance();
   }
 
-  /** Makes a host sick, or well again. */
+  /** Makes a host sick or well again, or one of its containers unkillable. */
   void strike() {
-    if (!swarm.nodes().isEmpty()) {
+    if (!swarm.nodes().isEmpty() && chance.below(3) == 0) {
+      chance.oneOf(swarm.nodes()).holdOne();
+    } else if (!swarm.nodes().isEmpty()) {
       NodeCondition.Type type =
           chance.any(
               NodeCondition.Type.ENGINE_UNAVAILABLE,
@@ -65,7 +67,7 @@ final class Sickness {
               });
       swarm.run(STEP);
     }
-    swarm.nodes().forEach(node -> node.sickWith(null));
+    swarm.nodes().forEach(SimulatedNode::heal);
     swarm.run(Duration.ofMinutes(6));
     for (SimulatedNode host : swarm.nodes()) {
       Node node = swarm.view().node(host.id()).orElseThrow().value();

@@ -126,7 +126,7 @@ public final class Simulate {
   }
 
   private static Part part(String name) {
-    if (!name.matches("core|automation")) {
+    if (!name.matches("core|sickness|automation")) {
       System.err.println(
           "skep simulate: --only " + name + " (expected: core, sickness or automation)");
       System.exit(1);

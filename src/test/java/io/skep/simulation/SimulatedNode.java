@@ -17,8 +17,12 @@ import io.skep.protocol.DispatcherMessage;
 import io.skep.whatif.Timeline;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +45,7 @@ final class SimulatedNode {
   private boolean gone;
   private boolean stepping;
   private int ticks;
+  private final Set<TaskId> unkillable = new HashSet<>();
   private NodeCondition.@Nullable Type sickness;
   private Instant sickSince = Instant.EPOCH;
   private Runnable stepped = () -> {};
@@ -130,7 +135,10 @@ final class SimulatedNode {
     }
     boolean lacksDisk =
         sickness == NodeCondition.Type.DISK_FULL || sickness == NodeCondition.Type.DISK_READ_ONLY;
-    return agent.movable().stream().filter(task -> !lacksDisk || !agent.isToStart(task)).toList();
+    return agent.movable().stream()
+        .filter(task -> !lacksDisk || !agent.isToStart(task))
+        .filter(task -> !unkillable.contains(task) || agent.isWanted(task))
+        .toList();
   }
 
   /** The node notices its sickness as late as a real one may. */
@@ -149,6 +157,38 @@ final class SimulatedNode {
     stepSoon();
   }
 
+  /** Lets the stop of one of its containers hang, until {@link #heal}. */
+  void holdOne() {
+    List<ContainerView> running = running();
+    if (!running.isEmpty()) {
+      unkillable.add(task(chance.oneOf(running)));
+    }
+  }
+
+  void heal() {
+    unkillable.clear();
+    sickWith(null);
+  }
+
+  private static TaskId task(ContainerView container) {
+    return new TaskId(container.labels().getOrDefault("com.docker.swarm.task.id", "none"));
+  }
+
+  /** All services of a story that have a volume have the same one. */
+  private void checkOneWriter(TaskId started) {
+    Map<TaskId, String> slots = new HashMap<>();
+    running().forEach(each -> slots.put(task(each), each.name().replaceFirst("\\.\\w+$", "")));
+    for (TaskId stuck : unkillable) {
+      Laws.hold(
+          "a slot has one writer on its volume",
+          agent.isWanted(stuck)
+              || !slots.containsKey(stuck)
+              || !slots.get(stuck).equals(slots.get(started)),
+          started,
+          stuck);
+    }
+  }
+
   private void stepSoon() {
     if (!stepping && on && !movable().isEmpty()) {
       stepping = true;
@@ -163,7 +203,15 @@ final class SimulatedNode {
     }
     List<TaskId> movable = movable();
     if (!movable.isEmpty()) {
-      agent.step(chance.oneOf(movable));
+      TaskId task = chance.oneOf(movable);
+      boolean mayStart =
+          !unkillable.isEmpty()
+              && agent.hasLocalVolumes(task)
+              && running().stream().noneMatch(each -> task(each).equals(task));
+      agent.step(task);
+      if (mayStart) {
+        checkOneWriter(task);
+      }
       stepped.run();
       stepSoon();
     }
