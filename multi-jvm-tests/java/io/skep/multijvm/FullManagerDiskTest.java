@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
+import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -115,7 +116,9 @@ final class FullManagerDiskTest {
     first.start();
 
     docker.ok("rm", "-f", docker.ok("ps", "-q"));
-    docker.ok("service", "rm", "writer");
+    Ran removed = docker.run("service", "rm", "writer");
+
+    assertThat(removed.err()).as("%s", first.daemon().log()).isEmpty();
     until("the writer's end", () -> docker.ok("ps", "-q").isEmpty());
   }
 

@@ -22,8 +22,10 @@ final class DiskReserve {
   /** So many files are taken at once, and from a disk that is nearly full. */
   private static final int FIRST_FILES = 16;
 
-  /** How long freed space must stay free, about as long as a start of the Raft member takes. */
-  private static final Duration OTHER_WRITER = Duration.ofMillis(200);
+  /** How long freed space must stay free. On a busy host, a writer needs a while to notice it. */
+  private static final Duration OTHER_WRITER = Duration.ofMillis(1_500);
+
+  private static final Duration POLL = Duration.ofMillis(100);
 
   private final Path dir;
   private final DiskSpace disk;
@@ -97,7 +99,12 @@ final class DiskReserve {
   }
 
   private boolean isTakenAtOnce() {
-    LockSupport.parkNanos(OTHER_WRITER.toNanos());
-    return disk.writable(1) == 0;
+    for (long poll = 0; poll < OTHER_WRITER.dividedBy(POLL); poll++) {
+      LockSupport.parkNanos(POLL.toNanos());
+      if (disk.writable(1) == 0) {
+        return true;
+      }
+    }
+    return false;
   }
 }
