@@ -1,13 +1,11 @@
 package io.skep.orchestrator;
 
-import io.skep.entity.node.Node;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.FallBackService;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.model.Rejection;
 import io.skep.model.spec.FailureAction;
-import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
@@ -237,17 +235,9 @@ final class RollingUpdate {
         .forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));
   }
 
-  /**
-   * Whether the slot runs with local volumes on a node that cannot start its next task. The running
-   * one then stays until that has a node, whatever the order of the update.
-   */
   private boolean servesDataOnSickNode(SlotTasks slot) {
     SlotTask running = running(slot);
-    Node node = running == null ? null : service.node(running.task().nodeId());
-    return running != null
-        && node != null
-        && sickNodes.blocking(node, service.service().spec()).isPresent()
-        && !LocalVolumes.of(running.task().spec()).isEmpty();
+    return running != null && sickNodes.servesData(running.task(), service.service().spec());
   }
 
   /** Returns the task of the present spec that stays. */

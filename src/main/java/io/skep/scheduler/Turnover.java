@@ -5,6 +5,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
+import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.HashMap;
@@ -17,11 +18,13 @@ import java.util.Map;
 final class Turnover {
   private final SwarmView view;
   private final SlotIndex slots;
+  private final SickNodes sickNodes;
   private final Map<ServiceId, Long> filled = new HashMap<>();
 
   Turnover(SwarmView view, SlotIndex slots) {
     this.view = view;
     this.slots = slots;
+    this.sickNodes = new SickNodes(view);
   }
 
   /**
@@ -47,6 +50,7 @@ final class Turnover {
           && slots.beside(view, task).stream()
               .filter(other -> other.value().desired() != TaskState.REMOVE)
               .filter(other -> other.createdIndex() < entry.createdIndex())
+              .filter(other -> !sickNodes.servesData(other.value(), service.spec()))
               .anyMatch(other -> Claim.of(other.value()).filter(Claim::active).isPresent());
     }
     return !view.shared().homes().of(service.name()).isEmpty()

@@ -3,10 +3,12 @@ package io.skep.state;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.LocalVolumes;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PublishMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.NodeCondition;
 import java.util.HashMap;
 import java.util.List;
@@ -57,6 +59,19 @@ public final class SickNodes {
     return node.conditions().isEmpty()
         ? Optional.empty()
         : hindering(node, usesNetworks).filter(each -> !isWidespread(each)).findFirst();
+  }
+
+  /**
+   * Whether a task runs with local volumes on a node that cannot start the service's next task. An
+   * update then keeps it until that one has a node, whatever the order of the update.
+   */
+  public boolean servesData(Task task, ServiceSpec service) {
+    return task.state() == TaskState.RUNNING
+        && !LocalVolumes.of(task.spec()).isEmpty()
+        && Optional.ofNullable(task.nodeId())
+            .flatMap(view::node)
+            .flatMap(node -> blocking(node.value(), service))
+            .isPresent();
   }
 
   /** Returns the conditions with which the node cannot start a task, whether it may try or not. */

@@ -58,6 +58,17 @@ public final class TaskWaits {
         .min(Comparator.naturalOrder());
   }
 
+  /** Returns a task of the service that is overdue to start. */
+  public static Optional<TaskId> notStarting(SwarmView view, ServiceId service, Instant now) {
+    return view.tasksOf(service).stream()
+        .filter(
+            id -> {
+              Task task = view.task(id).orElseThrow().value();
+              return task.isRunnable() && overdue(view, task, now).isPresent();
+            })
+        .min(Comparator.naturalOrder());
+  }
+
   /** Whether the task has been told to stop and has not, although its node answers. */
   public static boolean isStopping(SwarmView view, Task task) {
     return waits(task)

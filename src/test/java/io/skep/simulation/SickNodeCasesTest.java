@@ -2,7 +2,9 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.audit.history.CauseReport;
 import io.skep.audit.history.DisplayNames;
+import io.skep.audit.history.WaitReport;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
@@ -52,6 +54,16 @@ final class SickNodeCasesTest {
   private List<String> nodesOf(String service) {
     DisplayNames names = new DisplayNames(swarm.view());
     return bench.running(service).stream().map(task -> names.node(task.nodeId())).sorted().toList();
+  }
+
+  private String why(String service) {
+    return WaitReport.addTo(
+            new CauseReport("", "", "", List.of(), List.of()),
+            swarm.view(),
+            swarm.log().log().getFirst(),
+            swarm.view().serviceNamed(service),
+            swarm.time().instant())
+        .reason();
   }
 
   private Node node(SimulatedNode host) {
@@ -151,6 +163,9 @@ final class SickNodeCasesTest {
     deploy(db.forced().mounting(Specs.volume("data")));
     swarm.run(Duration.ofMinutes(20));
     assertThat(bench.running("db")).containsExactly(old);
+    assertThat(why("db"))
+        .contains(
+            "has not started", "(disk full), which has volume data; the previous task runs on");
 
     home.crashOne();
     swarm.run(Duration.ofMinutes(20));
@@ -197,6 +212,7 @@ final class SickNodeCasesTest {
     assertThat(bench.running("agent"))
         .extracting(Task::revision)
         .containsExactlyInAnyOrder(1L, 2L, 2L);
+    assertThat(why("agent")).contains("the task on n3 (disk full) is updated when");
 
     sick.sickWith(null);
     swarm.run(SOON);

@@ -82,7 +82,7 @@ final class Sickness {
       return false;
     }
     if (task.state() == TaskState.PENDING) {
-      return task.status().err() == null && task.desired() != TaskState.READY;
+      return task.status().err() == null;
     }
     return view.node(task.nodeId())
         .map(Versioned::value)

@@ -1,14 +1,17 @@
 package io.skep.audit.history;
 
+import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.TaskWaits;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Adds to a {@link CauseReport} the waits that none of its events tells. */
 public final class WaitReport {
@@ -16,7 +19,7 @@ public final class WaitReport {
 
   /**
    * Returns the report with what its task waits for and, for a service, with a task that does not
-   * stop.
+   * stop, or that holds up its update.
    *
    * @param last the event that the report begins with
    */
@@ -49,7 +52,43 @@ public final class WaitReport {
                   Optional.ofNullable(old.nodeId()).map(id -> " on " + names.node(id)).orElse(""),
                   TaskWaits.overdue(view, old, now).orElse(""));
     }
+    reason += service.map(id -> heldUpdate(view, id, now)).filter(_ -> task.isEmpty()).orElse("");
     return new CauseReport(
         report.subject(), report.state(), reason, report.because(), report.next());
+  }
+
+  /** All slots run in these cases, so the report is about none of their tasks. */
+  private static String heldUpdate(SwarmView view, ServiceId id, Instant now) {
+    DisplayNames names = new DisplayNames(view);
+    Optional<TaskId> waiting = TaskWaits.notStarting(view, id, now);
+    if (waiting.isPresent()) {
+      Task task = view.task(waiting.get()).orElseThrow().value();
+      return "; %s has not started: %s"
+          .formatted(
+              names.task(waiting.get(), task), TaskWaits.overdue(view, task, now).orElse(""));
+    }
+    return view.service(id).map(it -> leftOut(view, id, it.value(), names)).orElse("");
+  }
+
+  /** An update of a global service completes without the nodes that are sick. */
+  private static String leftOut(SwarmView view, ServiceId id, Service service, DisplayNames names) {
+    SickNodes sickNodes = new SickNodes(view);
+    return view.tasksOf(id).stream()
+        .map(each -> view.task(each).orElseThrow().value())
+        .filter(task -> task.slot() == 0 && task.isRunnable())
+        .filter(task -> task.revision() < service.revision())
+        .filter(task -> !task.spec().equals(service.spec().taskTemplate()))
+        .flatMap(task -> Stream.ofNullable(task.nodeId()))
+        .sorted()
+        .flatMap(
+            node ->
+                view
+                    .node(node)
+                    .flatMap(it -> sickNodes.blocking(it.value(), service.spec()))
+                    .stream()
+                    .map(condition -> names.node(node) + " (" + condition.summary() + ")"))
+        .findFirst()
+        .map("; the task on %s is updated when that node has recovered"::formatted)
+        .orElse("");
   }
 }
