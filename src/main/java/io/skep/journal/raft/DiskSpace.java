@@ -18,8 +18,10 @@ final class DiskSpace {
   static final long RESUME_BYTES = 4L << 20;
 
   private static final int PROBE_BLOCK = 64 << 10;
+  private static final String FULL = "No space left on device";
+  private static final String READ_ONLY = "Read-only file system";
   private static final List<String> REFUSALS =
-      List.of("No space left", "quota exceeded", "Read-only file system");
+      List.of("No space left", "quota exceeded", READ_ONLY);
 
   private final Path dir;
   private final long reserveBytes;
@@ -59,6 +61,23 @@ final class DiskSpace {
       }
     }
     return false;
+  }
+
+  static boolean isReadOnly(String error) {
+    return error.contains(READ_ONLY);
+  }
+
+  /** Returns the system's words for why this disk refuses writes, or has just done so. */
+  String refusal() {
+    Path probe = dir.resolve("probe");
+    try {
+      Files.write(probe, new byte[1]);
+      return FULL;
+    } catch (IOException e) {
+      return isReadOnly(String.valueOf(e.getMessage())) ? READ_ONLY : FULL;
+    } finally {
+      var _ = probe.toFile().delete();
+    }
   }
 
   /**

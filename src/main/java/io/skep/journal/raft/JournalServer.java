@@ -117,7 +117,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
 
   private void requireWritableStore() throws IOException {
     if (store.isReadOnly()) {
-      throw new IOException("No space left on device, or it is read-only");
+      throw new IOException(disk.refusal());
     }
   }
 
@@ -424,7 +424,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
 
   private void refuse(Reason reason, String message) {
     String remedy =
-        reason == Reason.DISK_FULL && config.reserves()
+        reason == Reason.DISK_FULL && config.reserves() && !DiskSpace.isReadOnly(message)
             ? "; free some space there (removing a service or scaling it down still works)"
             : "";
     var why = new JournalUnavailableException(reason, message + remedy);
