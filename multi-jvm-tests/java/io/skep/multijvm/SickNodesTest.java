@@ -106,8 +106,10 @@ final class SickNodesTest {
       awaitRunning("api", "m1", "m1", "m1", "m1");
       assertThat(docker("service ps --no-trunc api")).contains("engine unavailable on w1");
       Sickness.awaitNamed(swarm, worker, "engine unavailable", "systemctl restart docker");
-      await("longer than the engine's grace")
-          .during(Duration.ofSeconds(30))
+      worker.stop();
+      worker.start();
+      await("longer than the graces of an engine and of a restart")
+          .during(Duration.ofSeconds(75))
           .atMost(SOON)
           .pollInterval(Duration.ofSeconds(2))
           .until(() -> task("old").equals(old));

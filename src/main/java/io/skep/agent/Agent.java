@@ -90,6 +90,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final LeaderQuestions questions;
   private final List<ActorRef<Done>> leaving = new ArrayList<>();
   private final OwnConditions conditions;
+  private final LastDescription description;
 
   private Agent(
       ActorContext<AgentMessage> context,
@@ -106,6 +107,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       ActorRef<EngineMonitor.Command> monitor) {
     super(context);
     this.conditions = new OwnConditions(context, calls, hostCheck);
+    this.description = new LastDescription(calls, store);
     this.volumes = volumes;
     this.usage = usage;
     this.networks = networks;
@@ -230,6 +232,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private void begin(TaskStore.Contents contents) {
     fence.begin(contents);
+    description.begin(contents);
     contents.unreadable().forEach(file -> LOG.error(UNREADABLE, file));
     managers.begin(contents);
     for (StoredTask task : contents.tasks()) {
@@ -262,7 +265,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         .onMessage(Leave.class, this::onLeave)
         .onMessage(Stop.class, this::onStop)
         .onMessage(AgentEvent.Alone.class, alone -> left())
-        .onMessage(AgentEvent.Described.class, it -> did(() -> managers.describe(it.description())))
+        .onMessage(AgentEvent.Described.class, this::onDescribed)
         .onMessage(AgentEvent.EngineSeen.class, this::onEngine)
         .onMessage(AgentEvent.EngineCondition.class, this::onEngineCondition)
         .onMessage(AgentEvent.HostChecked.class, this::onHostChecked)
@@ -444,6 +447,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     return this;
   }
 
+  private Behavior<AgentMessage> onDescribed(AgentEvent.Described message) {
+    return did(() -> managers.describe(description.keep(message.description())));
+  }
+
   private Behavior<AgentMessage> onEngine(AgentEvent.EngineSeen message) {
     tasks.tellAll(id -> message.there(), Word.LOOK);
     return this;
@@ -452,6 +459,9 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private Behavior<AgentMessage> onEngineCondition(AgentEvent.EngineCondition message) {
     boolean begins = !conditions.lacksEngine();
     conditions.engineChecked(message.condition());
+    if (conditions.lacksEngine() && processes.hasRunningContainer()) {
+      description.take().ifPresent(managers::describe);
+    }
     return Behaviors.withTimers(
         timers -> {
           if (begins) {

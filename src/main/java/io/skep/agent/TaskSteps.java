@@ -150,6 +150,7 @@ final class TaskSteps {
               unreadable,
               contents.term(),
               contents.obeyed(),
+              contents.description(),
               work.lacking(contents));
         });
   }

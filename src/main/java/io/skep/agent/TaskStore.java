@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.model.FormerNodes;
 import io.skep.model.TaskId;
+import io.skep.model.spec.node.NodeDescription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 final class TaskStore {
   private static final String SUFFIX = ".json";
   private static final String TERM = "term";
+  private static final String DESCRIPTION = "description";
   private static final String OBEYED = "log-position";
   private static final ObjectMapper JSON =
       JsonMapper.builder()
@@ -62,6 +64,7 @@ final class TaskStore {
       List<String> unreadable,
       long term,
       ObeyedLog obeyed,
+      Optional<NodeDescription> description,
       List<TaskId> lacking) {}
 
   Contents readAll() {
@@ -73,7 +76,8 @@ final class TaskStore {
           read(String.valueOf(file.getFileName()), unreadable).ifPresent(tasks::add);
         }
       }
-      return new Contents(tasks, unreadable, readTerm(unreadable), readObeyed(), List.of());
+      return new Contents(
+          tasks, unreadable, readTerm(unreadable), readObeyed(), readDescription(), List.of());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -132,6 +136,21 @@ final class TaskStore {
   private ObeyedLog readObeyed() throws IOException {
     return ObeyedLog.parse(
         new String(files.read(OBEYED).orElse(new byte[0]), StandardCharsets.UTF_8));
+  }
+
+  /** A damaged file counts as none, since the engine gives a new description. */
+  private Optional<NodeDescription> readDescription() throws IOException {
+    try {
+      byte[] content = files.read(DESCRIPTION).orElse(new byte[0]);
+      return Optional.ofNullable(JSON.readValue(content, NodeDescription.class));
+    } catch (JsonProcessingException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Stores the node's description; returns the error if it is not on disk yet. */
+  Optional<String> write(NodeDescription description) throws JsonProcessingException {
+    return files.write(DESCRIPTION, JSON.writeValueAsBytes(description));
   }
 
   void writeObeyed(ObeyedLog obeyed) {

@@ -2,14 +2,17 @@ package io.skep.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.model.Release;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.RegistryAuth;
 import io.skep.protocol.TaskReport;
+import io.skep.simulation.Specs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +48,16 @@ final class TaskStoreTest {
             new ContainerStatus("c1", 12, 0),
             new PortStatus(null));
     return new StoredTask(task, status, List.of(new TaskReport(task.id(), status, 7)), false);
+  }
+
+  @Test
+  void theDescriptionComesBackWholeOrNotAtAll() throws IOException {
+    NodeDescription description = Specs.description("n1", 4).withRelease(Release.CURRENT);
+    new TaskStore(folder).write(description);
+    assertThat(new TaskStore(folder).readAll().description()).contains(description);
+
+    Files.writeString(folder.resolve("description"), "{\"Hostn");
+    assertThat(new TaskStore(folder).readAll().description()).isEmpty();
   }
 
   @Test
