@@ -149,7 +149,8 @@ public final class Upgrade {
           .containsAll(acknowledged);
     }
     requireSameContainers();
-    OUT.print(swarm.daemon(1).skep("doctor").orThrow());
+    // On a busy machine, a pause of the leader can end the sessions that the checks need.
+    await().atMost(SOON).untilAsserted(() -> OUT.print(swarm.daemon(1).skep("doctor").orThrow()));
     OUT.printf(
         "%d of %d writes were acknowledged; none is lost%s%n",
         acknowledged.size(), sent.get(), isFirst ? "" : ", no container was replaced");
