@@ -37,7 +37,6 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.StashBuffer;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +65,6 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     DUE
   }
 
-  private static final int STASH = 10_000;
   private static final String UNREADABLE = "cannot read a stored task, its file was renamed: {}";
 
   /**
@@ -178,10 +176,6 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           TaskSteps steps =
               new TaskSteps(
                   node, engine, networks, clock, calls, store, memory, sockets, volumes, settings);
-          context.pipeToSelf(
-              steps.load(),
-              (read, why) ->
-                  why == null ? new AgentEvent.Loaded(read) : new AgentEvent.Unloadable(why));
           ActorRef<EngineMonitor.Command> monitor =
               context.spawn(
                   EngineMonitor.create(node, engine, volumes, calls, settings, context.getSelf()),
@@ -190,44 +184,22 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
               new Agent(
                   context, node, settings, calls, clock, steps, store, networks, usage, volumes,
                   hostCheck, monitor);
-          return Behaviors.withStash(
-              STASH, stash -> Behaviors.withTimers(timers -> agent.loading(stash, timers)));
+          return StoreLoading.then(steps.load(), agent::start, calls::close);
         });
   }
 
-  private Behavior<AgentMessage> loading(
-      StashBuffer<AgentMessage> stash, TimerScheduler<AgentMessage> timers) {
-    return Behaviors.receive(AgentMessage.class)
-        .onMessage(
-            AgentEvent.Loaded.class,
-            message -> {
-              begin(message.contents());
-              timers.startTimerWithFixedDelay(Tick.HEARTBEAT, settings.heartbeat());
-              timers.startTimerWithFixedDelay(
-                  Tick.CHECK_HOST,
-                  Tick.CHECK_HOST,
-                  settings.heartbeat(),
-                  OwnConditions.CHECK_INTERVAL);
-              timers.startTimerWithFixedDelay(Tick.RESEND, settings.resend());
-              timers.startTimerWithFixedDelay(
-                  Tick.REFRESH, settings.describe().multipliedBy(REFRESH));
-              if (usage.settings().enabled()) {
-                timers.startSingleTimer(Sample.DUE, usage.untilNext());
-              }
-              return stash.unstashAll(this);
-            })
-        .onMessage(AgentEvent.Unloadable.class, message -> unloadable(message.why()))
-        .onSignal(PostStop.class, signal -> closed())
-        .onAnyMessage(
-            message -> {
-              stash.stash(message);
-              return Behaviors.same();
-            })
-        .build();
-  }
-
-  private static Behavior<AgentMessage> unloadable(Throwable why) {
-    throw new IllegalStateException("the agent's tasks cannot be read", why);
+  private Behavior<AgentMessage> start(
+      TaskStore.Contents contents, TimerScheduler<AgentMessage> timers) {
+    begin(contents);
+    timers.startTimerWithFixedDelay(Tick.HEARTBEAT, settings.heartbeat());
+    timers.startTimerWithFixedDelay(
+        Tick.CHECK_HOST, Tick.CHECK_HOST, settings.heartbeat(), OwnConditions.CHECK_INTERVAL);
+    timers.startTimerWithFixedDelay(Tick.RESEND, settings.resend());
+    timers.startTimerWithFixedDelay(Tick.REFRESH, settings.describe().multipliedBy(REFRESH));
+    if (usage.settings().enabled()) {
+      timers.startSingleTimer(Sample.DUE, usage.untilNext());
+    }
+    return this;
   }
 
   private void begin(TaskStore.Contents contents) {
