@@ -182,10 +182,8 @@ record Homing(
     Instant changed = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
     // The time in which a sick node was ready does not count: its reboot must not cost the data.
     boolean wasSick = !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node);
-    Instant since =
-        wasSick || (node.node().isDown() && changed.isBefore(task.createdAt()))
-            ? changed
-            : task.createdAt();
+    boolean countsFromChange = changed.isBefore(task.createdAt()) ? node.node().isDown() : wasSick;
+    Instant since = countsFromChange ? changed : task.createdAt();
     // If the time ran out while nobody led, as in a power cut, the node may be about to start.
     Instant until = (since.plus(patience).isBefore(leadsSince) ? leadsSince : since).plus(patience);
     String end = "starts elsewhere without it at " + until.truncatedTo(ChronoUnit.SECONDS);
