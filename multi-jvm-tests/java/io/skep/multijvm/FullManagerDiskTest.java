@@ -182,6 +182,11 @@ final class FullManagerDiskTest {
     until("a write", () -> createLarge(other).status() == 201);
     Sickness.awaitNamed(swarm, sick, "disk read-only", "dmesg");
     sick.stop();
+    sick.start();
+    assertThat(((SkepMember) sick).daemon().skep("health").out())
+        .contains("Read-only file system")
+        .doesNotContain("free some space");
+    sick.stop();
     disk.repair();
     sick.start();
     Sickness.awaitWell(swarm, sick);

@@ -8,7 +8,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.AccessMode;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -75,10 +74,12 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Missing permissions do not count, as they are a mistake of the installation. */
+  /**
+   * Only opening the file tells, as a failed ext4 disk still calls it writable. Missing permissions
+   * do not count, as they are a mistake of the installation.
+   */
   private static boolean isOnReadOnlyDisk(Path file) throws IOException {
-    try {
-      file.getFileSystem().provider().checkAccess(file, AccessMode.WRITE);
+    try (FileChannel _ = FileChannel.open(file, StandardOpenOption.WRITE)) {
       return false;
     } catch (AccessDeniedException | NoSuchFileException e) {
       return false;
