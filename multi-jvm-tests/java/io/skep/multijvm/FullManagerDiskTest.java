@@ -152,6 +152,11 @@ final class FullManagerDiskTest {
         .forEach(FullManagerDiskTest::fill);
     fill(leader);
     useUpWrites(leader);
+    swarm.each(Member::kill);
+    swarm.each(FullManagerDiskTest::fill);
+    swarm.each(Member::start);
+
+    until("a read", () -> docker.run("service", "ls").out().contains("none"));
     docker.ok("service", "rm", "none");
     assertThat(docker.ok("service", "ls", "-q")).isEmpty();
   }

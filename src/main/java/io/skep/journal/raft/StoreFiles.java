@@ -69,6 +69,8 @@ final class StoreFiles implements AutoCloseable {
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
             .setAtomicFlush(true)
+            // On a full disk, the manifest would take the space that was freed for the Raft log.
+            .setAllowFAllocate(false)
             .setDbWriteBufferSize(MEMORY_BYTES)
             .setMaxBackgroundJobs(2)
             .setParanoidChecks(true)
