@@ -223,6 +223,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       return this;
     }
     confirmed = manager != null && manager.equals(said.managers().leader());
+    known.referredBy(confirmed || said.managers().leader() == null ? null : manager);
     if (!confirmed && !timers.isTimerActive(Timer.LOBBY)) {
       timers.startSingleTimer(Timer.LOBBY, pace.times(LOBBY));
     }

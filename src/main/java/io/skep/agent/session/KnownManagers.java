@@ -14,6 +14,7 @@ final class KnownManagers {
   private final String self;
   private Frame.Managers last = new Frame.Managers(0, null, null, List.of());
   private @Nullable String failed;
+  private @Nullable String referrer;
   private Frame.@Nullable Managers doubted;
   private boolean lost;
   private List<String> discovered = List.of();
@@ -76,6 +77,11 @@ final class KnownManagers {
     discovered = addresses;
   }
 
+  /** Records that this manager has answered, with another's address as that of the leader. */
+  void referredBy(@Nullable String manager) {
+    referrer = manager;
+  }
+
   /** Records that the session with a manager was lost. */
   void lose() {
     lost = true;
@@ -123,11 +129,19 @@ final class KnownManagers {
     doubted = null;
   }
 
-  /** The manager to call next: the leader if known, else each manager in turn. */
+  /**
+   * The manager to call next: the leader if known, else once the manager that has named it, else
+   * each in turn. After a renumbering, that one may be the only one whose address is right.
+   */
   Optional<String> next() {
     Optional<String> leader = leader();
     if (leader.isPresent()) {
       return leader;
+    }
+    String back = referrer;
+    referrer = null;
+    if (back != null && !back.equals(failed)) {
+      return Optional.of(back);
     }
     List<String> others = new ArrayList<>(last.managers());
     String named = last.leader();

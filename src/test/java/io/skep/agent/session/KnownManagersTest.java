@@ -38,6 +38,19 @@ final class KnownManagersTest {
     assertThat(calls(4)).containsExactly("b:1");
   }
 
+  /** A worker tried each old address in turn, and was down before it had found the new one. */
+  @Test
+  void theManagerThatHasNamedADeadAddressIsAskedAgainFirst() {
+    known.learn(led(1, "b:1"));
+    known.referredBy("new:1");
+    assertThat(known.next()).contains("b:1");
+
+    known.fail("b:1");
+
+    assertThat(known.next()).contains("new:1");
+    assertThat(calls(4)).containsExactly("a:1");
+  }
+
   /**
    * A worker that was just promoted has no log yet, so it sends its agent an empty list of
    * managers.
