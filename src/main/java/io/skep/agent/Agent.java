@@ -264,6 +264,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     fence.reset();
     managers.connect(dispatcher);
     networks.session(false);
+    conditions.checkHost(); // The last session may have ended with the host's address.
     return this;
   }
 

@@ -85,7 +85,7 @@ final class ConditionDamper {
       Change change = new Change(type, is != null);
       long since = before.getOrDefault(change, now);
       NodeCondition was = recorded.get(type);
-      if (now - since < (was == null ? BEGIN : hold(id, was, now)).toNanos()) {
+      if (now - since < (was == null ? begin(type) : hold(id, was, now)).toNanos()) {
         pending.computeIfAbsent(id, _ -> new HashMap<>()).put(change, since);
       } else if (is == null) {
         next.remove(type);
@@ -97,6 +97,11 @@ final class ConditionDamper {
     return next.equals(recorded)
         ? Optional.empty()
         : Optional.of(next.values().stream().sorted(MOST_SERIOUS_FIRST).toList());
+  }
+
+  /** Each second in which a node lacks its address loses the connections that are sent there. */
+  private static Duration begin(String type) {
+    return NodeCondition.Type.ADDRESS_CHANGED.is(type) ? Duration.ZERO : BEGIN;
   }
 
   private Duration hold(NodeId id, NodeCondition condition, long now) {

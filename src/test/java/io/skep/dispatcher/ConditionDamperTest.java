@@ -45,6 +45,14 @@ final class ConditionDamperTest {
   }
 
   @Test
+  void aLostAddressBeginsAtOnceAndIsHeldLikeAnyOther() {
+    NodeCondition lost = NodeCondition.Type.ADDRESS_CHANGED.because("lost");
+    report(60, now -> now % 4 == 0 ? List.of(lost) : List.of());
+
+    assertThat(events).containsExactly(0L);
+  }
+
+  @Test
   void aShortOneLeavesNoEvent() {
     report(60, now -> now % 4 == 0 ? List.of() : List.of(FULL));
     assertThat(events).isEmpty();
