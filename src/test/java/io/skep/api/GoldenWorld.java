@@ -65,6 +65,8 @@ import org.jspecify.annotations.Nullable;
  * once.
  */
 final class GoldenWorld implements SwarmLifecycle {
+  volatile boolean reopening;
+
   private static final SecretBox SECRETS = new PlainBox();
 
   /** A swarm, from its first event until its only node leaves. */
@@ -90,6 +92,11 @@ final class GoldenWorld implements SwarmLifecycle {
    */
   GoldenWorld(UnaryOperator<Commands> way) {
     this.way = way;
+  }
+
+  @Override
+  public boolean isReopening() {
+    return reopening;
   }
 
   @Override

@@ -67,6 +67,15 @@ final class HealthTest extends ApiBench {
   }
 
   @Test
+  void aNodeThatOpensAtAnotherAddressIsNotWellYet() throws IOException {
+    engine.does(conversation -> conversation.answer(200, "OK"));
+    world.reopening = true;
+
+    assertThat(health(503).at("/parts/swarm").asText())
+        .contains("changing its role or its address");
+  }
+
+  @Test
   void aDeadEngineIsNamedWithItsAddress() throws IOException {
     engine.close();
 

@@ -37,6 +37,11 @@ public interface SwarmLifecycle {
   /** The status of this node, and the managers that it knows. */
   LocalNodeStatus localStatus();
 
+  /** Whether the node is closed for a moment, to open with another role or address. */
+  default boolean isReopening() {
+    return false;
+  }
+
   /** Lets a manager with a full disk write, for a request that may free space. Never fails. */
   default CompletionStage<Void> makeRoom() {
     return CompletableFuture.completedStage(null);

@@ -41,7 +41,7 @@ public final class Health {
       "This node waits to join a swarm, but no manager lets it in: check that it reaches the"
           + " address it was given, or give up with \"docker swarm leave\".";
   private static final String BETWEEN =
-      "This node is changing its role in the swarm: ask again in a few seconds.";
+      "This node is changing its role or its address: ask again in a few seconds.";
   private static final String START_MANAGERS =
       " Start the managers that are down and check that they reach each other. "
           + ManagerHints.ADVICE
@@ -86,6 +86,9 @@ public final class Health {
   public CompletionStage<SortedMap<String, String>> parts() {
     SortedMap<String, String> parts = noticed();
     parts.put("api", OK);
+    if (lifecycle.isReopening()) {
+      parts.put("swarm", BETWEEN);
+    }
     CompletableFuture<String> engineSays =
         inTime(
             engineProxy.get(ApiVersion.MINIMUM, "/_ping").thenApply(pong -> OK),

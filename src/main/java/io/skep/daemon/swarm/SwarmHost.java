@@ -214,6 +214,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
+  public boolean isReopening() {
+    return changing != null;
+  }
+
+  @Override
   public CompletionStage<Void> makeRoom() {
     return membership()
         .flatMap(SwarmNode::manager)
