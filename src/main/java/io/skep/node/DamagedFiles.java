@@ -40,7 +40,10 @@ public final class DamagedFiles {
     return Files.isRegularFile(file) && file.toFile().length() == 0;
   }
 
-  /** Nothing is deleted, and the node's removal is advised only where another manager can do it. */
+  /**
+   * Nothing is deleted. The old node is removed last, or its tasks would start elsewhere without
+   * the volumes of this host.
+   */
   private static String remedy(Path swarm) {
     String setAside = "\"mv -T %1$s %1$s.damaged\"".formatted(swarm);
     Optional<SwarmState> state = StateCopy.readable(swarm);
@@ -56,17 +59,17 @@ public final class DamagedFiles {
                 swarm.getParent(),
                 state.map(DamagedFiles::addresses).orElse("--advertise-addr ADDRESS"));
     String replace =
-        "\"docker node rm --force %s\". Then run %s here, start the daemon, and join with the command that \"docker swarm join-token manager\" prints there."
-            .formatted(node, setAside);
+        "Then run %s here, start the daemon, and join with the command that \"docker swarm join-token manager\" prints there. Only after that run \"docker node rm --force %s\" there, so that tasks stay with this host's volumes."
+            .formatted(setAside, node);
     String demote =
-        "if the other managers have a leader, run on one of them \"docker node demote %s\" and %s"
+        "if the other managers have a leader, run on one of them \"docker node demote %s\". %s"
             .formatted(node, replace);
     boolean isMember = state.map(SwarmState::member).orElse(true);
     return switch (isMember ? managers(swarm) : 0) {
       case 0 -> "This node is a manager: " + demote + " Only if it is the last manager, " + restore;
       case 1 -> "This node is the only manager: " + restore;
       case 2 ->
-          "This node is one of two managers: run on the other one \"docker swarm init --force-new-cluster\" and "
+          "This node is one of two managers: run on the other one \"docker swarm init --force-new-cluster\". "
               + replace;
       default -> "This node is one of several managers: " + demote;
     };

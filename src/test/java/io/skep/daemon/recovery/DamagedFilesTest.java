@@ -122,8 +122,9 @@ final class DamagedFilesTest {
   }
 
   private static void replace(Host damaged, Host other, String advice) {
-    other.run(command(advice, "docker node rm"));
+    assertThat(advice).containsSubsequence("mv", "join-token", "docker node rm");
     damaged.run(command(advice, "mv"));
     damaged.start().run(other.run(command(advice, "docker swarm join-token")));
+    other.run(command(advice, "docker node rm"));
   }
 }

@@ -5,7 +5,6 @@ import static io.skep.daemon.recovery.Hosts.awaitState;
 import static io.skep.daemon.recovery.Hosts.eventually;
 import static io.skep.testbed.Advice.command;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
@@ -124,17 +123,15 @@ final class OldSnapshotTest {
       assertWorks(whole);
       assertThat(services(whole)).contains("acknowledged").doesNotContain("later");
     } else {
-      lagging.run("docker node demote " + whole.id());
-      eventually(() -> assertThatCode(() -> remove(lagging, whole)).doesNotThrowAnyException());
-      whole.run("docker swarm leave --force");
-      whole.run(lagging.run("docker swarm join-token manager"));
+      String old = whole.id();
+      whole.close();
+      whole.run("mv %s %<s.diverged".formatted(whole.swarm()));
+      lagging.run("docker node demote " + old);
+      whole.start().run(lagging.run("docker swarm join-token manager"));
+      lagging.run("docker node rm --force " + old);
       assertWorks(whole, lagging, putBack);
       assertThat(services(whole)).contains("later").doesNotContain("acknowledged");
     }
-  }
-
-  private static void remove(Host manager, Host node) {
-    manager.run("docker node rm --force " + node.id());
   }
 
   private static List<String> services(Host manager) {
