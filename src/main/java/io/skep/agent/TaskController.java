@@ -155,6 +155,9 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     confirmed = true;
     if (!dropped) {
       steps.earlier().assigned(record.task());
+      record
+          .lostBy(message.task())
+          .forEach(report -> agent.tell(new AgentEvent.TaskReported(report, false)));
     }
     if (DriverValues.failure(message.task()).isPresent()) {
       pulling.cancel(false);

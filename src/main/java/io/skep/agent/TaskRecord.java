@@ -51,6 +51,17 @@ record TaskRecord(
     return new TaskRecord(forward ? order : order.desiring(before), status, unreported, false);
   }
 
+  /**
+   * Returns the report that an assignment shows the managers to have lost, as after a restore. They
+   * would wait for it for ever.
+   */
+  List<TaskReport> lostBy(AssignedTask order) {
+    TaskState known = Objects.requireNonNullElse(order.status().state(), TaskState.NEW);
+    return unreported.isEmpty() && !known.isTerminal() && state().isAfter(known)
+        ? List.of(new TaskReport(task.id(), status, order.causeIndex()))
+        : List.of();
+  }
+
   /** Returns reports for those statuses that differ from what is known. */
   List<TaskReport> news(List<TaskStatus> seen) {
     return seen.stream()

@@ -212,6 +212,7 @@ public final class SteppedAgent {
       TaskRecord before = records.get(task.id());
       TaskRecord after =
           before == null ? TaskRecord.of(StoredTask.fresh(task)) : before.ordered(task);
+      after.lostBy(task).forEach(link::report);
       records.put(task.id(), after);
       disk.put(task.id(), after.stored());
       due.add(task.id());

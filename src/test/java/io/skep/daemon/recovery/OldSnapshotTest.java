@@ -50,9 +50,12 @@ final class OldSnapshotTest {
   void theWorkersOfTheOnlyManagerKeepTheirContainersUntilTheOperatorDecides() {
     Host manager = hosts.first();
     Host worker = hosts.join(manager, "worker");
+    assertWorks(manager, worker);
     copy(manager, "", ".snapshot");
+    List<String> older = worker.containers();
+    worker.engine.containers().forEach(each -> worker.engine.crash(each.name(), 1));
     assertWorks(manager, worker);
-    assertWorks(manager, worker);
+    eventually(() -> assertThat(worker.containers()).hasSize(2).doesNotContainAnyElementsOf(older));
     List<String> newer = worker.containers();
 
     copy(manager, ".snapshot", "");
@@ -66,7 +69,8 @@ final class OldSnapshotTest {
 
     manager.run(command(advice, "docker swarm init"));
     assertWorks(manager, worker);
-    eventually(() -> assertThat(worker.containers()).doesNotContainAnyElementsOf(newer));
+    // The task that had ended since the snapshot went on counting as running.
+    eventually(() -> assertThat(worker.containers()).hasSize(2).doesNotContainAnyElementsOf(newer));
     eventually(() -> assertThat(manager.api().skep("health").out()).doesNotContain("put back"));
   }
 
