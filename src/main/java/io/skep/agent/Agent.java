@@ -10,7 +10,6 @@ import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -101,7 +99,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       ContainerNetworks networks,
       UsageSampler usage,
       NodeVolumes volumes,
-      Supplier<List<NodeCondition>> hostCheck,
+      HostCheck hostCheck,
       ActorRef<EngineMonitor.Command> monitor) {
     super(context);
     this.conditions = new OwnConditions(context, calls, hostCheck);
@@ -153,7 +151,6 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
    *
    * @param networks is not closed by the agent
    * @param api null if the engine cannot mount files of this host
-   * @param hostCheck finds the node's conditions other than that of the engine; may block
    * @param folder where the agent stores its tasks, used by nothing else; created if missing
    */
   public static Behavior<AgentMessage> create(
@@ -164,7 +161,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       @Nullable ApiSockets api,
       UsageSampler usage,
       NodeVolumes volumes,
-      Supplier<List<NodeCondition>> hostCheck,
+      HostCheck hostCheck,
       Path folder,
       InstantSource clock) {
     TaskStore store = new TaskStore(folder);

@@ -6,7 +6,6 @@ import io.skep.protocol.AgentMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
@@ -24,7 +23,7 @@ final class OwnConditions {
 
   private final ActorContext<AgentMessage> context;
   private final EngineCalls calls;
-  private final Supplier<List<NodeCondition>> hostCheck;
+  private final HostCheck hostCheck;
 
   private Optional<NodeCondition> ofEngine = Optional.empty();
   private Optional<NodeCondition> ofLeader = Optional.empty();
@@ -33,10 +32,7 @@ final class OwnConditions {
   private boolean isChecking;
   private boolean isPastEngineGrace;
 
-  OwnConditions(
-      ActorContext<AgentMessage> context,
-      EngineCalls calls,
-      Supplier<List<NodeCondition>> hostCheck) {
+  OwnConditions(ActorContext<AgentMessage> context, EngineCalls calls, HostCheck hostCheck) {
     this.context = context;
     this.calls = calls;
     this.hostCheck = hostCheck;
@@ -52,7 +48,7 @@ final class OwnConditions {
       isChecking = true;
       List<NodeCondition> before = ofHost;
       context.pipeToSelf(
-          calls.free(hostCheck::get),
+          calls.free(hostCheck::find),
           (found, failure) -> {
             if (failure != null) {
               LOG.debug("the check of this host has failed", failure);
@@ -77,6 +73,7 @@ final class OwnConditions {
   void leaderChecked(Optional<NodeCondition> found) {
     if (!found.equals(ofLeader)) {
       ofLeader = found;
+      hostCheck.refusesLeader(found);
       combine();
     }
   }

@@ -7,6 +7,7 @@ import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
+import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,7 +89,8 @@ public final class TaskWaits {
     Optional<Node> node = view.node(id).map(Versioned::value);
     String forNode =
         "waiting for node "
-            + node.map(Node::description).map(NodeDescription::hostname).orElse(id.value());
+            + node.map(Node::description).map(NodeDescription::hostname).orElse(id.value())
+            + node.flatMap(TaskWaits::hindrance).map(it -> " (" + it.summary() + ")").orElse("");
     if (node.filter(Node::isReady).isEmpty()) {
       return "%s to %s, but it %s"
           .formatted(
@@ -102,6 +104,12 @@ public final class TaskWaits {
     return task.desired() == TaskState.READY && task.state() == TaskState.READY
         ? turn(view, task, now)
         : forNode + " to " + step(task);
+  }
+
+  private static Optional<NodeCondition> hindrance(Node node) {
+    return SickNodes.hindering(node, true)
+        .findFirst()
+        .or(() -> node.condition(NodeCondition.Type.LEADER_BEHIND));
   }
 
   private static String step(Task task) {

@@ -76,6 +76,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
   static final Duration FOUNDING = Duration.ofSeconds(60);
 
   private final NodeSystem node;
+  private final NodeHostCheck hostCheck = new NodeHostCheck(this::hostConditions);
   private final EngineCalls calls;
   private final ContainerNetworks networks;
   private final NodeVolumes volumes;
@@ -147,7 +148,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
                   around.sockets(),
                   new UsageSampler(UsageSettings.of(settings.all()), engine::usage, around.clock()),
                   volumes,
-                  this::hostConditions,
+                  hostCheck,
                   around.folder().resolve("agent"),
                   around.clock()));
       this.context =
@@ -446,7 +447,8 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
 
   /** The status for {@code docker info}. */
   LocalNodeStatus localStatus() {
-    return new DockerInfoStatus(state(), manager, links.trouble(), notTaken, address).status();
+    String connection = hostCheck.refusal().orElseGet(links::trouble);
+    return new DockerInfoStatus(state(), manager, connection, notTaken, address).status();
   }
 
   /**

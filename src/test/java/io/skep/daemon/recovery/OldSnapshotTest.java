@@ -65,6 +65,7 @@ final class OldSnapshotTest {
     awaitState(manager.start(), worker.id(), "unknown");
     worker.start();
     String advice = awaitRefusal(manager, worker);
+    assertThat(worker.health("swarm")).contains("put back");
     assertThat(worker.containers()).hasSize(2).isEqualTo(newer);
 
     manager.run(command(advice, "docker swarm init"));
