@@ -110,7 +110,7 @@ final class DiskConditions {
 
   private static NodeCondition readOnly(String what, String reason) {
     return NodeCondition.Type.DISK_READ_ONLY.because(
-        "The node cannot write to %s (%s). Look for errors of the disk in \"dmesg\", and mount it writable."
+        "The node cannot write to %s (%s). Look for errors of the disk in \"dmesg\", repair it with fsck, and mount it writable."
             .formatted(what, reason));
   }
 }
