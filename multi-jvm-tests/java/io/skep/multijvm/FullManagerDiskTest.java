@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
-import io.skep.testbed.Ran;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -116,9 +115,7 @@ final class FullManagerDiskTest {
     first.start();
 
     docker.ok("rm", "-f", docker.ok("ps", "-q"));
-    Ran removed = docker.run("service", "rm", "writer");
-
-    assertThat(removed.err()).as("%s", first.daemon().log()).isEmpty();
+    docker.ok("service", "rm", "writer");
     until("the writer's end", () -> docker.ok("ps", "-q").isEmpty());
   }
 

@@ -130,7 +130,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
         new CompletableFuture<Void>().completeOnTimeout(null, ROOM_MILLIS, TimeUnit.MILLISECONDS);
     threads.later(
         () -> {
-          lowSpace.asked(checkpoints.loggedInAll());
+          lowSpace.asked();
           if (isFull() && !isStopped()) {
             term.elected();
           }

@@ -23,6 +23,7 @@ final class LowSpace {
   private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(2);
   private static final long LONGEST_PAUSE = TimeUnit.MINUTES.toNanos(5);
 
+  private long allowance = UNASKED_BYTES;
   private long writesUntil = -1;
   private int starts = STARTS;
   private long pause;
@@ -31,14 +32,18 @@ final class LowSpace {
   /** Whether a leader may write, after so many bytes were logged by this process. */
   boolean mayWrite(long logged) {
     if (writesUntil < 0) {
-      writesUntil = logged + UNASKED_BYTES;
+      writesUntil = logged + allowance;
     }
     return logged < writesUntil;
   }
 
-  /** Allows more, for a request that may free space. */
-  void asked(long logged) {
-    writesUntil = logged + ASKED_BYTES;
+  /**
+   * Allows more, for a request that may free space. It counts from the next write, as a member that
+   * is started for the request reads its log again first.
+   */
+  void asked() {
+    allowance = ASKED_BYTES;
+    writesUntil = -1;
     starts = STARTS;
   }
 
@@ -67,6 +72,7 @@ final class LowSpace {
 
   /** Called while the disk has enough space. */
   void ended() {
+    allowance = UNASKED_BYTES;
     writesUntil = -1;
     starts = 0;
     pause = 0;

@@ -16,9 +16,10 @@ final class LowSpaceTest {
   void aLeaderWritesALittleAndThenOnlyWhenAsked() {
     assertThat(low.mayWrite(50 * MEBIBYTE)).isTrue();
     assertThat(low.mayWrite(51 * MEBIBYTE)).isFalse();
-    low.asked(51 * MEBIBYTE);
-    assertThat(low.mayWrite(51 * MEBIBYTE)).isTrue();
-    assertThat(low.mayWrite(52 * MEBIBYTE)).isFalse();
+    low.asked();
+    assertThat(low.mayWrite(60 * MEBIBYTE)).as("after the log was read again").isTrue();
+    assertThat(low.mayWrite(60 * MEBIBYTE + MEBIBYTE / 2)).isTrue();
+    assertThat(low.mayWrite(61 * MEBIBYTE)).isFalse();
     low.ended();
     assertThat(low.mayWrite(90 * MEBIBYTE)).isTrue();
   }
@@ -28,7 +29,7 @@ final class LowSpaceTest {
     assertThat(low.mayStart()).isTrue();
     low.ended();
     assertThat(low.mayStart()).isFalse();
-    low.asked(0);
+    low.asked();
     assertThat(IntStream.range(0, 10).filter(_ -> low.mayStart())).hasSize(3);
   }
 
