@@ -265,7 +265,7 @@ public final class EngineHost implements Machine, AutoCloseable {
 
   private static void awaitEnd(@Nullable Process entered) {
     try {
-      if (entered != null && !entered.waitFor(10, TimeUnit.SECONDS)) {
+      if (entered != null && !entered.waitFor(60, TimeUnit.SECONDS)) {
         entered.destroyForcibly();
       }
     } catch (InterruptedException e) {
