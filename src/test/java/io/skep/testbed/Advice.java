@@ -10,11 +10,11 @@ public final class Advice {
   private Advice() {}
 
   /**
-   * The first command in a message that begins with these words. It ends at a quotation mark or
-   * with its line.
+   * The first command in a message that begins with these words. It ends at a quotation mark, at a
+   * comment or with its line.
    */
   public static String command(String message, String beginning) {
-    Matcher found = Pattern.compile(Pattern.quote(beginning) + "[^\"'\\n]*").matcher(message);
+    Matcher found = Pattern.compile(Pattern.quote(beginning) + "[^\"'#\\n]*").matcher(message);
     assertThat(found.find()).as("%s in: %s", beginning, message).isTrue();
     return found.group().strip();
   }
