@@ -20,6 +20,9 @@ final class LowSpace {
   /** Another writer may take the space that was freed for a start of the Raft member. */
   private static final int STARTS = 3;
 
+  /** A new term needs a new file of the Raft log, so an election can stop a full majority. */
+  private static final int UNASKED_STARTS = 2;
+
   private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(2);
   private static final long LONGEST_PAUSE = TimeUnit.MINUTES.toNanos(5);
 
@@ -74,7 +77,7 @@ final class LowSpace {
   void ended() {
     allowance = UNASKED_BYTES;
     writesUntil = -1;
-    starts = 0;
+    starts = UNASKED_STARTS;
     pause = 0;
   }
 }

@@ -25,10 +25,10 @@ final class LowSpaceTest {
   }
 
   @Test
-  void aMemberThatStopsLaterIsStartedFromTheReserveOnlyWhenAsked() {
+  void aMemberThatStopsLaterIsStartedFromTheReserveTwiceAndThenOnlyWhenAsked() {
     assertThat(low.mayStart()).isTrue();
     low.ended();
-    assertThat(low.mayStart()).isFalse();
+    assertThat(IntStream.range(0, 10).filter(_ -> low.mayStart())).hasSize(2);
     low.asked();
     assertThat(IntStream.range(0, 10).filter(_ -> low.mayStart())).hasSize(3);
   }
