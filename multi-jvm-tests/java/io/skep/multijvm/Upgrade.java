@@ -105,6 +105,8 @@ public final class Upgrade {
   private void run(Path previous) {
     for (SkepDaemon daemon : swarm.daemons()) {
       daemon.environment("SKEP_NO_AOT", "1");
+      // Up to 0.2.0, a pause of 2.5 s on a busy machine costs a node its tasks.
+      daemon.environment("SKEP_JAVA_OPTS", "-Dskep.nodes.quiet=1m");
       daemon.install(previous);
       daemon.restart();
     }
