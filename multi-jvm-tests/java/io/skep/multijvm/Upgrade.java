@@ -134,6 +134,7 @@ public final class Upgrade {
       useNewFeatures(isFirst);
       roll("back", previous, WORKER, 0, 1, 2);
       roll("upgraded", null, WORKER, 0, 1);
+      assertThat(whyNotFinished()).contains("not upgraded yet: ");
       await()
           .atMost(SOON.multipliedBy(3))
           .pollInterval(Duration.ofSeconds(5))
@@ -141,7 +142,6 @@ public final class Upgrade {
               () -> {
                 // A leader of 0.1.0 records no versions, so an upgraded manager has to lead.
                 if (swarm.docker(0).ok("node", "inspect", "m2").contains("\"Leader\": true")) {
-                  assertThat(swarm.daemon(0).skep("upgrade", "finish").exit()).isNotZero();
                   roll("restarted", previous, 2);
                 }
                 assertThat(whyNotFinished()).contains("not upgraded yet: m2 (");
