@@ -204,7 +204,7 @@ public final class TestDispatcher implements AutoCloseable {
 
   /** Stops the agent abruptly, like a crash of the daemon; its data on disk stays. */
   public void crash() {
-    kit.stop(agent);
+    kit.stop(agent, PATIENCE);
   }
 
   @Override
