@@ -259,6 +259,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     }
     getContext().watchWith(dispatcher, new AgentEvent.DispatcherGone(dispatcher));
     fence.reset();
+    conditions.leaderChecked(fence.condition());
     managers.connect(dispatcher);
     networks.session(false);
     conditions.checkHost(); // The last session may have ended with the host's address.

@@ -35,7 +35,11 @@ final class AssignmentFence {
   private final TaskStore store;
   private final List<Assignments> held = new ArrayList<>();
   private final List<NetworkUpdate> heldNetworks = new ArrayList<>();
+
+  /** The highest term that was accepted. It counts at once, also while it is being written. */
   private long term;
+
+  private long writtenTerm;
   private long refused = -1;
   private boolean writing;
   private ObeyedLog obeyed = ObeyedLog.NONE;
@@ -52,6 +56,7 @@ final class AssignmentFence {
   /** Sets what was read from the store. */
   void begin(TaskStore.Contents contents) {
     term = contents.term();
+    writtenTerm = term;
     obeyed = contents.obeyed();
     stored = obeyed;
   }
@@ -95,6 +100,7 @@ final class AssignmentFence {
       keepPosition();
       return List.of();
     }
+    term = order.term();
     return afterItsTerm(order);
   }
 
@@ -122,7 +128,7 @@ final class AssignmentFence {
     if (order.term() < term) {
       return List.of();
     }
-    if (order.term() == term && !writing) {
+    if (order.term() == writtenTerm) {
       return List.of(order);
     }
     held.add(order);
@@ -146,7 +152,7 @@ final class AssignmentFence {
   /** Handles the end of writing a term, and returns the assignments that waited for it. */
   List<Assignments> kept(AgentEvent.TermKept message) {
     writing = false;
-    term = Math.max(term, message.term());
+    writtenTerm = message.term();
     List<Assignments> all = List.copyOf(held);
     held.clear();
     return all.stream().flatMap(order -> afterItsTerm(order).stream()).toList();

@@ -12,6 +12,11 @@ import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.LogPosition;
 import io.skep.protocol.NetworkUpdate;
+import io.skep.testbed.Ran;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.Done;
@@ -122,6 +127,22 @@ final class AgentOrdersTest extends AgentBench {
       assertThat(appliedAfterSession(manager, 6, 30, 2)).as("deposed").isZero();
       assertThat(appliedAfterSession(manager, 8, 20, 3)).isEqualTo(3);
       assertThat(appliedAfterSession(manager, 9, 10, 4)).as("put back").isZero();
+    }
+  }
+
+  /** A named pipe in the place of the new file holds up the write, as a slow disk does. */
+  @Test
+  void aTermCountsWhileItIsStillBeingWritten() throws IOException {
+    Path pipe = folder.resolve("term.new");
+    try (TestDispatcher manager = dispatcher()) {
+      assertThat(appliedAfterSession(manager, 0, 10, 1)).isEqualTo(1);
+      Ran.of(Duration.ofMinutes(1), List.of("mkfifo", pipe.toString())).orThrow();
+      assertThat(appliedAfterSession(manager, 7, 20, 2)).isEqualTo(2);
+      long ofDeposedLeader = appliedAfterSession(manager, 6, 30, 3);
+      try (InputStream written = Files.newInputStream(pipe)) {
+        assertThat(written.read()).isEqualTo('7');
+      }
+      assertThat(ofDeposedLeader).isZero();
     }
   }
 
