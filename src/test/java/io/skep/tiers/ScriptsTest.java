@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts in {@code .ci}, in a copy whose launcher only pretends to run tests. */
@@ -91,11 +92,40 @@ final class ScriptsTest {
         .endsWith("2 passed, 0 failed, 0 skipped\n");
   }
 
+  /** The other two lanes wait until the first one has come to the integration tier. */
+  @ParameterizedTest
+  @CsvSource({"0, a", "1, b d", "2, c d", "3, d b", "6, c d"})
+  void theExhaustiveJobsWhoseTurnItIsComeFirst(int turn, String first) throws IOException {
+    Files.writeString(
+        home.resolve(".ci/step"),
+        """
+        #!/bin/sh
+        case $1 in
+          wait) echo >>waiting; until grep -qs open order; do sleep 0.1; done ;;
+          *) until [ "$(cat waiting | wc -l)" = 2 ]; do sleep 0.1; done; echo $1 >>order ;;
+        esac
+        """);
+
+    runJobs(
+        "SKEP_EXHAUSTIVE_TURN=" + turn,
+        "1100 swarm exhaustive step:a a",
+        "700 swarm exhaustive step:b b",
+        "600 swarm exhaustive step:c c",
+        "200 host exhaustive step:d d",
+        "1 swarm integration step:wait wait",
+        "1 host integration step:wait wait",
+        "1 swarm integration step:open open");
+
+    assertThat(Files.readAllLines(home.resolve("order")))
+        .startsWith((first + " open").split(" "))
+        .containsExactlyInAnyOrder("a", "b", "c", "d", "open");
+  }
+
   @Test
   void onlyAChangeOfCodeDrawsAnotherShare() {
     String script =
         """
-        commit() { git add -A; git -c user.name=n -c user.email=e commit -q --allow-empty -m "$@"; .ci/share; }
+        commit() { git add -A; git -c user.name=n -c user.email=e commit -q --allow-empty -m "$@"; echo $(.ci/share) $(.ci/share --turn); }
         mkdir -p docs deploy; git init -q
         for n in $(seq %d); do %s; done
         """;
@@ -105,7 +135,7 @@ final class ScriptsTest {
         .hasSize(1);
     assertThat(shell(script.formatted(12, "echo $n >code; commit c")).orThrow().lines().distinct())
         .hasSizeGreaterThan(1)
-        .allMatch(share -> share.matches("[1-5]/5"));
+        .allMatch(share -> share.matches("[1-5]/5 \\d+"));
   }
 
   @ParameterizedTest
@@ -125,8 +155,7 @@ final class ScriptsTest {
 
   private Ran shell(String script) {
     ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(home.toFile());
-    shell.environment().remove("SKEP_EXHAUSTIVE_UNTIL");
-    shell.environment().remove("SKEP_EXHAUSTIVE_DUE");
+    shell.environment().keySet().removeIf(name -> name.startsWith("SKEP_EXHAUSTIVE_"));
     return Ran.of(LIMIT, shell);
   }
 }
