@@ -121,8 +121,12 @@ final class ClusterVolumesTest {
         mount("shared") + ",readonly --mode=global",
         "touch /data/x; until cat /data/hosts; do sleep 1; done");
     swarm.service("writer", mount("shared") + " --replicas=2", "echo written >>/data/hosts");
-    swarm.awaitOutput(
-        "service ps --no-trunc writer", "is in use by writer.1", "(sharing onewriter)");
+    // The two tasks are created at the same time, so either may get the volume.
+    soon(
+        () ->
+            assertThat(swarm.ok("service ps --no-trunc writer"))
+                .containsPattern(
+                    "writer\\.([12]) .* is in use by writer\\.(?!\\1)[12] on \\w+ \\(sharing onewriter\\)"));
     soon(
         () ->
             assertThat(swarm.run("service logs reader").toString().lines())
