@@ -20,6 +20,7 @@ import io.skep.model.volume.VolumeSpec;
 import io.skep.protocol.VolumeHandle;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -165,21 +166,29 @@ final class SimulatedStorage {
   }
 
   private List<Use> uses(String disk) {
-    return hosts.values().stream()
-        .filter(host -> !host.isGone())
-        .flatMap(
-            host ->
-                host.running().stream()
-                    .map(ContainerView::name)
-                    .filter(name -> needs.getOrDefault(name, Map.of()).containsKey(disk))
-                    .map(name -> new Use(host.id(), name, needs.get(name).get(disk))))
-        .toList();
+    return usesByDisk().getOrDefault(disk, List.of());
+  }
+
+  private Map<String, List<Use>> usesByDisk() {
+    Map<String, List<Use>> all = new HashMap<>();
+    for (SimulatedNode host : hosts.values()) {
+      for (ContainerView container : host.isGone() ? List.<ContainerView>of() : host.running()) {
+        needs
+            .getOrDefault(container.name(), Map.of())
+            .forEach(
+                (disk, writes) ->
+                    all.computeIfAbsent(disk, _ -> new ArrayList<>())
+                        .add(new Use(host.id(), container.name(), writes)));
+      }
+    }
+    return all;
   }
 
   private void check() {
+    Map<String, List<Use>> all = usesByDisk();
     disks.forEach(
         (name, disk) -> {
-          List<Use> uses = uses(name);
+          List<Use> uses = all.getOrDefault(name, List.of());
           for (Use use : uses) {
             boolean isNew = started.add(name + " " + use.container());
             hold(MOUNTED, !isNew || disk.mounted.contains(use.host()), name, use);
