@@ -101,11 +101,12 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
         before.portStatus());
   }
 
+  /** The task has not ended by itself, so it counts neither as an attempt nor as a failure. */
   private static TaskStatus orphaned(Instant now, TaskStatus before) {
     return new TaskStatus(
         now,
         TaskState.ORPHANED,
-        before.message(),
+        TaskStatus.INTERRUPTED,
         before.isWaiting() ? null : before.err(),
         before.containerStatus(),
         before.portStatus() == null ? new PortStatus(null) : before.portStatus());

@@ -157,6 +157,27 @@ final class ReplacementLawsTest extends LawBench {
         .isEqualTo("assigned node no longer meets constraints");
   }
 
+  /** The task is orphaned and replaced in either order, so that must not decide the outcome. */
+  @Test
+  void theRemovalOfANodeIsNoAttempt() {
+    NodeId first = swarm.join("n1", 4, Map.of());
+    ServiceId id =
+        swarm.create(
+            Specs.replicated("web", 1).restart("any", Duration.ZERO, 1, Duration.ZERO).build());
+    swarm.settle(LONG);
+    killOne(id, 1);
+    swarm.settle(LONG);
+    NodeId second = swarm.join("n2", 4, Map.of());
+    swarm.expel(first);
+    swarm.settle(LONG);
+
+    assertThat(running(id)).extracting(Task::nodeId).containsExactly(second);
+    assertThat(swarm.tasks(id))
+        .filteredOn(task -> task.state() == TaskState.ORPHANED)
+        .extracting(Task::hasRunOut)
+        .containsExactly(false);
+  }
+
   @Test
   void theTasksOfARemovedNodeAreGivenUp() {
     NodeId first = swarm.join("n1", 4, Map.of());

@@ -64,7 +64,9 @@ final class CauseOfEvent {
       case TaskDesired(TaskState desired) when !desired.isAfter(TaskState.COMPLETE) ->
           first(event).or(() -> stored(event));
       case TaskStatusChanged(TaskStatus status)
-          when TaskStatus.INTERRUPTED.equals(status.message()) && !status.isWithdrawal() ->
+          when TaskStatus.INTERRUPTED.equals(status.message())
+              && !status.isWithdrawal()
+              && status.state() != TaskState.ORPHANED ->
           returnOfNode(event).or(() -> stored(event));
       // A task is forgotten when newer ones take its place in the history, not because of them.
       case TaskRemoved removed ->
