@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.skep.agent.memory.Call.Operation;
+import io.skep.model.NodeId;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DriverSupply;
 import io.skep.protocol.Payload;
@@ -34,7 +35,10 @@ final class DriverValuesTest extends AgentBench {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final DriverSupply SEALED = new DriverSupply(List.of(), "the vault is sealed");
 
-  private final MemoryFolder memory = MemoryFolder.find(Tasks.NODE.value());
+  /** An agent that starts removes the unknown files of its node, also those of another JVM. */
+  private static final NodeId NODE = new NodeId("drivervalues0000000000000");
+
+  private final MemoryFolder memory = MemoryFolder.find(NODE.value());
   private final String id = UUID.randomUUID().toString();
   private AssignedTask awaiting = task;
 
@@ -47,7 +51,8 @@ final class DriverValuesTest extends AgentBench {
         """
             .formatted(
                 Files.getAttribute(folder, "unix:uid"), Files.getAttribute(folder, "unix:gid"));
-    awaiting = Tasks.of(id, container).in(met(DriverSupply.AWAITED));
+    String spec = "{\"ContainerSpec\":" + container + "}";
+    awaiting = Tasks.on(NODE, id, spec, List.of()).in(met(DriverSupply.AWAITED));
   }
 
   @AfterEach
@@ -63,6 +68,12 @@ final class DriverValuesTest extends AgentBench {
   @Override
   ActorTestKit kit() {
     return KIT;
+  }
+
+  private TestDispatcher leader() {
+    ContainerNetworks none = ContainerNetworks.none("");
+    return new TestDispatcher(
+        KIT, Agent.create(NODE, TestDispatcher.QUICK, engine, none, folder, clock));
   }
 
   private static TaskDependencies met(DriverSupply supply, Payload... payloads) {
@@ -83,7 +94,7 @@ final class DriverValuesTest extends AgentBench {
 
   @Test
   void theImageIsPulledWhileTheValueIsAwaited() {
-    try (TestDispatcher leader = dispatcher().open(awaiting)) {
+    try (TestDispatcher leader = leader().open(awaiting)) {
       leader.until(awaiting, PREPARING);
       await().until(() -> engine.calls().stream().anyMatch(it -> it.operation() == Operation.PULL));
       assertThat(heard(Operation.CREATE, awaiting)).isZero();
@@ -95,7 +106,7 @@ final class DriverValuesTest extends AgentBench {
 
   @Test
   void aFailureRejectsTheTaskWithItsWords() {
-    try (TestDispatcher leader = dispatcher().open(awaiting)) {
+    try (TestDispatcher leader = leader().open(awaiting)) {
       assertThat(leader.assign(awaiting.in(met(SEALED))).until(awaiting, REJECTED).err())
           .isEqualTo("the vault is sealed");
       assertThat(heard(Operation.CREATE, awaiting)).isZero();
@@ -105,7 +116,7 @@ final class DriverValuesTest extends AgentBench {
   /** A new leader may not have the reports of a task yet, and then asks the driver again. */
   @Test
   void aRunningTaskIgnoresWhatTheDriverSaysLater() {
-    try (TestDispatcher leader = dispatcher().open(with("first", null))) {
+    try (TestDispatcher leader = leader().open(with("first", null))) {
       leader.until(awaiting, RUNNING);
       leader.assign(awaiting).assign(awaiting.in(met(SEALED))).assign(with("second", null));
       leader.assign(awaiting.desiring(SHUTDOWN)).until(awaiting, SHUTDOWN);
@@ -117,7 +128,7 @@ final class DriverValuesTest extends AgentBench {
 
   @Test
   void aContainerThatHasLostItsFilesWaitsForTheDriver() {
-    try (TestDispatcher leader = dispatcher().open(with("first", null).desiring(READY))) {
+    try (TestDispatcher leader = leader().open(with("first", null).desiring(READY))) {
       leader.until(awaiting, READY);
       loseTheFiles();
       leader.assign(awaiting).until(awaiting, STARTING);
@@ -130,7 +141,7 @@ final class DriverValuesTest extends AgentBench {
 
   @Test
   void theErrorOfATemplateDoesNotQuoteTheValue() {
-    try (TestDispatcher leader = dispatcher().open(with("{{hush}}", "golang"))) {
+    try (TestDispatcher leader = leader().open(with("{{hush}}", "golang"))) {
       assertThat(leader.until(awaiting, REJECTED).err())
           .startsWith("the template of secret target pw cannot be expanded")
           .doesNotContain("hush");

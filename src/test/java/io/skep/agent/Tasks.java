@@ -31,6 +31,11 @@ public final class Tasks {
 
   /** Returns an assigned task with this task spec, in Docker's JSON, and published ports. */
   public static AssignedTask of(String id, String taskSpec, List<PortConfig> ports) {
+    return on(NODE, id, taskSpec, ports);
+  }
+
+  /** Returns such a task on another node. */
+  static AssignedTask on(NodeId node, String id, String taskSpec, List<PortConfig> ports) {
     try {
       return new AssignedTask(
           new TaskId(id),
@@ -38,7 +43,7 @@ public final class Tasks {
           "all",
           Map.of(),
           1,
-          NODE,
+          node,
           JSON.readValue(taskSpec, TaskSpec.class),
           new EndpointSpec("vip", ports),
           null,

@@ -23,6 +23,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 
 /** An agent, and a dispatcher that is controlled by the test. */
 public final class TestDispatcher implements AutoCloseable {
@@ -71,9 +72,14 @@ public final class TestDispatcher implements AutoCloseable {
       Path folder,
       InstantSource clock,
       AgentSettings settings) {
+    this(kit, Agent.create(Tasks.NODE, settings, engine, networks, folder, clock));
+  }
+
+  /** Starts this agent. */
+  TestDispatcher(ActorTestKit kit, Behavior<AgentMessage> agent) {
     this.kit = kit;
     this.dispatcher = kit.createTestProbe();
-    this.agent = kit.spawn(Agent.create(Tasks.NODE, settings, engine, networks, folder, clock));
+    this.agent = kit.spawn(agent);
   }
 
   /** Returns the agent. */
