@@ -198,7 +198,7 @@ final class RoomsTest {
     assertThat(
             using(
                 Pattern.compile("org\\.apache\\.pekko\\.http\\.javadsl\\.Http"),
-                in("ca.control").negate()))
+                in("transport").negate()))
         .isEmpty();
     assertThat(
             using(

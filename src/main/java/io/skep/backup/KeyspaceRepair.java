@@ -1,7 +1,6 @@
 package io.skep.backup;
 
 import com.typesafe.config.Config;
-import io.skep.ca.control.ControlClient;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterCommand.StartBranch;
 import io.skep.entity.cluster.ClusterDecider;
@@ -18,6 +17,7 @@ import io.skep.model.Principal;
 import io.skep.node.DataDirectory;
 import io.skep.node.JournalPlace;
 import io.skep.node.StartupException;
+import io.skep.transport.ControlClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

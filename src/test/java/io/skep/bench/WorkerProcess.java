@@ -1,6 +1,6 @@
 package io.skep.bench;
 
-import io.skep.ca.control.ControlClient;
+import io.skep.transport.ControlClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,8 +1,8 @@
 package io.skep.daemon;
 
 import io.skep.ca.Credentials;
-import io.skep.ca.control.ControlClient;
 import io.skep.daemon.manager.SessionPeers;
+import io.skep.transport.ControlClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,12 +1,12 @@
 package io.skep.api.control;
 
 import io.skep.access.Access;
-import io.skep.ca.control.ControlJson;
-import io.skep.ca.control.ControlRequest;
-import io.skep.ca.control.ControlRoutes;
 import io.skep.model.NodeId;
 import io.skep.node.ManagerHints;
 import io.skep.node.SwarmState;
+import io.skep.transport.ControlJson;
+import io.skep.transport.ControlRequest;
+import io.skep.transport.ControlRoutes;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;

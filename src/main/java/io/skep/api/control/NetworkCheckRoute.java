@@ -2,12 +2,12 @@ package io.skep.api.control;
 
 import io.skep.access.Access;
 import io.skep.api.forwarding.ForwardedRequest;
-import io.skep.ca.control.ControlException;
-import io.skep.ca.control.ControlJson;
-import io.skep.ca.control.ControlRequest;
-import io.skep.ca.control.ControlRoutes;
 import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.model.NodeId;
+import io.skep.transport.ControlException;
+import io.skep.transport.ControlJson;
+import io.skep.transport.ControlRequest;
+import io.skep.transport.ControlRoutes;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 

@@ -1,11 +1,11 @@
 package io.skep.api.control;
 
 import io.skep.access.Access;
-import io.skep.ca.control.ControlManagerCalls;
-import io.skep.ca.control.ControlRequest;
-import io.skep.ca.control.ControlRoutes;
 import io.skep.dispatcher.LogBroker;
 import io.skep.dispatcher.SessionServer;
+import io.skep.transport.ControlManagerCalls;
+import io.skep.transport.ControlRequest;
+import io.skep.transport.ControlRoutes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;

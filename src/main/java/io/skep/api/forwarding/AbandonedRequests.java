@@ -1,10 +1,10 @@
 package io.skep.api.forwarding;
 
 import io.skep.access.Access;
-import io.skep.ca.control.ControlJson;
-import io.skep.ca.control.ControlRequest;
-import io.skep.ca.control.ControlRoutes;
 import io.skep.model.NodeId;
+import io.skep.transport.ControlJson;
+import io.skep.transport.ControlRequest;
+import io.skep.transport.ControlRoutes;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;

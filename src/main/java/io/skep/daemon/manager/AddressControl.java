@@ -3,11 +3,11 @@ package io.skep.daemon.manager;
 import io.skep.api.control.AddressChangeRoute;
 import io.skep.api.control.LocalManager;
 import io.skep.api.control.ManagerSearchRoute;
-import io.skep.ca.control.ControlRoutes;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.dispatcher.SessionServer;
 import io.skep.model.IdSource;
+import io.skep.transport.ControlRoutes;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 

@@ -1,12 +1,12 @@
 package io.skep.daemon.manager;
 
-import io.skep.ca.control.ControlRoutes;
-import io.skep.ca.control.ControlServer;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.membership.admission.NodeAuthorizer;
 import io.skep.node.PortRefused;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmState;
+import io.skep.transport.ControlRoutes;
+import io.skep.transport.ControlServer;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;

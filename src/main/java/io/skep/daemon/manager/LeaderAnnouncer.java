@@ -2,7 +2,6 @@ package io.skep.daemon.manager;
 
 import io.skep.agent.session.AgentLink;
 import io.skep.api.control.SwarmJoinService;
-import io.skep.ca.control.ManagerAddress;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.dispatcher.NodeClocks;
@@ -14,6 +13,7 @@ import io.skep.protocol.DispatcherMessage;
 import io.skep.protocol.Frame;
 import io.skep.raft.Leadership;
 import io.skep.state.ViewListener;
+import io.skep.transport.ManagerAddress;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.skep.daemon.manager;
 
 import io.skep.ca.Credentials;
-import io.skep.ca.control.ControlServer;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.entity.node.NodeEvent;
 import io.skep.model.NodeId;
 import io.skep.state.LoggedEvent;
 import io.skep.state.RemovedNodes;
+import io.skep.transport.ControlServer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

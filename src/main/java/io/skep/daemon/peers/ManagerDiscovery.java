@@ -2,9 +2,9 @@ package io.skep.daemon.peers;
 
 import io.skep.api.gate.SwarmJoin;
 import io.skep.api.http.ApiException;
-import io.skep.ca.control.ControlClient;
 import io.skep.membership.discovery.Discovery;
 import io.skep.node.AdvertiseAddress;
+import io.skep.transport.ControlClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.skep.daemon.rehearsal;
 
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
-import io.skep.ca.control.JoinClient;
+import io.skep.transport.JoinClient;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

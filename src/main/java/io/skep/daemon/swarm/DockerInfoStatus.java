@@ -2,10 +2,10 @@ package io.skep.daemon.swarm;
 
 import io.skep.api.control.SwarmJoinService;
 import io.skep.api.gate.LocalNodeStatus;
-import io.skep.ca.control.ControlException;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.node.ManagerHints;
 import io.skep.node.SwarmState;
+import io.skep.transport.ControlException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

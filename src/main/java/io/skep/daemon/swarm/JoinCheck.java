@@ -1,9 +1,9 @@
 package io.skep.daemon.swarm;
 
 import io.skep.api.control.NetworkCheckRoute;
-import io.skep.ca.control.ControlException;
 import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.diagnosis.network.NetworkFault;
+import io.skep.transport.ControlException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.skep.daemon.swarm;
 
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.forwarding.ForwardedRequest;
-import io.skep.ca.control.ControlClient;
-import io.skep.ca.control.ControlException;
-import io.skep.ca.control.ManagerAddress;
+import io.skep.transport.ControlClient;
+import io.skep.transport.ControlException;
+import io.skep.transport.ManagerAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.skep.daemon.swarm;
 
-import io.skep.ca.control.ControlClient;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.SwarmState;
+import io.skep.transport.ControlClient;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.skep.diagnosis.health;
 
 import io.skep.ca.Credentials;
 import io.skep.ca.Pem;
-import io.skep.ca.control.RenewalPlan;
 import io.skep.state.Versioned;
+import io.skep.transport.RenewalPlan;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,6 @@ package io.skep.membership.admission;
 
 import io.skep.ca.JoinToken;
 import io.skep.ca.SecretCipher;
-import io.skep.ca.control.ControlException;
-import io.skep.ca.control.JoinService;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.cluster.Cluster;
@@ -12,6 +10,8 @@ import io.skep.entity.cluster.JoinPass;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.transport.ControlException;
+import io.skep.transport.JoinService;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

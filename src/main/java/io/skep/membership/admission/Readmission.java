@@ -2,12 +2,12 @@ package io.skep.membership.admission;
 
 import io.skep.ca.Identity;
 import io.skep.ca.PkiException;
-import io.skep.ca.control.ControlException;
-import io.skep.ca.control.RejoinRequest;
 import io.skep.entity.cluster.Cluster;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
+import io.skep.transport.ControlException;
+import io.skep.transport.RejoinRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.agent.AgentSettings;
-import io.skep.ca.control.ControlSettings;
-import io.skep.ca.control.RenewalSettings;
 import io.skep.node.JournalKind;
 import io.skep.node.StartupException;
+import io.skep.transport.ControlSettings;
+import io.skep.transport.RenewalSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

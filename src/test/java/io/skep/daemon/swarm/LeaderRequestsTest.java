@@ -4,7 +4,7 @@ import static io.skep.api.forwarding.ForwardedRequest.NOT_HERE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.ca.control.ControlException;
+import io.skep.transport.ControlException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.skep.daemon.swarm;
 
 import io.skep.ca.Credentials;
-import io.skep.ca.control.ControlClient;
 import io.skep.daemon.Knocking;
 import io.skep.daemon.RaftKnocking;
+import io.skep.transport.ControlClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,9 +3,9 @@ package io.skep.daemon.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.ca.Credentials;
-import io.skep.ca.control.ControlClient;
 import io.skep.daemon.manager.SessionPeers;
 import io.skep.model.NodeId;
+import io.skep.transport.ControlClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

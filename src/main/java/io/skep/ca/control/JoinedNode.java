@@ -1,6 +1,0 @@
-package io.skep.ca.control;
-
-import io.skep.ca.NodeCertificate;
-
-/** The result of a join: the managers' response, and the node's new credentials. */
-public record JoinedNode(NodeJoinResponse grant, NodeCertificate certified) {}

@@ -1,0 +1,123 @@
+package io.skep.transport;
+
+import io.skep.protocol.FrameChannel;
+import io.skep.protocol.ManagerCalls;
+import io.skep.protocol.SessionActor;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * Requests and sessions over channels. Its stages fail with {@link Channels.Unsupported} where HTTP
+ * has to be used instead. Thread-safe.
+ */
+final class ChannelCalls {
+  private final Channels channels;
+  private final LongSupplier revision;
+  private final ControlSettings settings;
+  private final Map<InetSocketAddress, ChannelPool> pools = new HashMap<>();
+  private long pooledRevision;
+  private boolean keeps = true;
+
+  /** Creates calls that use new channels whenever the revision of the credentials has changed. */
+  ChannelCalls(Channels channels, LongSupplier revision, ControlSettings settings) {
+    this.channels = channels;
+    this.revision = revision;
+    this.settings = settings;
+  }
+
+  /** Keeps no idle channels from now on. */
+  synchronized void keepNone() {
+    keeps = false;
+    retire();
+  }
+
+  private void retire() {
+    pools.values().forEach(ChannelPool::retire);
+    pools.clear();
+  }
+
+  private synchronized ChannelPool pool(InetSocketAddress to) {
+    long now = revision.getAsLong();
+    if (now != pooledRevision) {
+      pooledRevision = now;
+      retire();
+    }
+    ChannelPool pool = pools.computeIfAbsent(to, _ -> new ChannelPool(channels, to, settings));
+    if (!keeps) {
+      retire();
+    }
+    return pool;
+  }
+
+  CompletionStage<HttpResponse> send(InetSocketAddress to, HttpRequest request) {
+    if (channels.mayWork(to) && request.entity() instanceof HttpEntity.Strict body) {
+      byte[] message = CallCodec.encode(request, body);
+      if (message.length <= CallCodec.LARGEST_REQUEST) {
+        return pool(to).send(message).thenApply(ChannelCalls::response);
+      }
+    }
+    return CompletableFuture.failedFuture(new Channels.Unsupported());
+  }
+
+  private static HttpResponse response(byte[] message) {
+    try {
+      return CallCodec.response(message);
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  /** Opens a session on a channel of its own; completes when the manager has accepted it. */
+  CompletionStage<Done> session(
+      InetSocketAddress to, String path, Duration limit, SessionActor<?> actor) {
+    if (!channels.mayWork(to)) {
+      return CompletableFuture.failedFuture(new Channels.Unsupported());
+    }
+    CompletableFuture<Done> opened = new CompletableFuture<>();
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            ControlSocket socket = channels.open(to, limit);
+            try {
+              ask(socket, path);
+              opened.complete(Done.getInstance());
+              FrameChannel.run(socket, actor);
+            } finally {
+              socket.close();
+            }
+          } catch (Channels.Unsupported | ConnectException | RuntimeException e) {
+            opened.completeExceptionally(e);
+          } catch (IOException e) {
+            boolean explains =
+                e.getCause() instanceof CertificateException
+                    || String.valueOf(e.getMessage()).contains("certificate");
+            opened.completeExceptionally(explains ? e : new IOException(ManagerCalls.HUNG_UP, e));
+          }
+        });
+    return opened;
+  }
+
+  private static void ask(ControlSocket socket, String path) throws IOException {
+    socket.write(List.of(CallCodec.encode(HttpRequest.GET(path), HttpEntities.EMPTY)));
+    HttpResponse answer = CallCodec.response(socket.read(CallCodec.LARGEST_REQUEST));
+    if (!answer.status().isSuccess()) {
+      throw new ControlException(answer.status().intValue(), answer.status().reason());
+    }
+    socket.limitReads(Duration.ZERO); // The session's actor has a limit of its own.
+  }
+}

@@ -1,0 +1,156 @@
+package io.skep.transport;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The channels for requests to one manager. Each carries one request at a time, and has a thread
+ * that reads all the time, so that no request is sent into one that the manager has closed. No
+ * request is repeated. Thread-safe.
+ */
+final class ChannelPool {
+  /** So much fits into the buffer of an idle socket, and can be written without blocking. */
+  private static final int SMALL = 8 << 10;
+
+  private record Call(byte[] request, CompletableFuture<byte[]> response) {}
+
+  private final Channels channels;
+  private final InetSocketAddress to;
+  private final ControlSettings settings;
+  private final Queue<Call> waiting = new ArrayDeque<>();
+  private final Deque<ControlSocket> idle = new ArrayDeque<>();
+  private final Map<ControlSocket, Call> busy = new HashMap<>();
+  private int open;
+  private boolean retired;
+
+  ChannelPool(Channels channels, InetSocketAddress to, ControlSettings settings) {
+    this.channels = channels;
+    this.to = to;
+    this.settings = settings;
+  }
+
+  /** Sends a request without blocking. */
+  synchronized CompletableFuture<byte[]> send(byte[] request) {
+    if (waiting.size() >= Timeouts.OPEN_REQUESTS) {
+      return CompletableFuture.failedFuture(
+          new ConnectException(waiting.size() + " requests wait for " + to + " already"));
+    }
+    Call call = new Call(request, new CompletableFuture<>());
+    waiting.add(call);
+    dispatch();
+    return call.response();
+  }
+
+  /** Closes each channel as soon as it has nothing to do. */
+  synchronized void retire() {
+    retired = true;
+    dispatch();
+  }
+
+  private void dispatch() {
+    while (!waiting.isEmpty() && !idle.isEmpty()) {
+      ControlSocket socket = idle.pop();
+      Call call = waiting.remove();
+      busy.put(socket, call);
+      if (call.request().length <= SMALL) {
+        write(socket, call);
+      } else {
+        Thread.startVirtualThread(() -> write(socket, call));
+      }
+    }
+    while (open < Math.min(Timeouts.CONNECTIONS, busy.size() + waiting.size())) {
+      open++;
+      Thread.startVirtualThread(this::run);
+    }
+    while (retired && !idle.isEmpty()) {
+      idle.pop().close();
+    }
+  }
+
+  private static void write(ControlSocket socket, Call call) {
+    try {
+      socket.write(List.of(call.request()));
+    } catch (IOException e) {
+      fail(call, e);
+      socket.close();
+    }
+  }
+
+  private void run() {
+    ControlSocket socket;
+    try {
+      socket = channels.open(to, settings.requestTimeout());
+    } catch (IOException e) {
+      notOpened(e);
+      return;
+    }
+    try {
+      // An idle channel is closed here well before the manager would do so.
+      socket.limitReads(settings.idleTimeout().dividedBy(2));
+      int largest =
+          Math.clamp(settings.maxBody() + CallCodec.LARGEST_REQUEST, 0, Integer.MAX_VALUE);
+      free(socket);
+      while (true) {
+        awaitResponse(socket);
+        answered(socket, socket.read(largest));
+      }
+    } catch (IOException e) {
+      ended(socket, e);
+    }
+  }
+
+  private void awaitResponse(ControlSocket socket) throws IOException {
+    for (int halves = 0; !socket.awaitMessage(); halves++) {
+      synchronized (this) {
+        if (idle.remove(socket) || halves == 2) {
+          throw new SocketTimeoutException(
+              "no response within " + settings.idleTimeout().toMillis() + " ms");
+        }
+      }
+    }
+  }
+
+  private synchronized void answered(ControlSocket socket, byte[] response) throws IOException {
+    Call call = busy.remove(socket);
+    if (call == null) {
+      throw new IOException("a response without a request");
+    }
+    free(socket);
+    Thread.startVirtualThread(() -> call.response().complete(response));
+  }
+
+  private synchronized void free(ControlSocket socket) {
+    idle.push(socket);
+    dispatch();
+  }
+
+  private synchronized void notOpened(IOException why) {
+    open--;
+    waiting.forEach(call -> fail(call, why));
+    waiting.clear();
+  }
+
+  private synchronized void ended(ControlSocket socket, IOException why) {
+    socket.close();
+    open--;
+    idle.remove(socket);
+    Call call = busy.remove(socket);
+    if (call != null) {
+      fail(call, why);
+    }
+    dispatch();
+  }
+
+  private static void fail(Call call, IOException why) {
+    Thread.startVirtualThread(() -> call.response().completeExceptionally(why));
+  }
+}

@@ -1,0 +1,77 @@
+package io.skep.transport;
+
+import io.skep.ca.Identity;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Opens channels to managers, and knows those of earlier releases, which have none. Thread-safe.
+ */
+final class Channels {
+  /** How long such a manager is not asked again. */
+  private static final Duration REMEMBERED = Duration.ofMinutes(5);
+
+  /** The manager speaks only HTTP. Nothing was sent to it. */
+  static final class Unsupported extends IOException {}
+
+  private final SSLContext tls;
+  private final Predicate<Identity> allowed;
+  private final Duration connectTimeout;
+  private final Map<InetSocketAddress, Long> refusedAt = new ConcurrentHashMap<>();
+
+  Channels(SSLContext tls, Predicate<Identity> allowed, Duration connectTimeout) {
+    this.tls = tls;
+    this.allowed = allowed;
+    this.connectTimeout = connectTimeout;
+  }
+
+  boolean mayWork(InetSocketAddress to) {
+    Long at = refusedAt.get(to);
+    return at == null || System.nanoTime() - at > REMEMBERED.toNanos();
+  }
+
+  /**
+   * Opens a channel on this thread.
+   *
+   * @param limit how long the manager may be silent, also in later reads
+   * @throws ConnectException if there was no connection
+   */
+  ControlSocket open(InetSocketAddress to, Duration limit) throws IOException {
+    Socket tcp = new Socket(Proxy.NO_PROXY);
+    try {
+      connect(tcp, to, limit.compareTo(connectTimeout) < 0 ? limit : connectTimeout);
+      tcp.setSoTimeout(ControlSocket.millis(limit));
+      ControlSocket socket = ControlSocket.offer(tcp, tls, allowed);
+      if (!socket.isChannel()) {
+        refusedAt.put(to, System.nanoTime());
+        socket.tls().shutdownOutput();
+        throw new Unsupported();
+      }
+      return socket;
+    } catch (IOException e) {
+      ControlSocket.quietly(tcp);
+      throw e;
+    }
+  }
+
+  private static void connect(Socket tcp, InetSocketAddress to, Duration limit) throws IOException {
+    try {
+      tcp.connect(
+          new InetSocketAddress(InetAddress.getByName(to.getHostString()), to.getPort()),
+          ControlSocket.millis(limit));
+    } catch (IOException e) {
+      ConnectException failure = new ConnectException(e.getMessage());
+      failure.initCause(e);
+      throw failure;
+    }
+  }
+}

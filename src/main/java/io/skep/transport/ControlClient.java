@@ -1,0 +1,230 @@
+package io.skep.transport;
+
+import io.skep.ca.Credentials;
+import io.skep.ca.Identity;
+import io.skep.protocol.FrameStream;
+import io.skep.protocol.SessionActor;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgradeResponse;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client for the control ports of managers. Addresses may be unresolved. After a certificate
+ * renewal, new requests use new connections, so that they are made in the node's current role.
+ *
+ * <p>Whole requests and sessions use channels, which cost far less CPU time than Pekko HTTP. That
+ * is loaded only for streams, and for managers of earlier releases.
+ */
+public final class ControlClient {
+  private static final int DEFAULT_PORT = 2377;
+  private static final Pattern ADDRESS =
+      Pattern.compile("(\\[(?<ipv6>[0-9a-fA-F:.%]+)]|(?<host>[^:/\\[\\]]+))(:(?<port>\\d{1,5}))?");
+
+  private final ClassicActorSystemProvider system;
+  private final ControlSettings settings;
+  private final @Nullable ChannelCalls channels;
+  private final Supplier<HttpCalls> loader;
+  private @Nullable HttpCalls http;
+
+  private ControlClient(
+      ClassicActorSystemProvider system,
+      ControlSettings settings,
+      @Nullable ChannelCalls channels,
+      Supplier<HttpCalls> loader) {
+    this.system = system;
+    this.settings = settings;
+    this.channels = channels;
+    this.loader = loader;
+  }
+
+  /**
+   * Creates a client that authenticates with these credentials and only connects to managers of the
+   * same swarm. Connections to a manager are closed when it is removed.
+   *
+   * @param allowed which managers to connect to; evaluated at each handshake
+   */
+  public static ControlClient of(
+      ClassicActorSystemProvider system,
+      Credentials credentials,
+      Predicate<Identity> allowed,
+      ControlSettings settings) {
+    Predicate<Identity> managers = peer -> peer.isManager() && allowed.test(peer);
+    ChannelCalls channels =
+        new ChannelCalls(
+            new Channels(
+                credentials.context(managers),
+                credentials.unlessShutOut(managers),
+                settings.connectTimeout()),
+            credentials::revision,
+            settings);
+    var _ = system.classicSystem().getWhenTerminated().thenRun(channels::keepNone);
+    return new ControlClient(
+        system,
+        settings,
+        channels,
+        () ->
+            new HttpCalls(
+                system,
+                credentials.guardedContext(managers),
+                credentials::revision,
+                true,
+                settings));
+  }
+
+  /**
+   * Creates a client for a machine that has no certificate yet. Each request uses a new connection.
+   */
+  public static ControlClient joining(
+      ClassicActorSystemProvider system, SSLContext tls, ControlSettings settings) {
+    ChannelCalls channels =
+        new ChannelCalls(
+            new Channels(tls, peer -> true, settings.connectTimeout()), () -> 0, settings);
+    channels.keepNone();
+    return new ControlClient(
+        system, settings, channels, () -> new HttpCalls(system, tls, () -> 0, false, settings));
+  }
+
+  /** Returns a client that speaks only HTTP, as nodes of earlier releases do. */
+  public ControlClient withoutChannels() {
+    return new ControlClient(system, settings, null, loader);
+  }
+
+  private synchronized HttpCalls http() {
+    if (http == null) {
+      http = loader.get();
+    }
+    return http;
+  }
+
+  /**
+   * Parses {@code host:port}, {@code [ipv6]:port} or a host alone, without resolving it.
+   *
+   * @throws IllegalArgumentException if the text has another format
+   */
+  public static InetSocketAddress address(String hostPort) {
+    Matcher form = ADDRESS.matcher(hostPort);
+    if (!form.matches()) {
+      throw new IllegalArgumentException("address: " + hostPort + " (expected: host:port)");
+    }
+    String host = form.group("host") == null ? form.group("ipv6") : form.group("host");
+    String port = form.group("port");
+    return InetSocketAddress.createUnresolved(
+        host, port == null ? DEFAULT_PORT : Integer.parseInt(port));
+  }
+
+  /**
+   * Sends a GET request and parses the response. Fails with a {@link ControlException} if it is an
+   * error.
+   */
+  public <T> CompletionStage<T> get(InetSocketAddress to, String path, Class<T> type) {
+    return exchange(to, HttpRequest.GET(path)).thenApply(body -> ControlJson.read(body, type));
+  }
+
+  /**
+   * Posts a value as JSON and parses the response. Fails with a {@link ControlException} if it is
+   * an error.
+   */
+  public <T> CompletionStage<T> post(
+      InetSocketAddress to, String path, Object body, Class<T> type) {
+    return exchange(to, HttpRequest.POST(path).withEntity(ControlJson.entity(body)))
+        .thenApply(answer -> ControlJson.read(answer, type));
+  }
+
+  /**
+   * Sends a request and returns the complete response body. Fails with a {@link ControlException}
+   * if the response is an error.
+   */
+  public CompletionStage<ByteString> exchange(InetSocketAddress to, HttpRequest request) {
+    return send(to, request)
+        .thenCompose(
+            response ->
+                whole(response.entity()).thenApply(strict -> accepted(response, strict.getData())))
+        .toCompletableFuture()
+        .orTimeout(settings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private CompletionStage<HttpEntity.Strict> whole(HttpEntity body) {
+    return body instanceof HttpEntity.Strict strict && strict.getData().size() <= settings.maxBody()
+        ? CompletableFuture.completedFuture(strict)
+        : body.withSizeLimit(settings.maxBody())
+            .toStrict(settings.requestTimeout().toMillis(), system);
+  }
+
+  private static ByteString accepted(HttpResponse response, ByteString body) {
+    if (response.status().isSuccess()) {
+      return body;
+    }
+    throw new ControlException(response.status().intValue(), ControlJson.message(body));
+  }
+
+  /**
+   * Sends a request with a relative path, on a pooled connection if this client has a pool. The
+   * stage completes normally for every HTTP status. The caller must consume or discard the body.
+   */
+  public CompletionStage<HttpResponse> send(InetSocketAddress to, HttpRequest request) {
+    return either(calls -> calls.send(to, request), () -> http().send(to, request));
+  }
+
+  /** Opens a session; see {@link io.skep.protocol.ManagerCalls#session}. */
+  CompletionStage<Done> session(
+      InetSocketAddress to, String path, Duration limit, SessionActor<?> actor) {
+    return either(
+        calls -> calls.session(to, path, limit, actor),
+        () ->
+            webSocket(to, path, FrameStream.of(actor))
+                .first()
+                .thenCompose(
+                    answer ->
+                        answer.isValid()
+                            ? CompletableFuture.completedFuture(Done.getInstance())
+                            : ControlManagerCalls.refused(answer.response())));
+  }
+
+  private <T> CompletionStage<T> either(
+      Function<ChannelCalls, CompletionStage<T>> byChannel, Supplier<CompletionStage<T>> byHttp) {
+    if (channels == null) {
+      return byHttp.get();
+    }
+    return byChannel
+        .apply(channels)
+        .exceptionallyCompose(
+            failure ->
+                JoinFailures.cause(failure) instanceof Channels.Unsupported
+                    ? byHttp.get()
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Like {@link #send}, but on a separate connection, for bodies that stream for a long time. */
+  public CompletionStage<HttpResponse> stream(InetSocketAddress to, HttpRequest request) {
+    return http().stream(to, request);
+  }
+
+  /**
+   * Opens a WebSocket.
+   *
+   * @return whether the upgrade succeeded, and the flow's materialized value
+   */
+  public <M> Pair<CompletionStage<WebSocketUpgradeResponse>, M> webSocket(
+      InetSocketAddress to, String path, Flow<Message, Message, M> flow) {
+    return http().webSocket(to, path, flow);
+  }
+}

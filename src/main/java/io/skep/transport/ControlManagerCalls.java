@@ -1,0 +1,63 @@
+package io.skep.transport;
+
+import io.skep.protocol.ManagerCalls;
+import io.skep.protocol.SessionActor;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** The agent's calls to managers, made over their control ports. */
+public final class ControlManagerCalls implements ManagerCalls {
+  /** The path of the session. */
+  public static final String SESSION = "/control/v1/session";
+
+  /** The path that logs are sent to, followed by the id of the log request. */
+  public static final String LOGS = "/control/v1/logs/";
+
+  private final ControlClient client;
+  private final Materializer materializer;
+
+  /** Creates calls that use this client's certificate. */
+  public ControlManagerCalls(ControlClient client, Materializer materializer) {
+    this.client = client;
+    this.materializer = materializer;
+  }
+
+  @Override
+  public CompletionStage<Done> session(String manager, Duration limit, SessionActor<?> actor) {
+    try {
+      return client.session(ControlClient.address(manager), SESSION, limit, actor);
+    } catch (IllegalStateException | IllegalArgumentException e) {
+      // The address is invalid, or the actor system is terminating and runs no new streams.
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  static CompletionStage<Done> refused(HttpResponse response) {
+    return CompletableFuture.failedFuture(
+        new ControlException(response.status().intValue(), response.status().reason()));
+  }
+
+  @Override
+  public CompletionStage<Done> logs(String manager, String id, Source<ByteString, ?> lines) {
+    HttpRequest request =
+        HttpRequest.POST(LOGS + id)
+            .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, lines));
+    return client.stream(ControlClient.address(manager), request)
+        .thenCompose(
+            response -> {
+              response.discardEntityBytes(materializer);
+              return response.status().isSuccess()
+                  ? CompletableFuture.completedFuture(Done.getInstance())
+                  : refused(response);
+            });
+  }
+}

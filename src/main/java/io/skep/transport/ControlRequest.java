@@ -1,0 +1,139 @@
+package io.skep.transport;
+
+import io.skep.access.Denial;
+import io.skep.ca.Identity;
+import io.skep.protocol.FrameStream;
+import io.skep.protocol.SessionActor;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RequestEntity;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.util.ByteString;
+
+/** A request to the control port, with the identity of its sender. */
+public final class ControlRequest {
+  private final HttpRequest http;
+  private final Optional<Identity> peer;
+  private final Map<String, String> parameters;
+  private final PeerConnection connection;
+  private final ControlSettings settings;
+  private final Materializer materializer;
+
+  ControlRequest(
+      HttpRequest http,
+      Optional<Identity> peer,
+      Map<String, String> parameters,
+      PeerConnection connection,
+      ControlSettings settings,
+      Materializer materializer) {
+    this.http = http;
+    this.peer = peer;
+    this.parameters = parameters;
+    this.connection = connection;
+    this.settings = settings;
+    this.materializer = materializer;
+  }
+
+  /** The HTTP method. */
+  public String method() {
+    return http.method().value();
+  }
+
+  /** The decoded path. */
+  public String path() {
+    return http.getUri().getPathString();
+  }
+
+  /** The underlying HTTP request. */
+  public HttpRequest http() {
+    return http;
+  }
+
+  /** The body as a stream of unlimited length. */
+  public RequestEntity entity() {
+    return (RequestEntity) http.entity().withoutSizeLimit();
+  }
+
+  /** The client's IP address, without the port. */
+  public String remoteAddress() {
+    return connection.remoteAddress();
+  }
+
+  /**
+   * The sender with its current role in the swarm; empty only on routes with {@link Access#ANYONE}.
+   */
+  public Optional<Identity> peer() {
+    return peer;
+  }
+
+  /** The sender, on routes that require a certificate. */
+  public Identity identity() {
+    return peer.orElseThrow(() -> new ControlException(Denial.NO_CERTIFICATE));
+  }
+
+  /** The value of the path parameter {@code {name}}. */
+  public String parameter(String name) {
+    String value = parameters.get(name);
+    if (value == null) {
+      throw new IllegalArgumentException("no parameter {" + name + "} in this route");
+    }
+    return value;
+  }
+
+  /** A query parameter. */
+  public Optional<String> query(String name) {
+    return http.getUri().query().get(name);
+  }
+
+  /** The value of a header. */
+  public Optional<String> header(String name) {
+    return http.getHeader(name).map(HttpHeader::value);
+  }
+
+  /** Reads the whole body; fails if it exceeds {@link ControlSettings#maxBody()}. */
+  public CompletionStage<ByteString> bytes() {
+    return http.entity()
+        .withSizeLimit(settings.maxBody())
+        .toStrict(settings.requestTimeout().toMillis(), materializer)
+        .thenApply(strict -> strict.getData());
+  }
+
+  /**
+   * Reads the whole body as JSON; fails with a {@link ControlException} with status 400 if it is
+   * not valid.
+   */
+  public <T> CompletionStage<T> json(Class<T> type) {
+    return bytes().thenApply(body -> ControlJson.read(body, type));
+  }
+
+  /** Discards the body, so that the connection can be reused. */
+  public void discard() {
+    http.discardEntityBytes(materializer);
+  }
+
+  /** Turns the connection into a session, which lasts as long as a WebSocket would. */
+  public HttpResponse session(SessionActor<?> actor) {
+    if (!connection.socket().isChannel()) {
+      return upgrade(FrameStream.of(actor));
+    }
+    connection.continueAs(actor);
+    return HttpResponse.create();
+  }
+
+  /**
+   * Upgrades the connection to a WebSocket. It is closed when the flow completes, when the peer
+   * disconnects, or when {@link ControlServer#disconnect} is called for the peer's node.
+   */
+  public HttpResponse upgrade(Flow<Message, Message, ?> flow) {
+    return http.getAttribute(AttributeKeys.webSocketUpgrade)
+        .map(upgrade -> upgrade.handleMessagesWith(flow))
+        .orElseGet(() -> ControlJson.refusal(400, "expected a WebSocket request"));
+  }
+}

@@ -1,0 +1,112 @@
+package io.skep.transport;
+
+import io.skep.access.Authorization;
+import io.skep.access.Caller;
+import io.skep.access.Caller.Role;
+import io.skep.ca.Identity;
+import io.skep.model.Principal;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Authenticates each request, finds its route, checks the access and calls the handler. */
+final class ControlRequestHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlRequestHandler.class);
+
+  private final Predicate<Identity> allowed;
+  private final ControlRoutes routes;
+  private final ControlSettings settings;
+  private final Materializer materializer;
+
+  ControlRequestHandler(
+      Predicate<Identity> allowed,
+      ControlRoutes routes,
+      ControlSettings settings,
+      Materializer materializer) {
+    this.allowed = allowed;
+    this.routes = routes;
+    this.settings = settings;
+    this.materializer = materializer;
+  }
+
+  /** Handles a request. The stage never fails: failures become error responses. */
+  CompletionStage<HttpResponse> answer(HttpRequest http, PeerConnection connection) {
+    try {
+      Optional<Identity> shown = peer(connection);
+      shown.ifPresent(identity -> connection.belongsTo(identity.node()));
+      Optional<Identity> peer = shown.flatMap(this::today);
+      ControlRoutes.Match route =
+          routes
+              .find(http.method().value(), http.getUri().getPathString())
+              .orElseThrow(() -> new ControlException(404, "page not found"));
+      Caller caller = caller(connection, shown, peer);
+      Authorization.check(caller, route.access())
+          .ifPresent(
+              denial -> {
+                throw new ControlException(denial);
+              });
+      return route
+          .handler()
+          .handle(
+              new ControlRequest(
+                  http, peer, route.parameters(), connection, settings, materializer))
+          .exceptionally(failure -> failed(http, failure));
+    } catch (ControlException refused) {
+      http.discardEntityBytes(materializer);
+      return CompletableFuture.completedFuture(
+          ControlJson.refusal(refused.status(), String.valueOf(refused.getMessage())));
+    } catch (RuntimeException e) {
+      http.discardEntityBytes(materializer);
+      return CompletableFuture.completedFuture(failed(http, e));
+    }
+  }
+
+  /** The peer's current role in the swarm, which may be lower than the role in its certificate. */
+  private Optional<Identity> today(Identity shown) {
+    return Stream.of(shown, shown.asWorker()).filter(allowed).findFirst();
+  }
+
+  private static Caller caller(
+      PeerConnection connection, Optional<Identity> shown, Optional<Identity> peer) {
+    if (shown.isEmpty()) {
+      return new Caller(Principal.tcp(connection.remoteAddress()), Role.UNAUTHENTICATED);
+    }
+    Role role =
+        peer.map(identity -> identity.isManager() ? Role.MANAGER : Role.WORKER)
+            .orElse(Role.STRANGER);
+    return new Caller(Principal.node(shown.get().node()), role);
+  }
+
+  /**
+   * Reads the identity from the TLS session. The certificate may have expired since the handshake,
+   * so its validity is checked again.
+   */
+  private static Optional<Identity> peer(PeerConnection connection) {
+    try {
+      return connection.socket().peer();
+    } catch (CertificateException e) {
+      throw new ControlException(401, "x509: certificate has expired or is not yet valid");
+    }
+  }
+
+  private static HttpResponse failed(HttpRequest http, Throwable failure) {
+    Throwable cause = failure;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    if (cause instanceof ControlException refused) {
+      return ControlJson.refusal(refused.status(), String.valueOf(refused.getMessage()));
+    }
+    LOG.error("control: {} {} failed", http.method().value(), http.getUri().path(), cause);
+    return ControlJson.refusal(500, String.valueOf(cause.getMessage()));
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.transport;
+
+import io.skep.access.Access;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The routes of the control port. A path is matched segment by segment: {@code {name}} matches one
+ * segment, and {@code {name...}}, allowed only at the end, matches all remaining ones.
+ */
+public final class ControlRoutes {
+  private final List<Route> routes;
+
+  private ControlRoutes(List<Route> routes) {
+    this.routes = List.copyOf(routes);
+  }
+
+  /** No routes. */
+  public static ControlRoutes none() {
+    return new ControlRoutes(List.of());
+  }
+
+  /** Adds a route. The method {@code *} matches every method. The first matching route is used. */
+  public ControlRoutes with(String method, String path, Access access, ControlHandler handler) {
+    List<Route> more = new ArrayList<>(routes);
+    more.add(new Route(method, List.of(path.substring(1).split("/", -1)), access, handler));
+    return new ControlRoutes(more);
+  }
+
+  /** Appends other routes. */
+  public ControlRoutes and(ControlRoutes others) {
+    List<Route> more = new ArrayList<>(routes);
+    more.addAll(others.routes);
+    return new ControlRoutes(more);
+  }
+
+  /** All routes in order, each as {@code METHOD /path}. */
+  public List<String> names() {
+    return routes.stream().map(Route::name).toList();
+  }
+
+  /** A matching route with the values of its path parameters. */
+  record Match(Access access, ControlHandler handler, Map<String, String> parameters) {}
+
+  Optional<Match> find(String method, String path) {
+    String[] parts = path.isEmpty() ? new String[0] : path.substring(1).split("/", -1);
+    for (Route route : routes) {
+      Optional<Map<String, String>> found = route.match(method, parts);
+      if (found.isPresent()) {
+        return Optional.of(new Match(route.access(), route.handler(), found.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private record Route(String method, List<String> pattern, Access access, ControlHandler handler) {
+    private static final String REST = "...}";
+
+    String name() {
+      return method + " /" + String.join("/", pattern);
+    }
+
+    Optional<Map<String, String>> match(String asked, String[] parts) {
+      if (!"*".equals(method) && !method.equals(asked)) {
+        return Optional.empty();
+      }
+      Map<String, String> parameters = new TreeMap<>();
+      for (int i = 0; i < pattern.size(); i++) {
+        String part = pattern.get(i);
+        if (part.endsWith(REST)) {
+          String name = part.substring(1, part.length() - REST.length());
+          parameters.put(name, rest(parts, i));
+          return Optional.of(parameters);
+        }
+        if (i >= parts.length || !fits(part, parts[i], parameters)) {
+          return Optional.empty();
+        }
+      }
+      return pattern.size() == parts.length ? Optional.of(parameters) : Optional.empty();
+    }
+
+    private static String rest(String[] parts, int from) {
+      return from >= parts.length
+          ? ""
+          : String.join("/", List.of(parts).subList(from, parts.length));
+    }
+
+    private static boolean fits(String part, String given, Map<String, String> parameters) {
+      if (part.startsWith("{")) {
+        parameters.put(part.substring(1, part.length() - 1), given);
+        return !given.isEmpty();
+      }
+      return part.equals(given);
+    }
+  }
+}

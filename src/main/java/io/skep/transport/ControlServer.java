@@ -1,0 +1,177 @@
+package io.skep.transport;
+
+import io.skep.ca.Credentials;
+import io.skep.ca.Identity;
+import io.skep.model.NodeId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The control port of a manager: channels and HTTP over TLS 1.3. A client certificate is requested
+ * but not required; each route decides whether it needs one. The handshake fails if a certificate
+ * is presented that is from another swarm or from a removed node.
+ */
+public final class ControlServer {
+  private static final Duration STOP_WITHIN = Duration.ofSeconds(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ControlServer.class);
+  private static final Duration RETRY = Duration.ofMillis(100);
+  private static final int BACKLOG = 1024;
+
+  private final ServerSocket listener;
+  private final SSLContext tls;
+  private final ControlSettings settings;
+  private final ServedChannel channels;
+  private final ServedHttp http;
+  private final Semaphore places;
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final PeerConnection.Open open = new PeerConnection.Open();
+  private final Thread acceptor = Thread.ofVirtual().name("control").unstarted(this::acceptAll);
+
+  private ControlServer(
+      ServerSocket listener,
+      SSLContext tls,
+      ControlRequestHandler handler,
+      ControlSettings settings,
+      Materializer materializer) {
+    this.listener = listener;
+    this.tls = tls;
+    this.settings = settings;
+    this.channels = new ServedChannel(handler, settings, materializer);
+    this.http = new ServedHttp(handler, settings, materializer);
+    this.places = new Semaphore(settings.maxConnections());
+  }
+
+  /**
+   * Opens the port; fails if it is in use.
+   *
+   * @param allowed whether the swarm currently allows this node to act in this role; evaluated at
+   *     each handshake and at each request
+   */
+  public static CompletionStage<ControlServer> start(
+      ClassicActorSystemProvider system,
+      InetSocketAddress bind,
+      Credentials credentials,
+      Predicate<Identity> allowed,
+      ControlRoutes routes,
+      ControlSettings settings) {
+    Materializer materializer = SystemMaterializer.get(system).materializer();
+    SSLContext tls = credentials.context(peer -> allowed.test(peer.asWorker()));
+    ControlRequestHandler controlRequestHandler =
+        new ControlRequestHandler(allowed, routes, settings, materializer);
+    try {
+      ServerSocket listener =
+          new ServerSocket(bind.getPort(), BACKLOG, InetAddress.getByName(bind.getHostString()));
+      ControlServer server =
+          new ControlServer(listener, tls, controlRequestHandler, settings, materializer);
+      server.acceptor.start();
+      system
+          .classicSystem()
+          .registerOnTermination(
+              () -> {
+                server.close(Duration.ZERO);
+              });
+      return CompletableFuture.completedFuture(server);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private void acceptAll() {
+    try {
+      while (!listener.isClosed()) {
+        places.acquire();
+        try {
+          Socket tcp = listener.accept();
+          sockets.add(tcp);
+          Thread.startVirtualThread(() -> serve(tcp));
+        } catch (IOException e) {
+          places.release();
+          LOG.debug("control: cannot accept a connection", e);
+          Thread.sleep(RETRY);
+        }
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void serve(Socket tcp) {
+    try (tcp) {
+      tcp.setSoTimeout(ControlSocket.millis(settings.idleTimeout()));
+      ControlSocket socket = ControlSocket.accept(tcp, tls);
+      PeerConnection connection = new PeerConnection(open, socket);
+      try {
+        if (socket.isChannel()) {
+          channels.serve(socket, connection);
+        } else {
+          http.serve(socket, connection);
+        }
+      } finally {
+        connection.forget();
+      }
+    } catch (IOException | CompletionException | IllegalStateException e) {
+      LOG.debug("control: the connection of {} ends: {}", tcp.getInetAddress(), e.toString());
+    } finally {
+      sockets.remove(tcp);
+      places.release();
+    }
+  }
+
+  /** The local address; has the actual port if port 0 was requested. */
+  public InetSocketAddress localAddress() {
+    return (InetSocketAddress) listener.getLocalSocketAddress();
+  }
+
+  /**
+   * Closes all connections of this node, including sessions. The node may reconnect, and is then
+   * checked again.
+   */
+  public void disconnect(NodeId node) {
+    open.closeAll(node);
+  }
+
+  /** The number of open connections of this node. */
+  public int connections(NodeId node) {
+    return open.count(node);
+  }
+
+  /** Closes the port, waits briefly for requests in progress, then closes all connections. */
+  public CompletionStage<Done> stop() {
+    return CompletableFuture.runAsync(() -> close(STOP_WITHIN), Thread::startVirtualThread)
+        .thenApply(closed -> Done.getInstance());
+  }
+
+  private void close(Duration patience) {
+    ControlSocket.quietly(listener);
+    acceptor.interrupt();
+    try {
+      acceptor.join();
+      sockets.forEach(tcp -> ControlSocket.quietly(tcp::shutdownInput));
+      var _ =
+          places.tryAcquire(settings.maxConnections(), patience.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    sockets.forEach(ControlSocket::quietly);
+  }
+}

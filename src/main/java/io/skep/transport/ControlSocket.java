@@ -1,0 +1,195 @@
+package io.skep.transport;
+
+import io.skep.ca.Credentials;
+import io.skep.ca.Identity;
+import io.skep.protocol.MessageChannel;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A TLS connection to or at a control port. If both ends name {@link #CHANNEL} in the handshake, it
+ * is a channel: each message is four bytes of length, and its content. Otherwise it carries HTTP.
+ */
+final class ControlSocket implements MessageChannel {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlSocket.class);
+  private static final String CHANNEL = "skep/1";
+
+  /** Closing the TLS socket instead would wait for a blocked write. */
+  private final Socket tcp;
+
+  private final SSLSocket tls;
+  private final InputStream in;
+  private final OutputStream out;
+  private final @Nullable X509Certificate certificate;
+  private final Optional<Identity> peer;
+  private final Predicate<Identity> allowed;
+
+  private ControlSocket(Socket tcp, SSLSocket tls, Predicate<Identity> allowed) throws IOException {
+    tcp.setTcpNoDelay(true);
+    tls.setEnabledProtocols(new String[] {Credentials.PROTOCOL});
+    tls.startHandshake();
+    this.tcp = tcp;
+    this.tls = tls;
+    this.in = new BufferedInputStream(tls.getInputStream(), 512);
+    this.out = tls.getOutputStream();
+    this.certificate = certificateOf(tls);
+    this.peer = Optional.ofNullable(certificate).flatMap(Identity::of);
+    this.allowed = allowed;
+  }
+
+  /** Does the server's handshake, which asks for a certificate without requiring one. */
+  static ControlSocket accept(Socket tcp, SSLContext context) throws IOException {
+    SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(tcp, null, true);
+    tls.setWantClientAuth(true);
+    tls.setHandshakeApplicationProtocolSelector(
+        (socket, offered) -> offered.contains(CHANNEL) ? CHANNEL : "");
+    return new ControlSocket(tcp, tls, peer -> true);
+  }
+
+  /**
+   * Does the client's handshake, and offers a channel.
+   *
+   * @param allowed is asked about the server at each message
+   */
+  static ControlSocket offer(Socket tcp, SSLContext context, Predicate<Identity> allowed)
+      throws IOException {
+    String host = tcp.getInetAddress().getHostAddress();
+    SSLSocket tls =
+        (SSLSocket) context.getSocketFactory().createSocket(tcp, host, tcp.getPort(), true);
+    SSLParameters parameters = tls.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {CHANNEL});
+    tls.setSSLParameters(parameters);
+    return new ControlSocket(tcp, tls, allowed);
+  }
+
+  private static @Nullable X509Certificate certificateOf(SSLSocket tls) {
+    try {
+      return tls.getSession().getPeerCertificates()[0] instanceof X509Certificate it ? it : null;
+    } catch (SSLPeerUnverifiedException noCertificate) {
+      return null;
+    }
+  }
+
+  boolean isChannel() {
+    return CHANNEL.equals(tls.getApplicationProtocol());
+  }
+
+  /** Who the other end is. Throws if its certificate has expired since the handshake. */
+  Optional<Identity> peer() throws CertificateException {
+    if (certificate != null) {
+      certificate.checkValidity();
+    }
+    return peer;
+  }
+
+  String remoteAddress() {
+    return tcp.getInetAddress().getHostAddress();
+  }
+
+  SSLSocket tls() {
+    return tls;
+  }
+
+  /** Sets how long a read may wait; zero for no limit. */
+  void limitReads(Duration limit) throws IOException {
+    tcp.setSoTimeout(millis(limit));
+  }
+
+  static int millis(Duration limit) {
+    return Math.clamp(limit.toMillis(), 0, Integer.MAX_VALUE);
+  }
+
+  /** Waits for a message or the end without taking it; returns false after the limit. */
+  boolean awaitMessage() throws IOException {
+    try {
+      in.mark(1);
+      var _ = in.read();
+      in.reset();
+      return true;
+    } catch (SocketTimeoutException silent) {
+      return false;
+    }
+  }
+
+  @Override
+  public byte[] read(int largest) throws IOException {
+    int length = ByteBuffer.wrap(exactly(Integer.BYTES)).getInt();
+    if (length < 0 || length > largest) {
+      throw new IOException(
+          "message of %s bytes (expected: <= %d)"
+              .formatted(Integer.toUnsignedString(length), largest));
+    }
+    byte[] message = exactly(length);
+    requireAllowed();
+    return message;
+  }
+
+  private byte[] exactly(int length) throws IOException {
+    byte[] bytes = in.readNBytes(length);
+    if (bytes.length < length) {
+      throw new EOFException("closed by the other end");
+    }
+    return bytes;
+  }
+
+  @Override
+  public void write(List<byte[]> messages) throws IOException {
+    requireAllowed();
+    int length = 0;
+    for (byte[] message : messages) {
+      length += Integer.BYTES + message.length;
+    }
+    ByteBuffer all = ByteBuffer.allocate(length);
+    for (byte[] message : messages) {
+      all.putInt(message.length).put(message);
+    }
+    out.write(all.array());
+  }
+
+  private void requireAllowed() throws SSLException {
+    if (peer.isPresent() && !allowed.test(peer.get())) {
+      close();
+      throw new SSLException("node " + peer.get().node() + " is not allowed here any more");
+    }
+  }
+
+  @Override
+  public void finish() {
+    quietly(tcp::shutdownOutput);
+  }
+
+  @Override
+  public void close() {
+    quietly(tcp);
+  }
+
+  /** Closes something whose other end may have been quicker. */
+  static void quietly(Closeable closing) {
+    try {
+      closing.close();
+    } catch (IOException e) {
+      LOG.trace("closed already", e);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.skep.transport;
+
+import io.skep.ca.Credentials;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLContext;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.event.LoggingAdapter;
+import org.apache.pekko.event.NoLogging;
+import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.HttpsConnectionContext;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.Uri;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.http.javadsl.model.ws.WebSocketRequest;
+import org.apache.pekko.http.javadsl.model.ws.WebSocketUpgradeResponse;
+import org.apache.pekko.http.javadsl.settings.ConnectionPoolSettings;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Requests, streams and WebSockets over HTTP. */
+final class HttpCalls {
+  private static final LoggingAdapter QUIET = NoLogging.getInstance();
+
+  private final Http http;
+  private final Materializer materializer;
+  private final ConnectionPoolSettings pool;
+  private final SSLContext tls;
+  private final LongSupplier revision;
+  private final boolean pooled;
+  private volatile Context context;
+
+  /** The TLS context for a revision of the credentials. Pekko pools connections by context. */
+  private record Context(long revision, HttpsConnectionContext https) {}
+
+  HttpCalls(
+      ClassicActorSystemProvider system,
+      SSLContext tls,
+      LongSupplier revision,
+      boolean pooled,
+      ControlSettings settings) {
+    this.pooled = pooled;
+    this.http = Http.get(system);
+    this.materializer = SystemMaterializer.get(system).materializer();
+    this.pool = Timeouts.pool(system, settings);
+    this.tls = tls;
+    this.revision = revision;
+    this.context = contextOf(revision.getAsLong());
+  }
+
+  CompletionStage<HttpResponse> send(InetSocketAddress to, HttpRequest request) {
+    if (!pooled) {
+      return stream(to, request);
+    }
+    return http.singleRequest(
+        request.withUri(absolute("https", to, request)), https(), pool, QUIET);
+  }
+
+  CompletionStage<HttpResponse> stream(InetSocketAddress to, HttpRequest request) {
+    return Source.single(request.withUri(request.getUri().toRelative()))
+        .via(
+            http.connectionTo(to.getHostString())
+                .toPort(to.getPort())
+                .withCustomHttpsConnectionContext(https())
+                .withClientConnectionSettings(pool.getConnectionSettings())
+                .https())
+        .runWith(Sink.head(), materializer);
+  }
+
+  <M> Pair<CompletionStage<WebSocketUpgradeResponse>, M> webSocket(
+      InetSocketAddress to, String path, Flow<Message, Message, M> flow) {
+    WebSocketRequest request =
+        WebSocketRequest.create(absolute("wss", to, HttpRequest.GET(path)).toString());
+    return http.singleWebSocketRequest(
+        request,
+        flow,
+        https(),
+        Optional.empty(),
+        pool.getConnectionSettings(),
+        QUIET,
+        materializer);
+  }
+
+  private static Uri absolute(String scheme, InetSocketAddress to, HttpRequest request) {
+    return request.getUri().scheme(scheme).host(to.getHostString()).port(to.getPort());
+  }
+
+  private HttpsConnectionContext https() {
+    long now = revision.getAsLong();
+    Context last = context;
+    if (last.revision() != now) {
+      last = contextOf(now);
+      context = last;
+    }
+    return last.https();
+  }
+
+  private Context contextOf(long now) {
+    return new Context(
+        now, ConnectionContext.httpsClient((host, port) -> Credentials.clientEngine(tls)));
+  }
+}

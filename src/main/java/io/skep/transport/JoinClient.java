@@ -1,0 +1,250 @@
+package io.skep.transport;
+
+import io.skep.ca.CertificateRequest;
+import io.skep.ca.HandshakeWarmup;
+import io.skep.ca.IdentityProof;
+import io.skep.ca.JoinToken;
+import io.skep.ca.JoinTrust;
+import io.skep.ca.NodeCertificate;
+import io.skep.model.spec.node.NodeDescription;
+import io.skep.protocol.FrameCodec;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Joins this machine to a swarm. It first fetches the root certificate from any of the given
+ * addresses and checks it against the digest in the join token. Only then does it send the token,
+ * and only to a manager whose certificate is signed by that root.
+ *
+ * <p>If a manager is unreachable or has no leader, the next one is tried, until {@link
+ * Attempt#cancel}. All other errors end the attempt with a {@link ControlException}, with Docker's
+ * message if Docker has one.
+ */
+public final class JoinClient {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
+  private static final Duration FIRST_WAIT = Duration.ofMillis(100);
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+  private static final String WRONG_TOKEN = "invalid join token";
+
+  private final ClassicActorSystemProvider system;
+  private final ControlSettings settings;
+  private final SecureRandom random = new SecureRandom();
+
+  /** Creates a client that sends its requests with this actor system. */
+  public JoinClient(ClassicActorSystemProvider system, ControlSettings settings) {
+    this.system = system;
+    this.settings = settings;
+  }
+
+  /**
+   * The data that this machine sends to join; see {@link NodeJoinRequest}.
+   *
+   * @param token as the operator entered it
+   */
+  public record Applicant(
+      String token,
+      @Nullable String availability,
+      @Nullable String address,
+      @Nullable String control,
+      @Nullable NodeDescription description) {}
+
+  /** A join in progress. */
+  public static final class Attempt<T> {
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private final AtomicBoolean cancelled = new AtomicBoolean();
+    private volatile @Nullable String obstacle;
+
+    /** Why the last try has failed; empty before the first has. */
+    public Optional<String> obstacle() {
+      return Optional.ofNullable(obstacle);
+    }
+
+    /** Completes when the machine has joined or was refused. */
+    public CompletionStage<T> result() {
+      return result.minimalCompletionStage();
+    }
+
+    /** Cancels the attempt. The result fails unless it is already complete. */
+    public void cancel() {
+      cancelled.set(true);
+      result.completeExceptionally(new ControlException(503, "the attempt to join was cancelled"));
+    }
+  }
+
+  /**
+   * Starts to join.
+   *
+   * @param remotes control addresses of managers; the default port is 2377
+   */
+  public Attempt<JoinedNode> start(Applicant applicant, List<String> remotes) {
+    return start(
+        applicant.token(), remotes, (token, manager, root) -> ask(applicant, token, manager, root));
+  }
+
+  /** Starts to ask for a new certificate in the place of one that is no longer valid. */
+  public Attempt<NodeCertificate> rejoin(
+      String token, NodeCertificate present, List<String> remotes) {
+    return start(token, remotes, (parsed, manager, root) -> ask(present, parsed, manager, root));
+  }
+
+  /** What is sent to a manager once its root has matched the token. */
+  private interface Request<T> {
+    CompletionStage<T> send(JoinToken token, InetSocketAddress manager, String root);
+  }
+
+  private <T> Attempt<T> start(String text, List<String> remotes, Request<T> request) {
+    Attempt<T> attempt = new Attempt<>();
+    if (text.isBlank()) {
+      attempt.result.completeExceptionally(JoinService.invalidToken());
+      return attempt;
+    }
+    Optional<JoinToken> token = JoinToken.parse(text);
+    if (token.isEmpty()) {
+      attempt.result.completeExceptionally(new ControlException(500, WRONG_TOKEN));
+      return attempt;
+    }
+    try {
+      List<InetSocketAddress> managers = remotes.stream().map(ControlClient::address).toList();
+      if (managers.isEmpty()) {
+        throw new ControlException(400, "at least 1 RemoteAddr is required to join");
+      }
+      again(attempt, request, token.get(), managers, 0);
+    } catch (IllegalArgumentException e) {
+      attempt.result.completeExceptionally(
+          new ControlException(400, String.valueOf(e.getMessage())));
+    } catch (ControlException e) {
+      attempt.result.completeExceptionally(e);
+    }
+    return attempt;
+  }
+
+  private <T> void again(
+      Attempt<T> attempt,
+      Request<T> request,
+      JoinToken token,
+      List<InetSocketAddress> managers,
+      int tries) {
+    InetSocketAddress manager = managers.get(tries % managers.size());
+    once(request, token, manager)
+        .whenComplete(
+            (answer, failure) -> {
+              if (failure == null) {
+                attempt.result.complete(answer);
+                return;
+              }
+              Throwable cause = JoinFailures.cause(failure);
+              if (!JoinFailures.mayPass(cause)) {
+                attempt.result.completeExceptionally(JoinFailures.told(cause));
+              } else if (!attempt.cancelled.get()) {
+                attempt.obstacle =
+                    "%s port %d failed: %s"
+                        .formatted(manager.getHostString(), manager.getPort(), cause.getMessage());
+                LOG.info("join: {}; will retry", attempt.obstacle);
+                later(tries, () -> again(attempt, request, token, managers, tries + 1));
+              }
+            });
+  }
+
+  private void later(int tries, Runnable next) {
+    long wait = FIRST_WAIT.toMillis() << Math.min(tries, 10);
+    Patterns.after(
+            Duration.ofMillis(Math.min(wait, LONGEST_WAIT.toMillis())),
+            system.classicSystem().scheduler(),
+            system.classicSystem().dispatcher(),
+            () -> CompletableFuture.completedStage(Boolean.TRUE))
+        .thenAccept(waited -> next.run());
+  }
+
+  private <T> CompletionStage<T> once(
+      Request<T> request, JoinToken token, InetSocketAddress manager) {
+    return client(JoinTrust.unverified())
+        .exchange(manager, HttpRequest.GET(JoinRoutes.CA))
+        .thenApply(ByteString::utf8String)
+        .thenCompose(
+            root -> {
+              if (!token.fits(root)) {
+                throw new ControlException(
+                    500,
+                    "remote CA does not match fingerprint. Expected: " + token.expectedDigest());
+              }
+              return request.send(token, manager, root);
+            });
+  }
+
+  private CompletionStage<JoinedNode> ask(
+      Applicant applicant, JoinToken token, InetSocketAddress manager, String root) {
+    CertificateRequest request = CertificateRequest.create(random);
+    NodeJoinRequest ask =
+        new NodeJoinRequest(
+            token.text(),
+            request.request(),
+            applicant.availability(),
+            applicant.address(),
+            applicant.control(),
+            applicant.description());
+    return client(JoinTrust.managersOf(root))
+        .post(manager, JoinRoutes.JOIN, ask, NodeJoinResponse.class)
+        .thenApply(grant -> joined(grant, request, root));
+  }
+
+  private CompletionStage<NodeCertificate> ask(
+      NodeCertificate present, JoinToken token, InetSocketAddress manager, String root) {
+    CertificateRequest next = CertificateRequest.create(random);
+    RejoinRequest ask =
+        new RejoinRequest(token.text(), next.request(), IdentityProof.of(present, next.request()));
+    return client(JoinTrust.managersOf(root))
+        .post(manager, JoinRoutes.REJOIN, ask, RenewalResponse.class)
+        .thenApply(
+            grant -> {
+              JoinTrust.requireValid(grant.chain(), root);
+              return new NodeCertificate(next.key(), grant.chain(), grant.trust());
+            });
+  }
+
+  /**
+   * Validates the new certificate against the root that matched the token, not against the roots in
+   * the response.
+   */
+  private static JoinedNode joined(
+      NodeJoinResponse grant, CertificateRequest request, String root) {
+    NodeCertificate nodeCertificate =
+        new NodeCertificate(request.key(), grant.chain(), grant.trust());
+    JoinTrust.requireValid(grant.chain(), root);
+    return new JoinedNode(grant, nodeCertificate);
+  }
+
+  /** Runs much of the code of a join, without a connection, so that a real one is quicker. */
+  public static void warmUp() throws SSLException {
+    HandshakeWarmup.run();
+    List.of(NodeJoinRequest.class, NodeJoinResponse.class, CertificatePolicy.class)
+        .forEach(ControlJson::prepare);
+    var _ = CallCodec.encode(HttpRequest.POST(JoinRoutes.JOIN), ControlJson.entity(""));
+    FrameCodec.prepare();
+  }
+
+  private ControlClient client(SSLContext tls) {
+    return ControlClient.joining(system, tls, settings);
+  }
+
+  /** The message that the API returns with status 503 when a join takes too long. */
+  public static String timeoutWords() {
+    return "Timeout was reached before node joined. The attempt to join the swarm will continue in"
+        + " the background. Use the \"docker info\" command to see the current swarm status of your"
+        + " node.";
+  }
+}

@@ -1,0 +1,48 @@
+package io.skep.transport;
+
+import io.skep.ca.PkiException;
+import java.security.cert.CertificateException;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which failures of a join are retried, and translates the others to error responses. */
+final class JoinFailures {
+  private static final int UNAVAILABLE = 503;
+
+  private JoinFailures() {}
+
+  static Throwable cause(Throwable failure) {
+    Throwable cause = failure;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
+  }
+
+  /** Whether a retry may succeed. Refusals and untrusted certificates are final. */
+  static boolean mayPass(Throwable cause) {
+    return switch (cause) {
+      case ControlException refused -> refused.status() == UNAVAILABLE;
+      case PkiException bad -> false;
+      default -> certificate(cause) == null;
+    };
+  }
+
+  static ControlException told(Throwable cause) {
+    if (cause instanceof ControlException refused) {
+      return refused;
+    }
+    Throwable certificate = certificate(cause);
+    Throwable said = certificate == null ? cause : certificate;
+    return new ControlException(500, String.valueOf(said.getMessage()));
+  }
+
+  private static @Nullable Throwable certificate(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return cause;
+      }
+    }
+    return null;
+  }
+}

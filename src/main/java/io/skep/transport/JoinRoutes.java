@@ -1,0 +1,174 @@
+package io.skep.transport;
+
+import io.skep.access.Access;
+import io.skep.ca.Identity;
+import io.skep.model.NodeId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * The routes for joining and for renewing certificates. A follower forwards a join request to the
+ * leader, since the token in it is sufficient. It does not forward renewals: a node must contact
+ * the leader itself, because it is authenticated by its TLS certificate.
+ */
+public final class JoinRoutes {
+  static final String CA = "/control/v1/ca";
+
+  /** The path at which a machine asks to join. */
+  public static final String JOIN = "/control/v1/join";
+
+  static final String REJOIN = "/control/v1/rejoin";
+  static final String RENEW = "/control/v1/renew";
+  static final String POLICY = "/control/v1/certificate";
+  static final String MANAGERS = "/control/v1/managers";
+
+  /** A query parameter of {@link #POLICY}: the index of the last removal that the node knows. */
+  static final String KNOWN = "known";
+
+  /** The status that a follower returns for requests that only the leader can handle. */
+  private static final int NOT_HERE = 421;
+
+  /** Set by a follower that forwards a request: the IP address of the original client. */
+  private static final String PASSED_ON = "X-Skep-Passed-On";
+
+  private static final String NO_LEADER =
+      "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that"
+          + " too few managers are online. Make sure more than half of the managers are online.";
+
+  private final JoinService joinService;
+  private final ControlClient client;
+
+  private JoinRoutes(JoinService joinService, ControlClient client) {
+    this.joinService = joinService;
+    this.client = client;
+  }
+
+  /**
+   * Creates the routes {@code ca}, {@code join}, {@code rejoin}, {@code renew}, {@code certificate}
+   * and {@code managers}.
+   *
+   * @param client authenticates as this manager
+   */
+  public static ControlRoutes of(JoinService joinService, ControlClient client) {
+    JoinRoutes routes = new JoinRoutes(joinService, client);
+    return ControlRoutes.none()
+        .with("GET", CA, Access.ANYONE, routes::root)
+        .with("POST", JOIN, Access.ANYONE, routes::join)
+        .with("POST", REJOIN, Access.ANYONE, routes::rejoin)
+        .with("POST", RENEW, Access.MEMBER, routes::renew)
+        .with("GET", POLICY, Access.MEMBER, routes::policy)
+        .with("GET", MANAGERS, Access.MEMBER, routes::managers);
+  }
+
+  private CompletionStage<HttpResponse> root(ControlRequest request) {
+    request.discard();
+    return CompletableFuture.completedFuture(HttpResponse.create().withEntity(joinService.root()));
+  }
+
+  private CompletionStage<HttpResponse> policy(ControlRequest request) {
+    request.discard();
+    return CompletableFuture.completedFuture(
+        ControlJson.ok(joinService.policy(request.identity().node(), known(request))));
+  }
+
+  private static long known(ControlRequest request) {
+    try {
+      return request.query(KNOWN).map(Long::parseLong).orElse(0L);
+    } catch (NumberFormatException e) {
+      throw new ControlException(400, KNOWN + ": " + e.getMessage() + " (expected: an index)");
+    }
+  }
+
+  private CompletionStage<HttpResponse> managers(ControlRequest request) {
+    request.discard();
+    return CompletableFuture.completedFuture(
+        ControlJson.ok(joinService.managers().toArray(ManagerAddress[]::new)));
+  }
+
+  private CompletionStage<HttpResponse> renew(ControlRequest request) {
+    NodeId node = request.identity().node();
+    return request
+        .json(RenewalRequest.class)
+        .thenCompose(
+            ask ->
+                switch (joinService.lead()) {
+                  case LeaderInfo.Here leader ->
+                      joinService.renew(node, ask).thenApply(ControlJson::ok);
+                  case LeaderInfo.At other ->
+                      CompletableFuture.failedFuture(
+                          new ControlException(NOT_HERE, "this manager does not lead"));
+                  case LeaderInfo.Unknown nobody -> unavailable();
+                });
+  }
+
+  private CompletionStage<HttpResponse> join(ControlRequest request) {
+    return request
+        .json(NodeJoinRequest.class)
+        .thenCompose(ask -> onLeader(request, JOIN, ask, joinService::admit));
+  }
+
+  private CompletionStage<HttpResponse> rejoin(ControlRequest request) {
+    return request
+        .json(RejoinRequest.class)
+        .thenCompose(ask -> onLeader(request, REJOIN, ask, joinService::readmit));
+  }
+
+  private <Q, A> CompletionStage<HttpResponse> onLeader(
+      ControlRequest request,
+      String path,
+      Q ask,
+      BiFunction<Q, String, CompletionStage<A>> decide) {
+    return switch (joinService.lead()) {
+      case LeaderInfo.Here leader -> decide.apply(ask, from(request)).thenApply(ControlJson::ok);
+      case LeaderInfo.At other when request.header(PASSED_ON).isEmpty() ->
+          pass(other, path, ask, from(request));
+      case LeaderInfo.At other -> unavailable();
+      case LeaderInfo.Unknown nobody -> unavailable();
+    };
+  }
+
+  private CompletionStage<HttpResponse> pass(
+      LeaderInfo.At leader, String path, Object ask, String from) {
+    return client
+        .exchange(
+            leader.address(),
+            HttpRequest.POST(path)
+                .addHeader(RawHeader.create(PASSED_ON, from))
+                .withEntity(ControlJson.entity(ask)))
+        .handle(
+            (body, failure) -> {
+              if (failure == null) {
+                return HttpResponse.create().withEntity(body.toArray());
+              }
+              throw asRefusal(failure);
+            });
+  }
+
+  private static ControlException asRefusal(Throwable failure) {
+    Throwable cause = JoinFailures.cause(failure);
+    return cause instanceof ControlException refused
+        ? refused
+        : new ControlException(
+            503, "rpc error: code = Unavailable desc = leader: " + cause.getMessage());
+  }
+
+  private static CompletionStage<HttpResponse> unavailable() {
+    return CompletableFuture.failedFuture(new ControlException(503, NO_LEADER));
+  }
+
+  /**
+   * The IP address of the joining machine. For forwarded requests it comes from the manager that
+   * forwarded them.
+   */
+  private static String from(ControlRequest request) {
+    return request
+        .peer()
+        .filter(Identity::isManager)
+        .flatMap(manager -> request.header(PASSED_ON))
+        .orElseGet(request::remoteAddress);
+  }
+}

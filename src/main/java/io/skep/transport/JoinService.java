@@ -1,0 +1,58 @@
+package io.skep.transport;
+
+import io.skep.ca.Identity;
+import io.skep.model.NodeId;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The swarm functions behind the routes for joining and renewing. Each manager has one.
+ *
+ * <p>{@link #admit}, {@link #readmit} and {@link #renew} are called on the leader only. They fail
+ * with a {@link ControlException}.
+ */
+public interface JoinService {
+  /** PEM of the root certificate, byte for byte as it was hashed for the current join tokens. */
+  String root();
+
+  /** The managers, so that clients can find the leader. */
+  List<ManagerAddress> managers();
+
+  /** The current leader. */
+  LeaderInfo lead();
+
+  /**
+   * The certificate policy for this node. Throws a {@link ControlException} if this manager does
+   * not know the node, or its state may be outdated.
+   *
+   * @param known the index of the last removal that the node knows
+   */
+  CertificatePolicy policy(NodeId node, long known);
+
+  /**
+   * Admits a machine if its join token is valid.
+   *
+   * @param from the IP address of the machine
+   */
+  CompletionStage<NodeJoinResponse> admit(NodeJoinRequest ask, String from);
+
+  /** Certifies a node's new key for its current role in the swarm. */
+  CompletionStage<RenewalResponse> renew(NodeId node, RenewalRequest ask);
+
+  /** Certifies a new key of a node whose certificate is no longer valid, given a join token. */
+  CompletionStage<RenewalResponse> readmit(RejoinRequest ask, String from);
+
+  /** The error for an invalid join token, with Swarm's message. */
+  static ControlException invalidToken() {
+    return new ControlException(
+        400,
+        "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this"
+            + " cluster");
+  }
+
+  /** The error for a node that has been removed, with Swarm's message. */
+  static ControlException unknownNode(Identity peer) {
+    return new ControlException(
+        404, "rpc error: code = NotFound desc = node " + peer.node() + " not found");
+  }
+}

@@ -1,0 +1,6 @@
+package io.skep.transport;
+
+import io.skep.ca.NodeCertificate;
+
+/** The result of a join: the managers' response, and the node's new credentials. */
+public record JoinedNode(NodeJoinResponse grant, NodeCertificate certified) {}

@@ -1,0 +1,10 @@
+package io.skep.transport;
+
+/**
+ * The address of a manager's control port.
+ *
+ * @param node its id
+ * @param address host and port
+ * @param leader whether it is the leader, according to the manager that responded
+ */
+public record ManagerAddress(String node, String address, boolean leader) {}

@@ -1,0 +1,28 @@
+package io.skep.transport;
+
+import io.skep.model.spec.node.NodeDescription;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A machine's request to join. It contains no node id, since the managers assign it.
+ *
+ * @param token the whole join token; a secret, sent only to a manager verified by the token's
+ *     digest
+ * @param request PEM of a certificate request
+ * @param availability as Docker's: active, pause, drain; null for active
+ * @param address at which other nodes reach this one, without a port
+ * @param control host and port of its own control port, used if it becomes a manager
+ */
+public record NodeJoinRequest(
+    String token,
+    String request,
+    @Nullable String availability,
+    @Nullable String address,
+    @Nullable String control,
+    @Nullable NodeDescription description) {
+  /** Leaves out the token. */
+  @Override
+  public String toString() {
+    return "NodeJoinRequest[" + address + ", " + control + "]";
+  }
+}

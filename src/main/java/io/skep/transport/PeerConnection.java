@@ -1,0 +1,91 @@
+package io.skep.transport;
+
+import io.skep.model.NodeId;
+import io.skep.protocol.SessionActor;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** An open connection to the control port. It is closed when its node is removed. */
+final class PeerConnection {
+
+  private final AtomicReference<@Nullable NodeId> node = new AtomicReference<>();
+  private final Open open;
+  private final ControlSocket socket;
+  private volatile @Nullable SessionActor<?> session;
+
+  PeerConnection(Open open, ControlSocket socket) {
+    this.open = open;
+    this.socket = socket;
+  }
+
+  ControlSocket socket() {
+    return socket;
+  }
+
+  String remoteAddress() {
+    return socket.remoteAddress();
+  }
+
+  /** The open connections of each node. */
+  static final class Open {
+    private final ConcurrentMap<NodeId, Set<PeerConnection>> byNode = new ConcurrentHashMap<>();
+
+    void closeAll(NodeId node) {
+      Set<PeerConnection> all = byNode.get(node);
+      if (all != null) {
+        all.forEach(connection -> connection.socket.close());
+      }
+    }
+
+    int count(NodeId node) {
+      return byNode.getOrDefault(node, Set.of()).size();
+    }
+
+    private void add(NodeId node, PeerConnection connection) {
+      byNode.compute(
+          node,
+          (id, present) -> {
+            Set<PeerConnection> all = present == null ? ConcurrentHashMap.newKeySet() : present;
+            all.add(connection);
+            return all;
+          });
+    }
+
+    private void remove(NodeId node, PeerConnection connection) {
+      byNode.computeIfPresent(
+          node,
+          (id, all) -> {
+            all.remove(connection);
+            return all.isEmpty() ? null : all;
+          });
+    }
+  }
+
+  /** Assigns the connection to a node, once its first request has been authenticated. */
+  void belongsTo(NodeId peer) {
+    if (node.compareAndSet(null, peer)) {
+      open.add(peer, this);
+    }
+  }
+
+  /** Turns this channel into a session, after the response to the present request. */
+  void continueAs(SessionActor<?> actor) {
+    session = actor;
+  }
+
+  Optional<SessionActor<?>> session() {
+    return Optional.ofNullable(session);
+  }
+
+  /** Called when the connection has ended. */
+  void forget() {
+    NodeId peer = node.get();
+    if (peer != null) {
+      open.remove(peer, this);
+    }
+  }
+}

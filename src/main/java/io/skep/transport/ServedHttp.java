@@ -1,0 +1,85 @@
+package io.skep.transport;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.StreamTcpException;
+import org.apache.pekko.stream.TLSProtocol;
+import org.apache.pekko.stream.javadsl.BidiFlow;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Serves a connection with Pekko HTTP: streamed bodies, WebSockets, and earlier releases. */
+record ServedHttp(
+    ControlRequestHandler handler, ControlSettings settings, Materializer materializer) {
+  private static final Executor BLOCKING = Thread::startVirtualThread;
+  private static final int RECORD_BYTES = 16 << 10;
+
+  /** How long a client may go on sending after the last response. */
+  private static final long LINGER_SECONDS = 2;
+
+  /** Returns or throws when the connection has ended. */
+  void serve(ControlSocket socket, PeerConnection connection) throws IOException {
+    SSLSocket tls = socket.tls();
+    socket.limitReads(Duration.ZERO); // A stream in one direction is not idle.
+    ServerSettings all = ServerSettings.create(materializer.system());
+    Flow<HttpRequest, HttpResponse, NotUsed> answers =
+        Flow.of(HttpRequest.class).mapAsync(1, request -> handler.answer(request, connection));
+    Flow<TLSProtocol.SslTlsInbound, TLSProtocol.SslTlsOutbound, NotUsed> http =
+        answers
+            .join(
+                Http.get(materializer.system())
+                    .serverLayer(all.withTimeouts(Timeouts.of(all.getTimeouts(), settings))))
+            .join(BidiFlow.bidirectionalIdleTimeout(settings.idleTimeout()));
+    byte[] buffer = new byte[RECORD_BYTES];
+    InputStream in = tls.getInputStream();
+    SSLSession session = tls.getSession();
+    Source.repeat(buffer)
+        .mapAsync(1, to -> CompletableFuture.supplyAsync(() -> read(in, to), BLOCKING))
+        .takeWhile(bytes -> !bytes.isEmpty())
+        .<TLSProtocol.SslTlsInbound>map(bytes -> new TLSProtocol.SessionBytes(session, bytes))
+        .via(http)
+        .collectType(TLSProtocol.SendBytes.class)
+        .mapAsync(
+            1, sent -> CompletableFuture.supplyAsync(() -> write(tls, sent.bytes()), BLOCKING))
+        .run(materializer)
+        .toCompletableFuture()
+        .join();
+    // Closing with unread bytes would reset the connection, and drop the end of the response.
+    CompletableFuture.delayedExecutor(LINGER_SECONDS, TimeUnit.SECONDS).execute(socket::close);
+    tls.shutdownOutput();
+    in.transferTo(OutputStream.nullOutputStream());
+  }
+
+  /** Returns no bytes at the end. */
+  private static ByteString read(InputStream in, byte[] buffer) {
+    try {
+      return ByteString.fromArray(buffer, 0, Math.max(0, in.read(buffer)));
+    } catch (IOException e) {
+      throw new StreamTcpException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Done write(SSLSocket tls, ByteString bytes) {
+    try {
+      tls.getOutputStream().write(bytes.toArrayUnsafe());
+      return Done.getInstance();
+    } catch (IOException e) {
+      throw new StreamTcpException(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.skep.transport;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
+import org.apache.pekko.http.javadsl.settings.ConnectionPoolSettings;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+
+/** Translates {@link ControlSettings} to the settings of Pekko HTTP. */
+final class Timeouts {
+  private static final Duration BACKOFF = Duration.ofMillis(100);
+  static final int CONNECTIONS = 8;
+  static final int OPEN_REQUESTS = 1024;
+
+  private Timeouts() {}
+
+  /**
+   * The server sets no request timeout, since streams have no end. Clients apply their own timeout.
+   */
+  static ServerSettings.Timeouts of(ServerSettings.Timeouts all, ControlSettings settings) {
+    return all.withIdleTimeout(
+            scala.concurrent.duration.Duration.create(
+                settings.idleTimeout().toMillis(), TimeUnit.MILLISECONDS))
+        .withRequestTimeout(scala.concurrent.duration.Duration.Inf());
+  }
+
+  static ClientConnectionSettings client(
+      ClassicActorSystemProvider system, ControlSettings settings) {
+    return ClientConnectionSettings.create(system.classicSystem())
+        .withConnectingTimeout(settings.connectTimeout())
+        .withIdleTimeout(settings.idleTimeout());
+  }
+
+  /**
+   * Uses a short backoff, so that a restarted peer is reached quickly, and no automatic retries,
+   * since requests may not be idempotent.
+   */
+  static ConnectionPoolSettings pool(ClassicActorSystemProvider system, ControlSettings settings) {
+    return ConnectionPoolSettings.create(system.classicSystem())
+        .withMaxRetries(0)
+        .withMaxConnections(CONNECTIONS)
+        .withMaxOpenRequests(OPEN_REQUESTS)
+        .withBaseConnectionBackoff(BACKOFF)
+        .withMaxConnectionBackoff(BACKOFF)
+        .withConnectionSettings(client(system, settings));
+  }
+}

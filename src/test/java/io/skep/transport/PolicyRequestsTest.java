@@ -1,0 +1,46 @@
+package io.skep.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class PolicyRequestsTest {
+  private final PolicyRequests requests = new PolicyRequests();
+
+  private long dueIn(int rounds) {
+    return IntStream.range(0, rounds).filter(round -> requests.isDue()).count();
+  }
+
+  @Test
+  void asksInEachRoundWhileNobodyAnnounces() {
+    requests.answered(null);
+    assertThat(dueIn(3)).isEqualTo(3);
+  }
+
+  @Test
+  void asksUntilTheAnnouncedPolicyHasComeAndThenRarely() {
+    assertThat(requests.announce("a")).isTrue();
+    assertThat(dueIn(2)).isEqualTo(2);
+    requests.answered("a");
+    assertThat(dueIn(59)).isZero();
+    assertThat(requests.isDue()).isTrue();
+  }
+
+  @Test
+  void aNewSessionWithTheSameMarkCostsNoRequest() {
+    requests.announce("a");
+    requests.answered("a");
+    requests.announce(null);
+    assertThat(requests.announce("a")).isFalse();
+    assertThat(requests.isDue()).isFalse();
+  }
+
+  @Test
+  void anAnswerToAnEarlierMarkDoesNotCount() {
+    requests.announce("a");
+    requests.announce("b");
+    requests.answered("a");
+    assertThat(requests.isDue()).isTrue();
+  }
+}
