@@ -21,7 +21,7 @@ final class RoomsTest {
   /** The minimum number of classes, as rules always hold for an empty set. */
   private static final int FLOOR = 2000;
 
-  private static final int TOP_LEVEL = 28;
+  private static final int TOP_LEVEL = 30;
 
   /** Deciders, states and plans are pure in every package. */
   private static final List<String> PURE =
@@ -39,6 +39,7 @@ final class RoomsTest {
           "orchestrator.deploy.*",
           "whatif",
           "migration.*",
+          "compose",
           "diagnosis.verdict",
           "audit.proof",
           "audit.undo");
@@ -166,7 +167,7 @@ final class RoomsTest {
 
   @Test
   void decisionsAreMadeOnTypedSpecs() {
-    assertThat(using(TREES, in("migration.compose.*").negate().and(RoomsTest::isPure)))
+    assertThat(using(TREES, in("migration.compose", "compose").negate().and(RoomsTest::isPure)))
         .as("these read files, find unknown keys, or compare and merge whole specs")
         .containsOnly(
             "audit.proof.ExportReader",

@@ -3,7 +3,7 @@ package io.skep.cli.compose;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.migration.compose.read.FileFormat;
+import io.skep.compose.FileFormat;
 import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.nio.file.Path;

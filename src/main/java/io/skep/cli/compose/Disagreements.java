@@ -1,7 +1,7 @@
 package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.migration.compose.read.FileFormat;
+import io.skep.compose.FileFormat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.skep.migration.compose.read.FileFormat;
+import io.skep.compose.FileFormat;
 import io.skep.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;

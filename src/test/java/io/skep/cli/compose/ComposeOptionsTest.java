@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.cli.client.CommandFailed;
-import io.skep.migration.compose.read.FileFormat;
+import io.skep.compose.FileFormat;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.NetworkRequest;

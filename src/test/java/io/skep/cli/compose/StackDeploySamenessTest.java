@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.migration.compose.read.ComposeStack;
+import io.skep.compose.ComposeStack;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.PayloadSpec;

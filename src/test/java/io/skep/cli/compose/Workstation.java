@@ -3,7 +3,7 @@ package io.skep.cli.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.migration.compose.read.ComposeStack;
+import io.skep.compose.ComposeStack;
 import io.skep.model.stack.StackSpec;
 import io.skep.testbed.ComposeTools;
 import java.io.ByteArrayInputStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.skep.cli.client.ApiClient;
-import io.skep.migration.compose.read.ComposeStack;
+import io.skep.compose.ComposeStack;
 import io.skep.model.json.SpecJson;
 import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;

@@ -1,4 +1,4 @@
-package io.skep.migration.compose.read;
+package io.skep.compose;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.skep.migration.compose.read;
+package io.skep.compose;
 
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PlacementPreference;

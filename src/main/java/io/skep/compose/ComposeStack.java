@@ -1,4 +1,4 @@
-package io.skep.migration.compose.read;
+package io.skep.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.display.PlainText;

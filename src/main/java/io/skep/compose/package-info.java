@@ -1,5 +1,5 @@
 /** Converts the model that Docker's tools make of Compose files into the objects of a stack. */
 @NullMarked
-package io.skep.migration.compose.read;
+package io.skep.compose;
 
 import org.jspecify.annotations.NullMarked;

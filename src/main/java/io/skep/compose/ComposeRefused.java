@@ -1,4 +1,4 @@
-package io.skep.migration.compose.read;
+package io.skep.compose;
 
 import java.io.Serial;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.skep.migration.compose.read;
+package io.skep.compose;
 
 import io.skep.model.address.PublishLabels;
 import io.skep.model.address.PublishScope;

@@ -1,4 +1,4 @@
-package io.skep.migration.compose.read;
+package io.skep.compose;
 
 import java.util.List;
 import java.util.Map;
