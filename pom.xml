@@ -22,14 +22,17 @@
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
     <pekko.http.version>1.3.0</pekko.http.version>
-    <jackson.version>2.21.6</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <ratis.version>3.3.0</ratis.version>
     <docker.java.version>3.7.1</docker.java.version>
     <picocli.version>4.7.7</picocli.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <grpc.version>1.85.1</grpc.version>
     <jagged.version>1.0.0</jagged.version>
-    <prometheus.version>1.4.3</prometheus.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <netty.version>4.1.141.Final</netty.version>
+    <cassandra.driver.version>4.19.4</cassandra.driver.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <error.prone.version>2.50.0</error.prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jmh.version>1.37</jmh.version>
@@ -50,7 +53,6 @@
     <!-- Set by the profile "coverage". -->
     <coverage.agent/>
     <!-- What the product's and the tests' JVMs are started with; the launcher uses the same. -->
-    <bouncycastle.version>1.84</bouncycastle.version>
     <skep.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</skep.jvm.flags>
   </properties>
 
@@ -69,6 +71,26 @@
         <version>${pekko.http.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- Pekko's Cassandra plugin names older releases of Netty and of the driver. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.cassandra</groupId>
+        <artifactId>java-driver-core</artifactId>
+        <version>${cassandra.driver.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -96,17 +118,14 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-cbor</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jdk8</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jsr310</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
@@ -226,7 +245,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
-      <version>2.21.4</version>
     </dependency>
     <dependency>
       <groupId>com.nimbusds</groupId>
@@ -291,7 +309,7 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>1.5.18</version>
+      <version>1.5.38</version>
     </dependency>
     <dependency>
       <!-- Annotations in docker-java's class files, without which javac warns. -->
