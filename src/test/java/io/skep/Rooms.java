@@ -74,6 +74,7 @@ final class Rooms {
   static boolean mayUse(String room, String other) {
     return room.equals(other)
         || matches("model.*", other)
+        || other.equals("files")
         || ROWS.getOrDefault(room, List.of()).stream().anyMatch(name -> matches(name, other));
   }
 

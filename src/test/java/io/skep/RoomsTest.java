@@ -62,7 +62,7 @@ final class RoomsTest {
               + "|java\\.util\\.concurrent\\.(\\w*(Executor|Future|Stage|Pool|Latch|Semaphore|Queue|Random)|locks\\.).*"
               + "|java\\.nio\\.(file|channels)\\..*|java\\.io\\.(File|RandomAccess|Console).*"
               + "|java\\.net\\.(\\w*Socket|http\\.|URL\\.|\\w*URLConnection|InetAddress\\.get(All)?ByName).*"
-              + "|java\\.lang\\.Class\\.getResource.*|org\\.slf4j\\..*");
+              + "|java\\.lang\\.Class\\.getResource.*|org\\.slf4j\\..*|io\\.skep\\.files\\..*");
 
   private static final Pattern TREES =
       Pattern.compile("com\\.fasterxml\\.jackson\\.databind\\.(JsonNode|node\\.).*");
@@ -158,6 +158,7 @@ final class RoomsTest {
             "entity.EventSourcedEntity", "entity.EntityMessage"); // the actor of a decider
     assertThat(using(THREADS_AND_IO, RoomsTest::isPure))
         .containsOnly(
+            "audit.proof.ExportReader", // decodes the stream that it is given
             "entity.EventSourcedEntity",
             "entity.KnownState",
             "model.limit.Limits", // a default depends on the size of the heap
@@ -190,6 +191,12 @@ final class RoomsTest {
             "audit.undo.SpecMerge",
             "audit.undo.Specs",
             "cli.migration.SwarmImport");
+  }
+
+  @Test
+  void filesAreReplacedInOnePlace() {
+    Pattern own = Pattern.compile(".*\\.(ATOMIC_MOVE|File\\.renameTo\\(.*|createTempFile\\(.*)");
+    assertThat(using(own, type -> true)).containsOnly("files.AtomicFile", "files.Directories");
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.skep.agent;
 
+import io.skep.files.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -95,10 +95,8 @@ public final class MemoryFolder {
   }
 
   private static void deleteAll(Path folder) {
-    try (Stream<Path> all = Files.walk(folder)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(each);
-      }
+    try {
+      Directories.delete(folder);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

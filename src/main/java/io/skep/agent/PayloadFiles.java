@@ -1,6 +1,7 @@
 package io.skep.agent;
 
 import io.skep.agent.engine.Confinement;
+import io.skep.files.AtomicFile;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.FileTarget;
@@ -14,9 +15,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -123,20 +121,18 @@ final class PayloadFiles {
 
   private static void write(Path file, byte[] bytes, FileTarget target, Confinement engine)
       throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
-    Files.createFile(
-        fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.write(fresh, bytes, StandardOpenOption.WRITE);
-    int uid = engine.users().onHost(number(target.uid()));
-    int gid = engine.groups().onHost(number(target.gid()));
-    if (!Objects.equals(Files.getAttribute(fresh, "unix:uid"), uid)
-        || !Objects.equals(Files.getAttribute(fresh, "unix:gid"), gid)) {
-      Files.setAttribute(fresh, "unix:gid", gid);
-      Files.setAttribute(fresh, "unix:uid", uid);
+    try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
+      Path fresh = Files.write(next.temporary(), bytes);
+      int uid = engine.users().onHost(number(target.uid()));
+      int gid = engine.groups().onHost(number(target.gid()));
+      if (!Objects.equals(Files.getAttribute(fresh, "unix:uid"), uid)
+          || !Objects.equals(Files.getAttribute(fresh, "unix:gid"), gid)) {
+        Files.setAttribute(fresh, "unix:gid", gid);
+        Files.setAttribute(fresh, "unix:uid", uid);
+      }
+      Files.setAttribute(fresh, "unix:mode", (int) target.mode() & 07777);
+      next.rename();
     }
-    Files.setAttribute(fresh, "unix:mode", (int) target.mode() & 07777);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static int number(@Nullable String text) {

@@ -1,13 +1,11 @@
 package io.skep.agent;
 
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -133,43 +131,20 @@ final class StoreFiles {
 
   private void apply(String name, Optional<byte[]> content) throws IOException {
     Path file = folder.resolve(name);
-    Path fresh = folder.resolve(name + ".new");
     if (content.isPresent()) {
       if (!Files.isDirectory(folder)) {
         Files.createDirectories(folder);
       }
-      writeAndSync(fresh, content.get());
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-      syncFolder();
+      AtomicFile.replace(file, content.get(), AtomicFile.PUBLIC);
       return;
     }
+    Path fresh = AtomicFile.temporaryOf(file);
     if (Files.exists(fresh)) {
       Files.delete(fresh);
     }
     if (Files.exists(file)) {
       Files.delete(file);
-      syncFolder();
-    }
-  }
-
-  private static void writeAndSync(Path file, byte[] content) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(
-            file,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(content);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
-  }
-
-  private void syncFolder() throws IOException {
-    try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
-      directory.force(true);
+      Directories.sync(folder);
     }
   }
 

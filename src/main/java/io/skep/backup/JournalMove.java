@@ -2,6 +2,7 @@ package io.skep.backup;
 
 import com.typesafe.config.Config;
 import io.skep.backup.JournalCopy.Copied;
+import io.skep.files.Directories;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.cassandra.CassandraKeyspace;
@@ -19,7 +20,6 @@ import io.skep.raft.group.GroupStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -65,9 +65,9 @@ public final class JournalMove {
       JournalMove move = new JournalMove(swarm, JournalPlace.inCassandra(all), progress);
       move.requireUses(from);
       move.requireOnlyManager();
-      DataDirectory.delete(JournalPlace.unfinished(locked.swarm()));
+      Directories.delete(JournalPlace.unfinished(locked.swarm()));
       Copied copied = to == JournalKind.CASSANDRA ? move.toCassandra() : move.toRaft();
-      DataDirectory.delete(JournalPlace.unfinished(locked.swarm()));
+      Directories.delete(JournalPlace.unfinished(locked.swarm()));
       return copied;
     }
   }
@@ -105,11 +105,8 @@ public final class JournalMove {
     // From here on the events in Cassandra count. The old journal could still elect the leader, so
     // an interruption before the last step does no harm.
     JournalPlace.record(swarm.folder(), JournalPlace.place(cassandra));
-    DataDirectory.delete(journal.resolve(SwarmJournal.RESERVE));
-    Files.move(
-        journal,
-        journal.resolveSibling("journal.until-" + copied.events()),
-        StandardCopyOption.ATOMIC_MOVE);
+    Directories.delete(journal.resolve(SwarmJournal.RESERVE));
+    Directories.move(journal, journal.resolveSibling("journal.until-" + copied.events()));
     return copied;
   }
 
@@ -139,9 +136,9 @@ public final class JournalMove {
     // Until the last step the events in Cassandra count. The new journal can elect the leader for
     // them, and so can an empty one.
     if (Files.exists(journal)) {
-      Files.move(journal, unfinished("elections"), StandardCopyOption.ATOMIC_MOVE);
+      Directories.move(journal, unfinished("elections"));
     }
-    Files.move(next, journal, StandardCopyOption.ATOMIC_MOVE);
+    Directories.move(next, journal);
     JournalPlace.record(swarm.folder(), JournalPlace.RAFT);
     return copied;
   }

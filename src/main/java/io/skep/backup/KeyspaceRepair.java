@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.skep.entity.cluster.Branch;
 import io.skep.entity.cluster.ClusterCommand.StartBranch;
 import io.skep.entity.cluster.ClusterDecider;
+import io.skep.files.Directories;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.cassandra.CassandraKeyspace;
 import io.skep.journal.cassandra.JournalRepair;
@@ -94,7 +95,7 @@ public final class KeyspaceRepair implements AutoCloseable {
     try (EventSource events = backup.events(all, work.resolve("backup"))) {
       return keyspace.refill(events);
     } finally {
-      DataDirectory.delete(work);
+      Directories.delete(work);
     }
   }
 

@@ -3,9 +3,9 @@ package io.skep.backup;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.typesafe.config.Config;
 import io.skep.audit.output.OutputStore;
+import io.skep.files.Directories;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.copy.EventSource;
-import io.skep.node.DataDirectory;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
 import io.skep.state.LiveView;
@@ -60,7 +60,7 @@ public record LiveBackup(
       }
       return new Made(last, Files.newInputStream(file));
     } finally {
-      DataDirectory.delete(work);
+      Directories.delete(work);
     }
   }
 }

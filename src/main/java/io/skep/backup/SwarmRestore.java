@@ -5,6 +5,8 @@ import com.typesafe.config.Config;
 import io.skep.audit.output.OutputFiles;
 import io.skep.ca.RootCa;
 import io.skep.entity.payload.SealedPayload;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.copy.EventSource;
@@ -33,7 +35,6 @@ import io.skep.state.Versioned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -162,7 +163,7 @@ public final class SwarmRestore {
       try {
         return restore(old, request, all, meta, progress, data.swarm());
       } finally {
-        DataDirectory.delete(
+        Directories.delete(
             SwarmState.isIn(data.swarm()) ? JournalPlace.unfinished(data.swarm()) : data.swarm());
       }
     }
@@ -254,11 +255,10 @@ public final class SwarmRestore {
                         .orElse(0L)));
     Set<String> nodes =
         past.view().nodes().keySet().stream().map(NodeId::value).collect(Collectors.toSet());
-    Files.write(
+    AtomicFile.replace(
         Files.createDirectories(folder.resolve("agent")).resolve(FormerNodes.FILE),
         new ObjectMapper().writeValueAsBytes(new FormerNodes(nodes, services)),
-        StandardOpenOption.CREATE,
-        StandardOpenOption.SYNC);
+        AtomicFile.PUBLIC);
   }
 
   private SwarmState state(Request request) throws IOException {

@@ -1,7 +1,9 @@
 package io.skep.ca;
 
+import io.skep.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,7 @@ public final class CertificateFiles {
 
   private static void write(Path folder, NodeCertificate nodeCertificate) {
     try {
+      Files.createDirectories(folder);
       replace(folder.resolve(NODE), nodeCertificate.chain());
       replace(folder.resolve(ROOTS), nodeCertificate.trust());
     } catch (IOException e) {

@@ -2,6 +2,8 @@ package io.skep.ca;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import io.skep.model.Sealed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -152,6 +154,7 @@ public final class KeyStoreFile {
           key == null
               ? new Form(all, null)
               : new Form(null, key.vault().seal(MAPPER.writeValueAsString(all)));
+      Files.createDirectories(Directories.parent(file));
       AtomicFile.replace(file, MAPPER.writeValueAsBytes(form), AtomicFile.PRIVATE);
     } catch (IOException e) {
       throw new UncheckedIOException(file + ": " + e.getMessage(), e);

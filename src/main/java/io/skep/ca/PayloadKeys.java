@@ -1,22 +1,19 @@
 package io.skep.ca;
 
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import io.skep.model.Sealed;
 import io.skep.model.SealedBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.Objects;
 import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -33,8 +30,6 @@ import javax.crypto.spec.SecretKeySpec;
 public final class PayloadKeys {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
-  private static final FileAttribute<?> PRIVATE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final Path file;
   private final SecretCipher secretCipher;
@@ -155,21 +150,16 @@ public final class PayloadKeys {
    * overwritten before it is deleted.
    */
   private void save() throws IOException {
-    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file in a folder");
-    Files.createDirectories(folder);
-    Path fresh = Files.createTempFile(folder, ".payload", ".new", PRIVATE);
-    byte[] text = secretCipher.seal(exported()).base64().getBytes(StandardCharsets.US_ASCII);
-    Files.write(fresh, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-    Path old = old(file);
-    wipe(old);
-    if (Files.exists(file)) {
-      Files.createLink(old, file);
+    Files.createDirectories(Directories.parent(file));
+    try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
+      Files.writeString(next.temporary(), secretCipher.seal(exported()).base64());
+      wipe(old(file));
+      if (Files.exists(file)) {
+        Files.createLink(old(file), file);
+      }
+      next.commit();
     }
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-      entries.force(true);
-    }
-    wipe(old);
+    wipe(old(file));
   }
 
   private static Path old(Path file) {

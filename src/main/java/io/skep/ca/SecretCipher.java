@@ -1,20 +1,16 @@
 package io.skep.ca;
 
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import io.skep.model.Sealed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.Objects;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -24,8 +20,6 @@ public final class SecretCipher {
   private static final int KEY_BYTES = 32;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
-  private static final FileAttribute<?> PRIVATE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final SecretKeySpec key;
   private final SecureRandom random;
@@ -47,7 +41,10 @@ public final class SecretCipher {
   public static SecretCipher open(Path keyFile) throws IOException {
     SecureRandom random = new SecureRandom();
     if (Files.notExists(keyFile)) {
-      create(keyFile.toAbsolutePath(), random);
+      byte[] created = new byte[KEY_BYTES];
+      random.nextBytes(created);
+      Files.createDirectories(Directories.parent(keyFile));
+      AtomicFile.replace(keyFile, created, AtomicFile.PRIVATE);
     }
     byte[] key = Files.readAllBytes(keyFile);
     if (key.length != KEY_BYTES) {
@@ -67,20 +64,6 @@ public final class SecretCipher {
           "cipher key: " + key.length + " bytes (expected: " + KEY_BYTES + ")");
     }
     return new SecretCipher(key, new SecureRandom());
-  }
-
-  /** Writes the key to a temporary file first, so that a crash cannot leave a partial key. */
-  private static void create(Path keyFile, SecureRandom random) throws IOException {
-    byte[] key = new byte[KEY_BYTES];
-    random.nextBytes(key);
-    Path directory = Objects.requireNonNull(keyFile.getParent(), "a key file lies in a directory");
-    Files.createDirectories(directory);
-    Path fresh = Files.createTempFile(directory, ".key", ".new", PRIVATE);
-    Files.write(fresh, key, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-    Files.move(fresh, keyFile, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
-      entries.force(true);
-    }
   }
 
   /** Encrypts a text. */

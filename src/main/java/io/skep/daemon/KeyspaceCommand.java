@@ -2,11 +2,11 @@ package io.skep.daemon;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.backup.KeyspaceRepair;
+import io.skep.files.AgeKeys;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.cassandra.JournalRepair.Findings;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.node.StartupException;
-import io.skep.text.AgeKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.skep.daemon;
 
+import io.skep.files.TextFile;
 import io.skep.node.StartupException;
-import io.skep.text.TextFile;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,5 +1,6 @@
 package io.skep.node;
 
+import io.skep.files.Directories;
 import io.skep.journal.SwarmJournal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,13 +13,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,10 +123,10 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Moves the data of a swarm that this node has left to {@code left/}. */
   public void keepLeftSwarm(String name, Instant now) throws IOException {
-    delete(JournalPlace.folder(swarm()).resolve(SwarmJournal.RESERVE));
+    Directories.delete(JournalPlace.folder(swarm()).resolve(SwarmJournal.RESERVE));
     Path left = Files.createDirectories(root.resolve("left"));
     Path target = left.resolve(name + "-" + now.toEpochMilli());
-    Files.move(swarm(), target, StandardCopyOption.ATOMIC_MOVE);
+    Directories.move(swarm(), target);
   }
 
   /**
@@ -141,26 +138,12 @@ public final class DataDirectory implements AutoCloseable {
     if (hasRun(swarm()) && !SwarmState.isIn(swarm())) {
       throw DamagedFiles.error(swarm(), swarm().resolve(SwarmState.FILE), "it is missing");
     }
-    delete(swarm());
+    Directories.delete(swarm());
   }
 
   /** Whether the node has run in this swarm: its agent has stored the term of a leader. */
   static boolean hasRun(Path swarm) {
     return Files.exists(swarm.resolve("agent/term"));
-  }
-
-  /** Deletes a directory recursively, if it exists. */
-  public static void delete(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    List<Path> deepestFirst;
-    try (Stream<Path> files = Files.walk(folder)) {
-      deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path file : deepestFirst) {
-      Files.delete(file);
-    }
   }
 
   @Override

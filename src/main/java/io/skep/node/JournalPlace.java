@@ -2,7 +2,8 @@ package io.skep.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.skep.ca.AtomicFile;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import io.skep.journal.cassandra.CassandraConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -136,7 +137,7 @@ public final class JournalPlace {
    * to another one when it becomes a manager again.
    */
   public static void delete(Path swarm) throws IOException {
-    DataDirectory.delete(folder(swarm));
+    Directories.delete(folder(swarm));
     Files.deleteIfExists(swarm.resolve(KEPT));
   }
 
@@ -149,7 +150,7 @@ public final class JournalPlace {
   public static void keepPlace(Path swarm, Config all) {
     try {
       requireSame(swarm, all);
-      DataDirectory.delete(unfinished(swarm));
+      Directories.delete(unfinished(swarm));
     } catch (IOException e) {
       throw new StartupException(swarm.resolve(KEPT) + ": " + e, e);
     }

@@ -2,6 +2,7 @@ package io.skep.node;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.files.AtomicFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -89,7 +90,7 @@ public final class OwnAddress {
     sources.putAll(changed);
     Stored next = new Stored(sources, managers);
     if (!next.equals(stored)) {
-      SwarmState.replace(folder.resolve(FILE), MAPPER.writeValueAsBytes(next));
+      AtomicFile.replace(folder.resolve(FILE), MAPPER.writeValueAsBytes(next), AtomicFile.PUBLIC);
       stored = next;
     }
   }
@@ -201,7 +202,7 @@ public final class OwnAddress {
 
   /** Records that the managers must be informed about a new address, even after a restart. */
   public void moved() throws IOException {
-    SwarmState.replace(folder.resolve(MOVED), new byte[0]);
+    AtomicFile.replace(folder.resolve(MOVED), new byte[0], AtomicFile.PUBLIC);
   }
 
   public boolean isToBeTold() {

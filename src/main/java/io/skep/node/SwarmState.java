@@ -3,19 +3,16 @@ package io.skep.node;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import io.skep.model.ClusterId;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeRole;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -225,38 +222,12 @@ public record SwarmState(
 
   /** Records that this node is leaving the swarm. After a crash the daemon continues to leave. */
   public void markLeft(Path swarm) throws IOException {
-    Files.move(swarm.resolve(FILE), swarm.resolve(LEFT), StandardCopyOption.ATOMIC_MOVE);
-    sync(swarm);
+    Directories.move(swarm.resolve(FILE), swarm.resolve(LEFT));
   }
 
   /** Writes the state; it is on the disk when this returns. */
   public void write(Path swarm) throws IOException {
-    replace(swarm.resolve(FILE), MAPPER.writeValueAsBytes(this));
+    AtomicFile.replace(swarm.resolve(FILE), MAPPER.writeValueAsBytes(this), AtomicFile.PUBLIC);
     StateCopy.keep(swarm);
-  }
-
-  /** Replaces a file atomically, and syncs it. */
-  static void replace(Path file, byte[] content) throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
-    try (FileChannel out =
-        FileChannel.open(
-            next,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(content);
-      while (bytes.hasRemaining()) { // On a full disk, the first write may take only a part.
-        out.write(bytes);
-      }
-      out.force(true);
-    }
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    sync(Objects.requireNonNull(file.getParent()));
-  }
-
-  private static void sync(Path swarm) throws IOException {
-    try (FileChannel folder = FileChannel.open(swarm, StandardOpenOption.READ)) {
-      folder.force(true);
-    }
   }
 }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.entity.service.Automatic.Kind;
-import io.skep.node.DataDirectory;
+import io.skep.files.Directories;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.StoppedManager;
 import java.io.IOException;
@@ -85,7 +85,7 @@ public final class RevisionsBench {
         new RevisionsBench(api, revisions).run(samples);
       }
     } finally {
-      DataDirectory.delete(folder);
+      Directories.delete(folder);
     }
     System.exit(0);
   }

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.RawClient;
 import io.skep.daemon.settings.DaemonOptions;
+import io.skep.files.Directories;
 import io.skep.journal.cassandra.TestKeyspace;
-import io.skep.node.DataDirectory;
 import io.skep.testbed.Advice;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
@@ -136,7 +136,7 @@ final class CassandraRecoveryTest {
   private void forgetRows(long seen) throws IOException {
     long term = keyspace.run("SELECT open_term FROM ks.skep_terms").getFirst().getLong(0);
     Path tail = folder.resolve("data/swarm/journal/cassandra-tail");
-    DataDirectory.delete(tail);
+    Directories.delete(tail);
     Files.writeString(Files.createDirectory(tail).resolve("seen"), seen + " " + term);
   }
 

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.Main;
+import io.skep.files.Directories;
 import io.skep.journal.cassandra.TestKeyspace;
-import io.skep.node.DataDirectory;
 import io.skep.testbed.FreePorts;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
@@ -159,7 +159,7 @@ final class LongServiceTest {
               () ->
                   assertThat(kept(daemon, "web").size() + kept(daemon, "job").size()).isEqualTo(6));
     }
-    DataDirectory.delete(folder.resolve("data/swarm/journal/views"));
+    Directories.delete(folder.resolve("data/swarm/journal/views"));
     try (LocalDaemon daemon = daemon(journal)) {
       requireThinned(daemon, web);
       Files.writeString(folder.resolve("key"), daemon.skep("backup", folder + "/file").orThrow());

@@ -5,14 +5,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.skep.files.AtomicFile;
 import io.skep.model.image.LocalImage;
 import io.skep.model.image.PulledImage;
 import io.skep.model.spec.container.ImageName;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -108,11 +107,8 @@ final class PullLedger {
     if (!unsaved) {
       return;
     }
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    try (FileOutputStream out = new FileOutputStream(fresh.toFile())) {
-      out.write(json.writeValueAsBytes(all()));
-      out.getFD().sync();
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    try {
+      AtomicFile.replace(file, json.writeValueAsBytes(all()), AtomicFile.PUBLIC);
       unsaved = false;
     } catch (IOException e) {
       LOG.warn("cannot write {}: {}", file, e.toString());

@@ -12,11 +12,7 @@ import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.OverlayNetwork;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -35,9 +31,6 @@ record NameRecords(
   /** Across an upgrade or a way back, writer and reader are of different releases. */
   private static final ObjectMapper JSON =
       JsonMapper.builder().addMixIn(NetworkedContainer.class, OptionalLinks.class).build();
-
-  private static final FileAttribute<?> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private interface OptionalLinks {
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -103,13 +96,9 @@ record NameRecords(
 
   /** Replaces the file in one step. */
   void write(Path file) throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(next);
-    Files.createFile(next, OWNER_ONLY);
     // Release 0.2.0 knows no resolver, and its containers have those of the host.
-    JSON.writeValue(
-        next.toFile(), with(each -> addresses.contains(each.resolver()) ? "" : each.resolver()));
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    NameRecords stored = with(each -> addresses.contains(each.resolver()) ? "" : each.resolver());
+    StandInState.replace(file, JSON.writeValueAsString(stored));
   }
 
   static NameRecords read(Path file) throws IOException {

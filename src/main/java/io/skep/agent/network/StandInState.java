@@ -5,12 +5,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.network.Mesh.PublishedPort;
+import io.skep.files.AtomicFile;
 import io.skep.protocol.NetworkUpdate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -75,14 +74,12 @@ record StandInState(
     return JSON.readValue(FILE.toFile(), StandInState.class);
   }
 
-  /** Replaces a file in one step. */
+  /** Replaces a file in one step, without a sync: it is of no use after a restart of the host. */
   static void replace(Path file, String content) throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(next);
-    Files.createFile(
-        next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(next, content);
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
+      Files.writeString(next.temporary(), content);
+      next.rename();
+    }
   }
 
   static void delete() throws IOException {

@@ -4,7 +4,8 @@ import io.skep.audit.proof.CompactRange;
 import io.skep.audit.proof.Hash;
 import io.skep.audit.proof.SubtreeHashes;
 import io.skep.audit.proof.TilePath;
-import io.skep.ca.AtomicFile;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -135,9 +136,7 @@ final class TreeFiles implements SubtreeHashes {
 
   private void save(CompactRange all) throws IOException {
     for (int level = 0; count(all.size(), level) > 0; level++) {
-      try (FileChannel out = FileChannel.open(file(level), StandardOpenOption.WRITE)) {
-        out.force(true);
-      }
+      Directories.sync(file(level));
     }
     StringBuilder text = new StringBuilder(FORMAT + "\n" + all.size() + "\n");
     all.peaks().forEach(peak -> text.append(peak).append('\n'));

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.skep.ca.AtomicFile;
 import io.skep.ca.SecretCipher;
+import io.skep.files.AtomicFile;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
 import io.skep.state.SwarmView;
@@ -105,6 +105,7 @@ public final class OutputFiles {
     Path file = file(kept.service());
     byte[] sealed = cipher.seal(json(kept)).base64().getBytes(StandardCharsets.US_ASCII);
     if (Files.notExists(file)) {
+      Files.createDirectories(folder);
       AtomicFile.replace(file, sealed, AtomicFile.PRIVATE);
       return;
     }

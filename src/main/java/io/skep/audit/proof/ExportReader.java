@@ -2,7 +2,7 @@ package io.skep.audit.proof;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skep.text.TextFile;
+import io.skep.files.TextFile;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;

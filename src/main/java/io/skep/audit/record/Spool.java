@@ -7,8 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.skep.ca.AtomicFile;
 import io.skep.entity.request.RequestServed;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
 import io.skep.model.Principal;
 import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
@@ -188,7 +189,7 @@ final class Spool {
     open.values().forEach(each -> all.writeBytes(text(new Line(each, null, null))));
     if (all.size() == 0) {
       Files.deleteIfExists(file);
-    } else if (Files.isDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()))) {
+    } else if (Files.isDirectory(Directories.parent(file))) {
       // Without the directory, the node has left its swarm.
       AtomicFile.replace(file, all.toByteArray(), AtomicFile.PRIVATE);
     }

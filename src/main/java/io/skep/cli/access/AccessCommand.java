@@ -2,7 +2,6 @@ package io.skep.cli.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
-import io.skep.ca.AtomicFile;
 import io.skep.ca.CertificateRequest;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
@@ -10,9 +9,10 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
 import io.skep.cli.client.Paths;
 import io.skep.cli.output.Table;
-import io.skep.text.TextFile;
+import io.skep.files.AtomicFile;
+import io.skep.files.Directories;
+import io.skep.files.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -302,7 +302,11 @@ public final class AccessCommand {
   }
 
   private static void save(Path file, String text) throws IOException {
-    AtomicFile.replace(file, text.getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
+    Files.createDirectories(Directories.parent(file));
+    try (AtomicFile next = AtomicFile.openForUser(file)) {
+      Files.writeString(next.temporary(), text);
+      next.commit();
+    }
   }
 
   private static List<String> orNone(@Nullable List<String> given) {

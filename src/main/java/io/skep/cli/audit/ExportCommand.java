@@ -9,6 +9,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.migration.ComposeExport;
 import io.skep.cli.output.ProgressLine;
+import io.skep.files.AtomicFile;
 import io.skep.migration.compose.ComposeFile;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -17,11 +18,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.hc.core5.http.ConnectionClosedException;
@@ -82,14 +81,10 @@ public final class ExportCommand implements Callable<Integer> {
           "wrong options (expected: --out FILE, or --compose [--stack NAME] [--out FILE]"
               + " [--allow-stale])");
     }
-    Path target = file.toAbsolutePath();
-    try {
-      Path part =
-          Files.createTempFile(
-              Objects.requireNonNull(target.getParent()), "." + target.getFileName(), ".part");
-      part.toFile().deleteOnExit(); // also if the command is interrupted
-      Verified verified = save(part);
-      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    try (AtomicFile next = AtomicFile.openForUser(file)) {
+      Verified verified = save(next.temporary());
+      next.sync();
+      next.rename(); // commit() would fail in a directory that the user cannot read
       VerifyCommand.print(spec, apiClientOptions.json, verified);
       return 0;
     } catch (ConnectionClosedException e) {

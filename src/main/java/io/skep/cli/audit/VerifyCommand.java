@@ -12,7 +12,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.ProgressLine;
-import io.skep.text.TextFile;
+import io.skep.files.TextFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

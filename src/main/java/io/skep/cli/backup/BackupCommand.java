@@ -10,7 +10,7 @@ import io.skep.cli.backup.BackupPlace.Saved;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.text.AgeKeys;
+import io.skep.files.AgeKeys;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,16 +1,14 @@
 package io.skep.cli.backup;
 
 import io.skep.cli.client.CommandFailed;
+import io.skep.files.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -68,18 +66,13 @@ final class BackupPlace {
   /** Saves a backup. Nothing changes until it is whole and on the disk. */
   Saved save(InputStream backup, Kind kind, Instant now) throws IOException {
     Path file = isFolder ? unused("skep-", now, kind == Kind.STALE ? ".stale.age" : ".age") : place;
-    Path part = Files.createTempFile(folder, ".skep-", ".part");
-    part.toFile().deleteOnExit(); // if the command is interrupted
-    try (FileChannel out = FileChannel.open(part, StandardOpenOption.WRITE);
-        FileChannel entries = FileChannel.open(folder)) {
-      backup.transferTo(Channels.newOutputStream(out));
-      out.force(true);
+    try (AtomicFile next = AtomicFile.openForUser(file);
+        OutputStream out = Files.newOutputStream(next.temporary())) {
+      backup.transferTo(out);
+      next.sync();
       Path earlier = Files.exists(file) && Files.size(file) > 0 ? setAside(kind) : null;
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-      entries.force(true);
+      next.commit();
       return new Saved(file, earlier);
-    } finally {
-      Files.deleteIfExists(part);
     }
   }
 

@@ -13,7 +13,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.transport.SSLConfig;
 import io.skep.ca.PemContext;
 import io.skep.ca.PkiException;
-import io.skep.text.TextFile;
+import io.skep.files.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

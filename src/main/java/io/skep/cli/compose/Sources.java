@@ -2,14 +2,14 @@ package io.skep.cli.compose;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skep.text.TextFile;
+import io.skep.files.Directories;
+import io.skep.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,11 +92,7 @@ final class Sources implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try (Stream<Path> all = Files.walk(temporary)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
+    Directories.delete(temporary);
   }
 
   private Path readable(Path file, Shell shell) throws IOException {

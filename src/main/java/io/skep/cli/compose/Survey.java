@@ -3,7 +3,7 @@ package io.skep.cli.compose;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.skep.compose.FileFormat;
-import io.skep.text.TextFile;
+import io.skep.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
 import io.skep.cli.client.PastMoment;
-import io.skep.text.TextFile;
+import io.skep.files.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

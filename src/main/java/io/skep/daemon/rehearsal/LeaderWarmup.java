@@ -16,6 +16,7 @@ import io.skep.daemon.settings.Settings;
 import io.skep.diagnosis.network.NetworkCheck;
 import io.skep.dispatcher.NodeClocks;
 import io.skep.dispatcher.NodeMonitoring;
+import io.skep.files.Directories;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.raft.RaftJournalExtension;
 import io.skep.leader.Duties;
@@ -23,7 +24,6 @@ import io.skep.leader.TermActors;
 import io.skep.model.IdSource;
 import io.skep.model.Principal;
 import io.skep.model.SecretBox;
-import io.skep.node.DataDirectory;
 import io.skep.state.ViewArchive;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,11 +91,11 @@ final class LeaderWarmup implements AutoCloseable {
    */
   static int run(Path folder, Settings settings, SecretBox box, EngineProxy engineProxy, int writes)
       throws IOException, InterruptedException {
-    DataDirectory.delete(folder); // left behind if the process ended during a warm-up
+    Directories.delete(folder); // left behind if the process ended during a warm-up
     try (LeaderWarmup leaderWarmup = new LeaderWarmup(folder, settings.all())) {
       return leaderWarmup.lead(settings, box, engineProxy, writes);
     } finally {
-      DataDirectory.delete(folder);
+      Directories.delete(folder);
     }
   }
 

@@ -32,13 +32,13 @@ import io.skep.daemon.settings.Settings;
 import io.skep.diagnosis.health.ExaminedManager;
 import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.diagnosis.health.HostConditions;
+import io.skep.files.Directories;
 import io.skep.leader.Duties;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AdvertiseAddress;
-import io.skep.node.DataDirectory;
 import io.skep.node.JournalPlace;
 import io.skep.node.NodeKeys;
 import io.skep.node.StoredFormat;
@@ -216,7 +216,7 @@ public final class SwarmNode implements ExaminedNode, AutoCloseable {
       // After a crash, a state with "member" but no journal would start a new Raft group.
       state.as(NodeRole.WORKER, false).write(around.folder());
       JournalPlace.delete(around.folder());
-      DataDirectory.delete(OutputFiles.folder(around.folder()));
+      Directories.delete(OutputFiles.folder(around.folder()));
     }
     if (!state.isManager()) {
       nodeKeys.forgetShared();

@@ -1,6 +1,7 @@
 package io.skep.journal.cassandra;
 
 import com.datastax.oss.driver.api.core.DriverException;
+import io.skep.files.Directories;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.TermOpened;
 import io.skep.journal.copy.CopiedEvent;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,7 +128,8 @@ public final class JournalRepair implements AutoCloseable {
                     + seen.index()
                     + "-"
                     + now.getEpochSecond());
-    return Optional.of(Files.move(files.folder(), aside, StandardCopyOption.ATOMIC_MOVE));
+    Directories.move(files.folder(), aside);
+    return Optional.of(aside);
   }
 
   private boolean giveUp(LogSurvey survey, String node, Instant now, Notice notice) {

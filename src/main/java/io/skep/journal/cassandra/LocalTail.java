@@ -1,6 +1,7 @@
 package io.skep.journal.cassandra;
 
 import com.typesafe.config.Config;
+import io.skep.files.Directories;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -103,7 +104,7 @@ final class LocalTail implements AutoCloseable {
       began = clock.instant();
       trimmed = Instant.EPOCH;
       bytes = 0;
-      later(files::syncNames);
+      later(() -> Directories.sync(files.folder()));
     }
     return file;
   }

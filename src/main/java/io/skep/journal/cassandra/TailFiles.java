@@ -1,13 +1,11 @@
 package io.skep.journal.cassandra;
 
+import io.skep.files.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 
@@ -61,19 +59,8 @@ record TailFiles(Path folder) {
 
   /** Records the newest event durably. */
   void mark(LogPlace seen) throws IOException {
-    var next =
-        Files.writeString(folder.resolve("seen.new"), seen.index() + " " + seen.term() + "\n");
-    try (var file = FileChannel.open(next, StandardOpenOption.WRITE)) {
-      file.force(true);
-    }
-    Files.move(next, folder.resolve("seen"), StandardCopyOption.ATOMIC_MOVE);
-    syncNames();
-  }
-
-  /** Makes the creation and the renaming of files durable. */
-  void syncNames() throws IOException {
-    try (var names = FileChannel.open(folder, StandardOpenOption.READ)) {
-      names.force(true);
-    }
+    var text = seen.index() + " " + seen.term() + "\n";
+    AtomicFile.replace(
+        folder.resolve("seen"), text.getBytes(StandardCharsets.US_ASCII), AtomicFile.PUBLIC);
   }
 }

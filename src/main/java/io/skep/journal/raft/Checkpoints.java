@@ -1,11 +1,10 @@
 package io.skep.journal.raft;
 
+import io.skep.files.Directories;
 import io.skep.journal.JournalUnavailableException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -144,17 +143,15 @@ final class Checkpoints implements StateMachineStorage {
     }
     Files.createDirectories(target);
     var unfinished = target.resolve(UNFINISHED);
-    if (Files.exists(unfinished)) {
-      delete(unfinished);
-    }
+    Directories.delete(unfinished);
     var state = store.checkpoint(unfinished);
     var checkpoint =
         target.resolve("checkpoint." + state.appliedTerm() + "_" + state.appliedIndex());
-    Files.move(unfinished, checkpoint, StandardCopyOption.ATOMIC_MOVE);
+    Directories.move(unfinished, checkpoint);
     newest = new CheckpointSnapshot(checkpoint, state.appliedTerm(), state.appliedIndex());
     for (var old : all(target)) {
       if (before != null && old.getIndex() < before.getIndex()) {
-        delete(old.directory());
+        Directories.delete(old.directory());
       }
     }
   }
@@ -197,21 +194,11 @@ final class Checkpoints implements StateMachineStorage {
               new CheckpointSnapshot(
                   entry, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
         } else {
-          delete(entry);
+          Directories.delete(entry);
         }
       }
     }
     found.sort(Comparator.comparingLong(CheckpointSnapshot::getIndex).reversed());
     return found;
-  }
-
-  private static void delete(Path tree) throws IOException {
-    try (var files = Files.walk(tree)) {
-      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    } catch (UncheckedIOException e) {
-      throw new IOException("cannot delete the old checkpoint " + tree, e);
-    }
   }
 }

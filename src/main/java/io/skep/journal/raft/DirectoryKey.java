@@ -1,16 +1,12 @@
 package io.skep.journal.raft;
 
+import io.skep.files.AtomicFile;
 import io.skep.journal.PayloadKey;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.EnumSet;
 
 /** The key of a journal without a swarm: 32 random bytes in a file that only its owner can read. */
 final class DirectoryKey {
@@ -53,23 +49,7 @@ final class DirectoryKey {
         keys, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     var key = new byte[BYTES];
     new SecureRandom().nextBytes(key);
-    var unfinished = file.resolveSibling(FILE + ".new");
-    Files.deleteIfExists(unfinished);
-    try (var channel =
-        FileChannel.open(
-            unfinished,
-            EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      var buffer = ByteBuffer.wrap(key);
-      while (buffer.hasRemaining()) {
-        channel.write(buffer);
-      }
-      channel.force(true);
-    }
-    Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-    try (var folder = FileChannel.open(keys, StandardOpenOption.READ)) {
-      folder.force(true);
-    }
+    AtomicFile.replace(file, key, AtomicFile.PRIVATE);
     return key;
   }
 }

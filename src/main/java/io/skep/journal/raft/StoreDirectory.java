@@ -1,12 +1,9 @@
 package io.skep.journal.raft;
 
+import io.skep.files.Directories;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 
 /**
  * Replaces the store with a checkpoint. After a crash, one of the two is complete.
@@ -31,22 +28,23 @@ final class StoreDirectory {
   void recover() throws IOException {
     if (!Files.exists(store) && Files.exists(outgoing)) {
       // The old store was already moved away, which only happens after the new one is complete.
-      Files.move(incoming, store, StandardCopyOption.ATOMIC_MOVE);
+      Directories.move(incoming, store);
     }
-    delete(incoming);
-    delete(outgoing);
+    Directories.delete(incoming);
+    Directories.delete(outgoing);
   }
 
   /** Moves a damaged store out of the way, in the place of an earlier one, and says where to. */
   Path setAside() throws IOException {
     var damaged = store.resolveSibling(store.getFileName() + ".damaged");
-    delete(damaged);
-    return Files.move(store, damaged, StandardCopyOption.ATOMIC_MOVE);
+    Directories.delete(damaged);
+    Directories.move(store, damaged);
+    return damaged;
   }
 
   /** Writes the new store next to the old one. */
   void prepare(Path checkpoint) throws IOException {
-    delete(incoming);
+    Directories.delete(incoming);
     Files.createDirectories(incoming);
     try (var files = Files.newDirectoryStream(checkpoint)) {
       for (var file : files) {
@@ -58,15 +56,14 @@ final class StoreDirectory {
         }
       }
     }
-    force(incoming, StandardOpenOption.READ);
+    Directories.sync(incoming);
   }
 
   /** Replaces the old store with the new one; the store must be closed. */
   void swap() throws IOException {
-    Files.move(store, outgoing, StandardCopyOption.ATOMIC_MOVE);
-    Files.move(incoming, store, StandardCopyOption.ATOMIC_MOVE);
-    force(store.resolveSibling("."), StandardOpenOption.READ);
-    delete(outgoing);
+    Directories.move(store, outgoing);
+    Directories.move(incoming, store);
+    Directories.delete(outgoing);
   }
 
   private static void linkOrCopy(Path from, Path to) throws IOException {
@@ -79,23 +76,6 @@ final class StoreDirectory {
 
   private static void copy(Path from, Path to) throws IOException {
     Files.copy(from, to);
-    force(to, StandardOpenOption.WRITE);
-  }
-
-  private static void force(Path path, StandardOpenOption how) throws IOException {
-    try (var channel = FileChannel.open(path, how)) {
-      channel.force(true);
-    }
-  }
-
-  private static void delete(Path tree) throws IOException {
-    if (!Files.exists(tree)) {
-      return;
-    }
-    try (var files = Files.walk(tree)) {
-      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    Directories.sync(to);
   }
 }

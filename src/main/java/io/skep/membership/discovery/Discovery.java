@@ -1,6 +1,6 @@
 package io.skep.membership.discovery;
 
-import io.skep.text.TextFile;
+import io.skep.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.skep.protocol.web;
 
-import io.skep.text.TextFile;
+import io.skep.files.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

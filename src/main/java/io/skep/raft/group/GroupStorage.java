@@ -1,5 +1,6 @@
 package io.skep.raft.group;
 
+import io.skep.files.Directories;
 import io.skep.raft.GroupConfig;
 import io.skep.raft.ratis.ForcedConfiguration;
 import io.skep.raft.ratis.LogCorruptException;
@@ -9,7 +10,6 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
@@ -126,12 +126,6 @@ public final class GroupStorage {
       throw new LogCorruptException(
           groupDir.resolve("current/raft-meta"), 0, "the file is missing but there is a log");
     }
-    if (Files.isDirectory(groupDir)) {
-      try (var files = Files.walk(groupDir)) {
-        for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
+    Directories.delete(groupDir);
   }
 }

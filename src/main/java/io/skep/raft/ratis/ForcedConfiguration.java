@@ -1,5 +1,6 @@
 package io.skep.raft.ratis;
 
+import io.skep.files.Directories;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -89,9 +90,7 @@ public final class ForcedConfiguration {
       writeAll(channel, record);
       channel.force(true);
     }
-    try (var folder = FileChannel.open(end.file().getParent(), StandardOpenOption.READ)) {
-      folder.force(true);
-    }
+    Directories.sync(Directories.parent(end.file()));
   }
 
   /** Encodes an entry as {@link SegmentFile} reads it: size, entry, and the CRC-32C of both. */

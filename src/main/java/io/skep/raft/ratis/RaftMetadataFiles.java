@@ -1,15 +1,13 @@
 package io.skep.raft.ratis;
 
+import io.skep.files.AtomicFile;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.Map;
@@ -137,13 +135,8 @@ public final class RaftMetadataFiles {
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Writes a temporary file and syncs it before it replaces the old one. */
+  /** Replaces a file, with the permissions that Ratis gives it. */
   public static void replace(Path file, byte[] bytes) throws IOException {
-    var beside = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(beside, bytes);
-    try (var channel = FileChannel.open(beside, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
-    Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    AtomicFile.replace(file, bytes, AtomicFile.PUBLIC);
   }
 }

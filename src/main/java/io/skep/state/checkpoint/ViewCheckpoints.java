@@ -1,6 +1,7 @@
 package io.skep.state.checkpoint;
 
 import com.typesafe.config.Config;
+import io.skep.files.AtomicFile;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.PayloadCipher;
@@ -15,7 +16,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -227,16 +227,15 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   private void write(SwarmView view, Instant latest) {
     long begun = System.nanoTime();
     CheckpointFile file = CheckpointFile.in(folder, view.index(), latest);
-    Path unfinished = file.path().resolveSibling(file.name() + ".new");
     Deflater fast = new Deflater(Deflater.BEST_SPEED);
-    try {
-      try (OutputStream disk = Files.newOutputStream(unfinished);
+    try (AtomicFile next = AtomicFile.open(file.path(), AtomicFile.PUBLIC)) {
+      try (OutputStream disk = Files.newOutputStream(next.temporary());
           OutputStream sealed = SealedBlocks.writer(disk, file.name(), cipher);
           DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(sealed, fast))) {
         out.writeUTF(lastEvent(view.index()));
         ViewFormat.write(view, out);
       }
-      Files.move(unfinished, file.path(), StandardCopyOption.ATOMIC_MOVE);
+      next.rename();
       Long before = files.lowerKey(file.index());
       files.put(file.index(), file);
       thin();
@@ -244,7 +243,6 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "checkpoint {} could not be written; starts take longer: {}", file.path(), e.toString());
-      delete(unfinished);
     } finally {
       fast.end();
       notBefore = System.nanoTime() + limits.rest() * (System.nanoTime() - begun);

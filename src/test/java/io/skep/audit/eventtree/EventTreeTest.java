@@ -13,8 +13,8 @@ import io.skep.audit.proof.MerkleProof;
 import io.skep.audit.proof.SignedNote;
 import io.skep.audit.proof.SignerKey;
 import io.skep.audit.proof.TilePath;
+import io.skep.files.Directories;
 import io.skep.journal.raft.TestJournal;
-import io.skep.node.DataDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -118,7 +118,7 @@ final class EventTreeTest {
     try (EventTree tree = tree("tree")) {
       assertThat(checkpoint(tree)).isEqualTo(anew());
     }
-    DataDirectory.delete(hashes);
+    Directories.delete(hashes);
     try (EventTree tree = tree("tree")) {
       assertThat(checkpoint(tree)).isEqualTo(anew());
     }

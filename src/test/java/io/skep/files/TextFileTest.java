@@ -1,4 +1,4 @@
-package io.skep.text;
+package io.skep.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.skep.text;
+package io.skep.files;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.skep.text;
+package io.skep.files;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
