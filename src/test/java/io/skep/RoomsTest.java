@@ -193,6 +193,29 @@ final class RoomsTest {
             "cli.migration.SwarmImport");
   }
 
+  /** All others ask for a {@link io.skep.model.Feature}, and so cannot compare formats. */
+  @Test
+  void onlyTheUpgradeAndTheStorageReadTheNumberOfAFormat() {
+    Pattern number =
+        Pattern.compile(
+            ".*\\.(SwarmView|Cluster|Release|UpgradeStatus|.*NodeRelease)\\.format\\(\\)");
+    assertThat(using(number, type -> true))
+        .as("these store, raise or report a format, or ask whether a release can read it")
+        .containsOnly(
+            "api.control.ManagerPromotion",
+            "api.swarm.UpgradeRoutes",
+            "backup.LiveBackup",
+            "daemon.swarm.RaftGroupJoin",
+            "diagnosis.doctor.SwarmChecks",
+            "entity.cluster.Cluster",
+            "entity.cluster.ClusterDecider",
+            "entity.cluster.ClusterEvent",
+            "node.StoredFormat",
+            "state.SwarmView",
+            "state.UpgradeStatus",
+            "state.WayBack");
+  }
+
   @Test
   void filesAreReplacedInOnePlace() {
     Pattern own = Pattern.compile(".*\\.(ATOMIC_MOVE|File\\.renameTo\\(.*|createTempFile\\(.*)");

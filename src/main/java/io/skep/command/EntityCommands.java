@@ -15,12 +15,10 @@ import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.access.Policy;
 import io.skep.entity.cluster.ClusterCommand;
-import io.skep.entity.cluster.ClusterRejection;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.network.NetworkCommand;
 import io.skep.entity.network.NetworkCommand.AttachContainer;
 import io.skep.entity.network.NetworkCommand.ObserveContainer;
-import io.skep.entity.network.NetworkEvent.ContainerObserved;
 import io.skep.entity.node.NodeCommand;
 import io.skep.entity.payload.PayloadCommand;
 import io.skep.entity.refusal.CommandRefused;
@@ -35,6 +33,7 @@ import io.skep.entity.volume.VolumeCommand;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
@@ -206,8 +205,8 @@ public final class EntityCommands implements Commands {
   public CompletionStage<CommandResult> network(NetworkId id, NetworkCommand command, Meta meta) {
     AdmissionRule rule = NetworkRules.of(view(), id, command);
     if (command instanceof ObserveContainer) {
-      return since(
-          ContainerObserved.FORMAT,
+      return ifAllowed(
+          Feature.CONTAINER_NAMES,
           () -> jointly(rule, EntityKind.NETWORK, id.value(), command, meta));
     }
     return admitted(
@@ -290,7 +289,7 @@ public final class EntityCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta) {
     return command instanceof RequestServed
-        ? since(RequestServed.FORMAT, () -> route(EntityKind.REQUEST, id, command, meta))
+        ? ifAllowed(Feature.REQUEST_RECORDS, () -> route(EntityKind.REQUEST, id, command, meta))
         : route(EntityKind.REQUEST, id, command, meta);
   }
 
@@ -307,22 +306,21 @@ public final class EntityCommands implements Commands {
 
   @Override
   public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
-    return since(
-        AccessEvent.formatOf(change), () -> route(EntityKind.ACCESS, Policy.ID, change, meta));
+    return ifAllowed(
+        AccessEvent.featureOf(change), () -> route(EntityKind.ACCESS, Policy.ID, change, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
-    return since(AccessEvent.FORMAT, () -> route(EntityKind.EXEC, id, entered, meta));
+    return ifAllowed(Feature.EXEC_RECORDS, () -> route(EntityKind.EXEC, id, entered, meta));
   }
 
   /** Keeps events out of the log that a manager of the previous release could not read. */
-  private CompletionStage<CommandResult> since(
-      int format, Supplier<CompletionStage<CommandResult>> command) {
-    return view().format() >= format
+  private CompletionStage<CommandResult> ifAllowed(
+      Feature feature, Supplier<CompletionStage<CommandResult>> command) {
+    return view().allows(feature)
         ? command.get()
-        : CompletableFuture.completedFuture(
-            new CommandResult.Refused(new ClusterRejection.UpgradeUnfinished()));
+        : CompletableFuture.completedFuture(new CommandResult.Refused(feature.refusal()));
   }
 
   private CompletionStage<CommandResult> route(

@@ -1,11 +1,10 @@
 package io.skep.dispatcher;
 
 import io.skep.entity.task.Task;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
-import io.skep.model.Release;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.probe.TaskProbe.Finding;
 import io.skep.protocol.probe.TaskProber;
@@ -23,9 +22,6 @@ import java.util.Set;
  * that have rebooted: their port of overlay networks is closed. Not thread-safe.
  */
 final class AbsentNodes implements AutoCloseable {
-  /** The first format whose nodes keep their own firewall from calling that port closed. */
-  private static final int PROBED_SINCE = 4;
-
   private final TaskProber prober;
 
   /** Nodes that are asked once while their daemon runs, to learn whether the port seems closed. */
@@ -73,10 +69,9 @@ final class AbsentNodes implements AutoCloseable {
   }
 
   private static boolean carriesOverlays(SwarmView view, NodeId node) {
-    NodeDescription description = view.node(node).map(it -> it.value().description()).orElse(null);
-    Release release = description == null ? null : description.release();
-    return release != null
-        && release.format() >= PROBED_SINCE
+    return view.node(node)
+            .filter(it -> it.value().release().supports(Feature.TASK_PROBES))
+            .isPresent()
         && NetworkFeed.node(view, node).filter(peer -> !peer.down()).isPresent()
         && running(view, node).stream()
             .map(id -> view.task(id).orElseThrow().value())

@@ -6,6 +6,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.ConfigId;
 import io.skep.model.Decrypter;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
 import io.skep.model.spec.DeviceLabel;
@@ -50,7 +51,7 @@ final class AssignedDependencies {
         networks.notCarried(),
         networks.made(),
         networks.overlays(),
-        view.format() >= DeviceLabel.FORMAT && DeviceLabel.isAsked(task.spec()),
+        view.allows(Feature.DEVICES) && DeviceLabel.isAsked(task.spec()),
         task.volumes(),
         null);
   }

@@ -2,10 +2,10 @@ package io.skep.dispatcher;
 
 import io.skep.dispatcher.SecretRequests.Wanted;
 import io.skep.entity.task.Task;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Release;
 import io.skep.model.TaskId;
-import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.protocol.AssignedTask;
 import io.skep.protocol.DispatcherMessage;
@@ -58,7 +58,7 @@ final class DriverSecrets {
 
   /** Notes what an agent can do and what it has lost, before it gets its tasks. */
   void registered(SwarmView view, NodeId node, @Nullable Release release, List<TaskId> lost) {
-    if (release == null || release.format() < PayloadSpec.DRIVERS_FORMAT) {
+    if (release == null || !release.supports(Feature.SECRET_DRIVERS)) {
       outdated.add(node);
     } else {
       outdated.remove(node);

@@ -12,6 +12,7 @@ import io.skep.entity.node.NodeEvent;
 import io.skep.entity.node.NodeState;
 import io.skep.entity.node.NodeStatus;
 import io.skep.model.Cause;
+import io.skep.model.Feature;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -157,7 +158,7 @@ final class NodeMonitor {
   /** Handles the conditions that a node says it has; it repeats them with each heartbeat. */
   void reported(SwarmView view, NodeId id, List<NodeCondition> conditions) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
-    if (node == null || view.format() < NodeCondition.FORMAT) {
+    if (node == null || !view.allows(Feature.NODE_CONDITIONS)) {
       return;
     }
     List<NodeCondition> all =

@@ -2,6 +2,7 @@ package io.skep.leader;
 
 import io.skep.entity.service.Service;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
@@ -32,9 +33,6 @@ import java.util.function.Consumer;
  * still pulls for itself. Thread-safe.
  */
 final class PullsAhead implements ViewListener {
-  /** From this format on, all nodes know the question. */
-  private static final int FORMAT = 3;
-
   /** How many nodes pull for one service at a time, which spares the registry. */
   private static final int AT_ONCE = 16;
 
@@ -80,7 +78,10 @@ final class PullsAhead implements ViewListener {
 
   private void look(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
-    if (service == null || service.hasSettled() || service.hasPaused() || view.format() < FORMAT) {
+    if (service == null
+        || service.hasSettled()
+        || service.hasPaused()
+        || !view.allows(Feature.PULLS_AHEAD)) {
       revisions.remove(id);
     } else if (!Objects.equals(revisions.put(id, service.revision()), service.revision())) {
       Thread.ofVirtual()

@@ -8,9 +8,6 @@ package io.skep.model;
  * that asks for its {@link #owner} connects the two.
  */
 public final class OneOff {
-  /** The first format with such tasks. An earlier leader would remove them as orphans. */
-  public static final int FORMAT = 3;
-
   /** On the task and its container: {@link #ATTACHED} or {@link #DETACHED}. */
   public static final String LABEL = "io.skep.run";
 

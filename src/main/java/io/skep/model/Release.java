@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * A version of Skep. The rules for formats are in {@code docs/storage-format.md}.
@@ -23,6 +24,19 @@ public record Release(String version, int format) {
 
   /** This one. Its version is that of the pom. */
   public static final Release CURRENT = new Release(builtVersion(), 4);
+
+  /** Returns the oldest release that can read this format. */
+  public static Release oldestWith(int format) {
+    return Stream.of(FIRST, SECOND, THIRD)
+        .filter(release -> release.format >= format)
+        .findFirst()
+        .orElse(CURRENT);
+  }
+
+  /** Whether a node with this release knows the feature. */
+  public boolean supports(Feature feature) {
+    return feature.isIn(format);
+  }
 
   private static String builtVersion() {
     try (InputStream in =

@@ -8,6 +8,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.ConfigId;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
 import io.skep.model.Release;
@@ -358,5 +359,10 @@ public record SwarmView(
   /** The format of the events that may be written, see {@link Release#format}. */
   public int format() {
     return cluster == null ? Release.FIRST.format() : cluster.value().format();
+  }
+
+  /** Whether the swarm's format has this feature. */
+  public boolean allows(Feature feature) {
+    return feature.isIn(format());
   }
 }

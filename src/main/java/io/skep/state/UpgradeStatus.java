@@ -31,12 +31,11 @@ public record UpgradeStatus(int format, int newest, List<NodeRelease> nodes) {
 
   private static NodeRelease of(NodeId id, Node node) {
     Optional<NodeDescription> said = Optional.ofNullable(node.description());
-    Release release = said.map(NodeDescription::release).orElse(Release.FIRST);
     return new NodeRelease(
         said.map(NodeDescription::hostname).orElse(id.value()),
         String.valueOf(node.spec().role()),
-        release.version(),
-        release.format());
+        node.release().version(),
+        node.release().format());
   }
 
   /** The names of the nodes that cannot read the newest format. */

@@ -62,10 +62,7 @@ public record WayBack(long read, Optional<Obstacle> closedBy) {
 
   /** The oldest release that can read the log of a swarm with this format. */
   public Release oldest(int format) {
-    int needed = closedBy.isPresent() ? Math.max(format, Release.SECOND.format()) : format;
-    return List.of(Release.FIRST, Release.SECOND, Release.THIRD).stream()
-        .filter(release -> release.format() >= needed)
-        .findFirst()
-        .orElse(Release.CURRENT);
+    return Release.oldestWith(
+        closedBy.isPresent() ? Math.max(format, Release.SECOND.format()) : format);
   }
 }

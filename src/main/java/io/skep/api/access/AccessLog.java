@@ -15,13 +15,12 @@ import io.skep.api.http.Router;
 import io.skep.api.record.Bodies;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.audit.record.RecordIntake;
-import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.ContainerEntered;
-import io.skep.entity.request.RequestServed;
 import io.skep.model.Approved;
 import io.skep.model.Cause;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
@@ -127,7 +126,7 @@ public final class AccessLog {
       return;
     }
     ActiveSwarm swarm = gate.manager();
-    boolean current = swarm.view().current().format() >= RequestServed.FORMAT;
+    boolean current = swarm.view().current().allows(Feature.REQUEST_RECORDS);
     if (atHome && (current || swarm.leader().stale().isPresent())) {
       return;
     }
@@ -215,7 +214,7 @@ public final class AccessLog {
       swarm.refusals().refused(meta, EntityKind.ACCESS, note.request(), note.refusal());
       return CompletableFuture.completedFuture(ApiResponse.empty(204));
     }
-    if (note.entered() != null && swarm.view().current().format() < AccessEvent.FORMAT) {
+    if (note.entered() != null && !swarm.view().current().allows(Feature.EXEC_RECORDS)) {
       noteEarly(swarm, meta, note.entered());
     }
     return (note.entered() != null

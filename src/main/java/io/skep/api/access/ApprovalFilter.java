@@ -14,11 +14,10 @@ import io.skep.entity.access.AccessEvent.AccessEnabled;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.AccessEvent.ApprovalReturned;
 import io.skep.entity.access.AccessEvent.ApprovalUsed;
-import io.skep.entity.access.AccessEvent.OfApproval;
 import io.skep.entity.access.Approval;
 import io.skep.entity.access.Policy;
-import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.Approved;
+import io.skep.model.Feature;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -74,7 +73,7 @@ record ApprovalFilter(ApprovalLog log) {
     }
     String id = id(swarm, ca, wanted.identity(request.target().rawQuery()));
     Approval known = policy.approval(id, Instant.now()).orElse(null);
-    boolean ends = swarm.view().current().format() >= OfApproval.ENDS_FORMAT;
+    boolean ends = swarm.view().current().allows(Feature.APPROVAL_ENDS);
     if (known == null || known.state() != Approval.State.APPROVED) {
       ApiException.await(
           log.write(
@@ -105,7 +104,7 @@ record ApprovalFilter(ApprovalLog log) {
 
   /** Until an upgrade is finished there are no cluster volumes, and some nodes lack their kind. */
   private static List<Action> storable(List<Action> actions, ActiveSwarm swarm) {
-    return swarm.view().current().format() >= VolumeEvent.FORMAT
+    return swarm.view().current().allows(Feature.CLUSTER_VOLUMES)
         ? actions
         : actions.stream().filter(each -> each.kind() != Kind.CLUSTER_VOLUME).toList();
   }

@@ -11,6 +11,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Json;
 import io.skep.api.service.RebalanceRoutes;
+import io.skep.model.Feature;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,9 +21,6 @@ import java.util.Map;
 /** Limits a rebalancing to the services that its client may update. */
 final class RebalanceRequest {
   private static final Action OF_ALL = new Action(Verb.UPDATE, Kind.SERVICE);
-
-  /** Leaders of earlier formats may not know {@link RebalanceRoutes#AMONG}. */
-  private static final int AMONG_FORMAT = 3;
 
   private RebalanceRequest() {}
 
@@ -38,7 +36,7 @@ final class RebalanceRequest {
     }
     List<String> asked =
         request.json().path("services").valueStream().map(JsonNode::asText).toList();
-    if (asked.isEmpty() && view.format() < AMONG_FORMAT) {
+    if (asked.isEmpty() && !view.allows(Feature.LIMITED_REBALANCE)) {
       throw new ApiException(
           400, "services: none (expected: names, until the upgrade is finished)");
     }

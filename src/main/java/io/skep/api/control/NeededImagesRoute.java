@@ -4,8 +4,8 @@ import io.skep.access.Access;
 import io.skep.api.forwarding.ForwardedRequest;
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.NeededImages;
-import io.skep.entity.request.RequestServed;
 import io.skep.journal.SwarmJournal;
+import io.skep.model.Feature;
 import io.skep.model.image.CleanupRule;
 import io.skep.model.image.LocalImage;
 import io.skep.state.LiveView;
@@ -81,7 +81,7 @@ public final class NeededImagesRoute {
   }
 
   private HttpResponse answer(SwarmView now, Question question) {
-    if (now.format() < RequestServed.FORMAT) {
+    if (!now.allows(Feature.IMAGE_CLEANUP)) {
       return ControlJson.refusal(HELD, "the upgrade is not finished");
     }
     Set<String> references = needed.in(now, question.keep());

@@ -14,10 +14,10 @@ import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.task.Task;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
-import io.skep.orchestrator.oneoff.OneOffs;
 import io.skep.orchestrator.oneoff.RunOutcome;
 import io.skep.orchestrator.oneoff.RunRequest;
 import java.time.Duration;
@@ -97,11 +97,9 @@ public final class RunRoutes {
     ApiException.await(gate.upToDate(request));
     ActiveSwarm swarm = gate.manager();
     // The leader of an earlier release does not know the order.
-    OneOffs.formatFault(swarm.view().current())
-        .ifPresent(
-            why -> {
-              throw new ApiException(409, why);
-            });
+    if (!swarm.view().current().allows(Feature.ONE_OFF_TASKS)) {
+      throw new ApiException(409, Feature.ONE_OFF_TASKS.refusal().message());
+    }
     RunOrders.Run run =
         RunOrders.Run.of(new TaskId(swarm.ids().next()), ErrorResponses.meta(request));
     orders.create(run, request.variable("id"), revision, asked);

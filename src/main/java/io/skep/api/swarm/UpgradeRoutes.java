@@ -12,6 +12,7 @@ import io.skep.api.http.Router;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.command.admission.FormatRules;
 import io.skep.entity.cluster.ClusterCommand;
+import io.skep.model.Feature;
 import io.skep.model.Release;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -65,9 +66,9 @@ public final class UpgradeRoutes {
   private Status statusOf(ActiveSwarm swarm, ApiRequest request) {
     SwarmView view = swarm.view().current();
     WayBack way =
-        view.format() == Release.FIRST.format()
-            ? search(swarm.history(), view.index(), request)
-            : WayBack.OPEN;
+        view.allows(Feature.RETENTION)
+            ? WayBack.OPEN
+            : search(swarm.history(), view.index(), request);
     return new Status(
         UpgradeStatus.of(view),
         way.oldest(view.format()).version(),

@@ -7,10 +7,9 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.entity.node.Node;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
-import io.skep.model.Release;
-import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion;
 import io.skep.protocol.AgentQuestions;
@@ -19,7 +18,6 @@ import io.skep.state.Versioned;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -93,10 +91,8 @@ public final class UsageQuestions {
     if (node == null || node.isDown()) {
       return unable(node == null ? "it was removed" : "it is down");
     }
-    Release release =
-        Optional.ofNullable(node.description()).map(NodeDescription::release).orElse(Release.FIRST);
-    return release.format() <= Release.SECOND.format()
-        ? unable("it runs Skep " + release.version() + ", which measures nothing")
+    return !node.release().supports(Feature.USAGE)
+        ? unable("it runs Skep " + node.release().version() + ", which measures nothing")
         : agents
             .get()
             .ask(id, question, PATIENCE)

@@ -1,6 +1,7 @@
 package io.skep.audit.output;
 
 import com.typesafe.config.Config;
+import io.skep.model.Feature;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.LastOutputLabel;
 import io.skep.state.SwarmView;
@@ -13,9 +14,6 @@ import java.util.Optional;
  * @param age how long output is kept after a failure
  */
 public record OutputSettings(boolean enabled, Duration age) {
-  /** Earlier releases would neither pass on a removal nor delete their files. */
-  static final int FORMAT = 3;
-
   public static OutputSettings of(Config skep) {
     return new OutputSettings(
         skep.getBoolean("last-output.enabled"), skep.getDuration("last-output.age"));
@@ -23,7 +21,7 @@ public record OutputSettings(boolean enabled, Duration age) {
 
   /** Why no output of a service is kept; empty if it is. */
   Optional<String> off(SwarmView view, ServiceId service) {
-    if (view.format() < FORMAT) {
+    if (!view.allows(Feature.LAST_OUTPUT)) {
       return Optional.of("no output is kept until you run 'skep upgrade finish'");
     }
     if (!enabled) {

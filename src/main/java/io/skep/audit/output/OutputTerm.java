@@ -2,6 +2,7 @@ package io.skep.audit.output;
 
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.task.TaskEvent;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -111,7 +112,7 @@ final class OutputTerm implements ViewListener {
   }
 
   LastOutput.Removed remove(ServiceId service) {
-    if (context.view().current().format() < OutputSettings.FORMAT) {
+    if (!context.view().current().allows(Feature.LAST_OUTPUT)) {
       return new LastOutput.Removed(0, List.of());
     }
     requireMajority(copies.awaitLearned(MAJORITY));
@@ -140,7 +141,7 @@ final class OutputTerm implements ViewListener {
 
   private synchronized void findManagers() {
     Map<NodeId, String> others = new HashMap<>();
-    if (context.view().current().format() >= OutputSettings.FORMAT) {
+    if (context.view().current().allows(Feature.LAST_OUTPUT)) {
       for (Map.Entry<NodeId, ManagerStatus> each : context.view().managers().entrySet()) {
         String address = each.getValue().address();
         if (address != null && !each.getKey().equals(context.self())) {

@@ -7,6 +7,7 @@ import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.request.RequestServed;
 import io.skep.entity.task.Task;
 import io.skep.model.Cause;
+import io.skep.model.Feature;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
@@ -37,7 +38,7 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
    * @return fails with {@link Undelivered}
    */
   public CompletionStage<Void> accept(NodeId node, boolean own, List<RequestRecord> records) {
-    if (view.current().format() < RequestServed.FORMAT) {
+    if (!view.current().allows(Feature.REQUEST_RECORDS)) {
       return CompletableFuture.failedFuture(held());
     }
     CompletionStage<Void> written = CompletableFuture.completedFuture(null);

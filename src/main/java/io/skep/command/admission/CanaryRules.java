@@ -8,9 +8,9 @@ import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceRejection;
 import io.skep.entity.volume.Volume;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.Rejection;
-import io.skep.model.Release;
 import io.skep.model.ServiceId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.CanaryPolicy;
@@ -40,13 +40,10 @@ public final class CanaryRules {
     if (!declares || CanaryPolicy.of(next).isEmpty()) {
       return Optional.empty();
     }
-    if (view.cluster() != null && view.format() < CanaryPolicy.FORMAT) {
+    if (view.cluster() != null && !view.allows(Feature.CANARIES)) {
       return before != null && CanaryPolicy.of(before.spec()).isPresent()
           ? Optional.empty()
-          : Optional.of(
-              SpecFault.unreadable(
-                  "label %s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
-                      .formatted(CanaryPolicy.LABEL, Release.SECOND.version())));
+          : Optional.of(SpecFault.unreadable(Feature.CANARIES.refusal().message()));
     }
     CanaryStep step = before == null ? null : CanaryStep.of(before, next);
     if (before == null) {

@@ -1,11 +1,10 @@
 package io.skep.command.admission;
 
-import io.skep.entity.cluster.ClusterRejection;
 import io.skep.entity.deployment.DeploymentCommand;
 import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
-import io.skep.entity.deployment.DeploymentEvent;
 import io.skep.entity.deployment.DeploymentRejection;
 import io.skep.model.DeploymentId;
+import io.skep.model.Feature;
 import io.skep.model.Rejection;
 import io.skep.state.SwarmView;
 import java.util.Map;
@@ -31,8 +30,8 @@ public final class DeploymentRules {
 
   /** Returns why no deployment of a stack can start now. */
   public static Optional<Rejection> againstStart(SwarmView view, String stack) {
-    return view.cluster() != null && view.format() < DeploymentEvent.FORMAT
-        ? Optional.of(new ClusterRejection.UpgradeUnfinished())
+    return view.cluster() != null && !view.allows(Feature.DEPLOYMENTS)
+        ? Optional.of(Feature.DEPLOYMENTS.refusal())
         : view.shared()
             .deployments()
             .underWay(stack)

@@ -2,8 +2,8 @@ package io.skep.command.admission;
 
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.model.Feature;
 import io.skep.model.Rejection;
-import io.skep.model.Release;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.ServiceSpec;
@@ -31,16 +31,14 @@ final class DeviceRules {
         || (before != null && wanted.equals(DeviceLabel.text(before.spec().taskTemplate())))) {
       return Optional.empty();
     }
-    return view.format() < DeviceLabel.FORMAT
-        ? refusal(
-            "label %s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
-                .formatted(DeviceLabel.LABEL, Release.SECOND.version()))
-        : DeviceLabel.fault(wanted).map(Rejection.class::cast);
+    return view.allows(Feature.DEVICES)
+        ? DeviceLabel.fault(wanted).map(Rejection.class::cast)
+        : Optional.of(Feature.DEVICES.refusal());
   }
 
   /** Refuses to finish an upgrade by which services would gain devices. */
   static Optional<Rejection> againstFormat(SwarmView view, int format) {
-    if (view.format() >= DeviceLabel.FORMAT || format < DeviceLabel.FORMAT) {
+    if (view.allows(Feature.DEVICES) || !Feature.DEVICES.isIn(format)) {
       return Optional.empty();
     }
     String names =

@@ -3,8 +3,8 @@ package io.skep.command.admission;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceRejection.NoPortLeft;
 import io.skep.entity.service.ServiceRejection.PortTaken;
+import io.skep.model.Feature;
 import io.skep.model.Rejection;
-import io.skep.model.Release;
 import io.skep.model.ServiceId;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.address.ServiceAddresses;
@@ -27,31 +27,16 @@ final class PublishedPortRules {
   private static final String NAMED = "named";
   private static final String ON_HOSTS = "published on hosts";
 
-  /** Nodes of an earlier release would publish the ports on all their addresses. */
-  record LimitsNeedUpgrade() implements Rejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
-    public String message() {
-      return ("label %s is unknown to Skep %s, which would publish on all addresses: upgrade all"
-              + " nodes, then run 'skep upgrade finish'")
-          .formatted(PublishLabels.ADDRESS, Release.SECOND.version());
-    }
-  }
-
   private PublishedPortRules() {}
 
   /** Refuses new limits on addresses as long as a node may not know them. */
   static Optional<Rejection> tooNew(SwarmView view, @Nullable Service before, ServiceSpec spec) {
     PublishLabels wanted = PublishLabels.of(spec.labels());
     return wanted.equals(PublishLabels.NONE)
-            || view.format() >= PublishLabels.FORMAT
+            || view.allows(Feature.PUBLISH_ADDRESSES)
             || (before != null && wanted.equals(PublishLabels.of(before.spec().labels())))
         ? Optional.empty()
-        : Optional.of(new LimitsNeedUpgrade());
+        : Optional.of(Feature.PUBLISH_ADDRESSES.refusal());
   }
 
   static void lock(ServiceSpec spec, LockSet locks) {

@@ -2,7 +2,6 @@ package io.skep.command.admission;
 
 import io.skep.entity.network.Network;
 import io.skep.entity.service.AutomatedSpecs;
-import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.Addressed;
@@ -19,6 +18,7 @@ import io.skep.entity.service.ServiceRejection.JoinsIngress;
 import io.skep.entity.service.ServiceRejection.NameTaken;
 import io.skep.entity.service.ServiceRejection.NoIngressNetwork;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
@@ -60,7 +60,7 @@ public final class ServiceRules {
 
   /** Returns the command in the form whose events the format of the swarm allows. */
   public static ServiceCommand inFormat(SwarmView view, ServiceCommand command) {
-    return view.format() < Automatic.FORMAT ? new Plain(command) : command;
+    return view.allows(Feature.AUTOMATIC_UPDATES) ? command : new Plain(command);
   }
 
   /** Returns the rule for a service that rolls back after a failed update. */

@@ -1,13 +1,12 @@
 package io.skep.command.admission;
 
-import io.skep.entity.cluster.ClusterRejection;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.volume.Attachment;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeCommand;
-import io.skep.entity.volume.VolumeEvent;
 import io.skep.entity.volume.VolumeRejection;
 import io.skep.model.EntityKind;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.ObjectRejection;
 import io.skep.model.Rejection;
@@ -86,8 +85,8 @@ public final class VolumeRules {
   }
 
   private static Optional<Rejection> againstCreation(SwarmView view, VolumeId id, VolumeSpec spec) {
-    if (view.cluster() != null && view.format() < VolumeEvent.FORMAT) {
-      return Optional.of(new ClusterRejection.UpgradeUnfinished());
+    if (view.cluster() != null && !view.allows(Feature.CLUSTER_VOLUMES)) {
+      return Optional.of(Feature.CLUSTER_VOLUMES.refusal());
     }
     Volume namesake =
         view.shared().volumes().names().entrySet().stream()

@@ -6,8 +6,8 @@ import io.skep.audit.record.RecordIntake;
 import io.skep.audit.record.RequestRecord;
 import io.skep.daemon.manager.ManagerSystem;
 import io.skep.daemon.manager.SwarmManager;
-import io.skep.entity.request.RequestServed;
 import io.skep.entity.subscription.Undelivered;
+import io.skep.model.Feature;
 import io.skep.transport.ControlClient;
 import io.skep.transport.ControlException;
 import java.time.Duration;
@@ -37,7 +37,7 @@ public final class RecordsToLeader implements RecordDelivery {
             .orElseThrow(() -> new Undelivered("this node is locked, or is starting", false));
     ManagerSystem own =
         in.manager().map(SwarmManager::system).filter(ManagerSystem::knowsItsSwarm).orElse(null);
-    if (own != null && own.view().current().format() < RequestServed.FORMAT) {
+    if (own != null && !own.view().current().allows(Feature.REQUEST_RECORDS)) {
       throw RecordIntake.held();
     }
     if (own != null && own.leads()) {

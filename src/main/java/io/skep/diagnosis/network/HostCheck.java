@@ -1,9 +1,9 @@
 package io.skep.diagnosis.network;
 
 import io.skep.diagnosis.network.PathResults.Closed;
+import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.Release;
-import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AgentAnswer;
 import io.skep.protocol.AgentQuestion.ReadHost;
 import io.skep.protocol.AgentQuestion.Sender;
@@ -41,8 +41,8 @@ final class HostCheck {
     Map<Peer, CompletableFuture<Optional<AgentAnswer>>> asked = new LinkedHashMap<>();
     for (Peer node : nodes.able().stream().sorted(Comparator.comparing(Peer::name)).toList()) {
       NodeId id = new NodeId(node.id());
-      Release release = release(view, id);
-      if (release.format() <= Release.SECOND.format()) {
+      Release release = view.node(id).map(it -> it.value().release()).orElse(Release.FIRST);
+      if (!release.supports(Feature.HOST_CHECKS)) {
         unchecked.add(HostFindings.notUpgraded(nodes.name(id), release));
       } else if (known.stream().noneMatch(fault -> PathCheck.isUnchecked(fault, node))) {
         List<Sender> unheard =
@@ -71,13 +71,6 @@ final class HostCheck {
         });
     faults.replaceAll(fault -> exact.getOrDefault(fault, fault));
     return new NetworkReport(view.nodes().size(), faults, unchecked, oldLayout);
-  }
-
-  private static Release release(SwarmView view, NodeId id) {
-    return view.node(id)
-        .flatMap(node -> Optional.ofNullable(node.value().description()))
-        .map(NodeDescription::release)
-        .orElse(Release.FIRST);
   }
 
   private static Sender sender(Closed way) {

@@ -2,6 +2,7 @@ package io.skep.entity.access;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.access.Action;
+import io.skep.model.Feature;
 import io.skep.model.Sealed;
 import java.time.Instant;
 import java.util.List;
@@ -9,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Events of the policy. Each is also the command that asks for it. */
 public sealed interface AccessEvent {
-  /** The first format of a swarm that has the events of this package. */
-  int FORMAT = 2;
-
   /**
    * The policy is enforced from now on.
    *
@@ -24,10 +22,7 @@ public sealed interface AccessEvent {
    * Another CA signs for the API's servers and clients from now on. All client certificates end,
    * and so do approvals, whose ids depend on the key.
    */
-  record ClientCaReplaced(String certificate, Sealed key) implements AccessEvent {
-    /** The first format of a swarm that has this event. */
-    public static final int FORMAT = 3;
-  }
+  record ClientCaReplaced(String certificate, Sealed key) implements AccessEvent {}
 
   /** A role has these rules from now on; with none it is removed. */
   record RoleDefined(String role, List<String> rules) implements AccessEvent {}
@@ -76,9 +71,6 @@ public sealed interface AccessEvent {
 
   /** What becomes of a request that was held back. */
   interface OfApproval {
-    /** The first format of a swarm in which approvals end before they expire. */
-    int ENDS_FORMAT = 3;
-
     /** The id of the approval. */
     String id();
   }
@@ -104,11 +96,11 @@ public sealed interface AccessEvent {
   /** The engine has refused that attempt to enter a container, so the approval holds again. */
   record ApprovalReturned(String id, String attempt) implements AccessEvent, OfApproval {}
 
-  /** Returns the first format of a swarm that has this event. */
-  static int formatOf(AccessEvent event) {
+  /** Returns the feature that an event belongs to. */
+  static Feature featureOf(AccessEvent event) {
     if (event instanceof OfApproval && !(event instanceof RequestApproved)) {
-      return OfApproval.ENDS_FORMAT;
+      return Feature.APPROVAL_ENDS;
     }
-    return event instanceof ClientCaReplaced ? ClientCaReplaced.FORMAT : FORMAT;
+    return event instanceof ClientCaReplaced ? Feature.CLIENT_CA_ROTATION : Feature.ACCESS_CONTROL;
   }
 }

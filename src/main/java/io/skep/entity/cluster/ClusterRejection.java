@@ -51,17 +51,4 @@ public sealed interface ClusterRejection extends Rejection {
       return Code.INVALID_ARGUMENT;
     }
   }
-
-  /** The command would write an event of a newer format than the swarm has. */
-  record UpgradeUnfinished() implements ClusterRejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
-    public String message() {
-      return "this is new in this version: upgrade all nodes, then run 'skep upgrade finish'";
-    }
-  }
 }

@@ -8,9 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Events of a deployment. What it does to other objects are events of these. */
 public sealed interface DeploymentEvent {
-  /** The first format that has them. */
-  int FORMAT = 3;
-
   /**
    * A user has asked for these changes.
    *

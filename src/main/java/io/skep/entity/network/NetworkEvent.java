@@ -29,10 +29,7 @@ public sealed interface NetworkEvent {
   record ContainerAttached(ContainerEndpoint endpoint) implements NetworkEvent {}
 
   /** Such a container has started, stopped or got another name. */
-  record ContainerObserved(String container, ObservedContainer observed) implements NetworkEvent {
-    /** The first format with this event. */
-    public static final int FORMAT = 3;
-  }
+  record ContainerObserved(String container, ObservedContainer observed) implements NetworkEvent {}
 
   /** Such a container was disconnected, and its address is free again. */
   record ContainerDetached(String container) implements NetworkEvent {}

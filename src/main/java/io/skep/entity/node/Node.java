@@ -1,6 +1,7 @@
 package io.skep.entity.node;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.skep.model.Release;
 import io.skep.model.spec.node.Availability;
 import io.skep.model.spec.node.CsiInfo;
 import io.skep.model.spec.node.NodeCondition;
@@ -37,6 +38,12 @@ public record Node(
   /** Copies the list, which snapshots of earlier releases lack. */
   public Node {
     conditions = conditions == null ? List.of() : List.copyOf(conditions);
+  }
+
+  /** Returns the release that it last ran; 0.1.0 did not tell. */
+  public Release release() {
+    Release told = description == null ? null : description.release();
+    return told == null ? Release.FIRST : told;
   }
 
   /** Returns its condition of this type, if it has one. */

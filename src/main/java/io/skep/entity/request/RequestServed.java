@@ -37,9 +37,6 @@ public record RequestServed(
     int status,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long repeated)
     implements RequestEvent, RequestCommand {
-  /** The first format of a swarm that has this event. */
-  public static final int FORMAT = 3;
-
   /** The detail of work that has failed after the head of its response was sent. */
   public static final String FAILED = "failed";
 

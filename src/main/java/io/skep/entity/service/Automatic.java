@@ -24,9 +24,6 @@ public record Automatic(
     long version,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant due,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long from) {
-  /** The first format of a swarm in which updates have this mark. */
-  public static final int FORMAT = 3;
-
   /** What automation has done. */
   public enum Kind {
     /** It has started a run of a scheduled job. */

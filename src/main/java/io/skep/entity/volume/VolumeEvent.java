@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Events of a cluster volume. */
 public sealed interface VolumeEvent {
-  /** The first format with these events. */
-  int FORMAT = 3;
-
   /** A user has asked for the volume. */
   record VolumeCreated(VolumeSpec spec) implements VolumeEvent {}
 

@@ -26,9 +26,6 @@ public record PublishLabels(List<PortLimit> limits) {
   /** The label for all ports. With a dot and a published port or range, it is for those alone. */
   public static final String ADDRESS = "io.skep.publish.address";
 
-  /** The first format of a swarm in which all nodes obey the labels. */
-  public static final int FORMAT = 3;
-
   /** No limits. */
   public static final PublishLabels NONE = new PublishLabels(List.of());
 

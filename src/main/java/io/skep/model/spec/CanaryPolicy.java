@@ -26,9 +26,6 @@ public record CanaryPolicy(
   /** The label with the {@link #deadline}. */
   public static final String DEADLINE = "io.skep.canary.deadline";
 
-  /** The first format of a swarm that has canaries. */
-  public static final int FORMAT = 3;
-
   private static final long MOST = 1_000;
 
   /** Returns the policy of a spec; empty if it asks for no canaries, or has a fault. */

@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
   public static final String LABEL = "io.skep.devices";
 
-  /** Before this format, managers may have stored the label without asking for any right. */
-  public static final int FORMAT = 3;
-
   public static final DeviceLabel NONE = new DeviceLabel(List.of(), List.of());
 
   private static final Pattern CDI_NAME =

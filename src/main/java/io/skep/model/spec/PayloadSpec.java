@@ -20,9 +20,6 @@ public record PayloadSpec(
     @JsonInclude @Nullable Map<String, String> labels,
     @Nullable LogDriver driver,
     @Nullable LogDriver templating) {
-  /** The first format with secret drivers. An earlier leader would hand out empty secrets. */
-  public static final int DRIVERS_FORMAT = 3;
-
   /** The label of a later version that a deployment has made, with the name of the first. */
   public static final String VERSION_OF = "io.skep.version-of";
 

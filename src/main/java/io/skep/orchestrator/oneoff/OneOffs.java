@@ -37,14 +37,6 @@ public final class OneOffs {
 
   private OneOffs() {}
 
-  /** Returns why the swarm cannot have one-off tasks yet. */
-  public static Optional<String> formatFault(SwarmView view) {
-    return view.format() < OneOff.FORMAT
-        ? Optional.of(
-            "skep run is unknown to earlier releases: upgrade all nodes, then run 'skep upgrade finish'")
-        : Optional.empty();
-  }
-
   /**
    * Decides on a request without a fault. The task waits in state ready, so that its client can
    * attach before the command writes anything.

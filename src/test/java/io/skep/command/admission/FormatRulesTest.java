@@ -131,7 +131,7 @@ final class FormatRulesTest {
             new ServiceSpec("db", labels, null, null, null, null, null, null));
     ServiceId id = new ServiceId("db");
     assertThat(ServiceRules.of(swarm(2), id, create).verdict().apply(swarm(2)))
-        .contains(new PublishedPortRules.LimitsNeedUpgrade());
+        .contains(io.skep.model.Feature.PUBLISH_ADDRESSES.refusal());
     assertThat(ServiceRules.of(swarm(3), id, create).verdict().apply(swarm(3))).isEmpty();
   }
 

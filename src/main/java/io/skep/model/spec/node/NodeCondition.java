@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 @DockerJson
 public record NodeCondition(
     String type, String message, @Nullable String address, @Nullable Instant since) {
-  /** The first format of a swarm that records conditions. */
-  public static final int FORMAT = 4;
-
   /** The most conditions that are recorded for a node. */
   public static final int MAX_PER_NODE = 16;
 

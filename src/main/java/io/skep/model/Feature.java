@@ -1,0 +1,93 @@
+package io.skep.model;
+
+/**
+ * What needs a format above the first. Code asks a view whether it allows a feature, or a node's
+ * release whether it supports one, and compares no numbers. The table in {@code docs/upgrading.md}
+ * is generated from this one.
+ */
+public enum Feature {
+  SUBSCRIPTIONS(2, "a subscription"),
+  PLAIN_CONTAINERS(2, "a plain container in a network of the swarm"),
+  NETWORK_OPTIONS(2, "a network with --config-from or --aux-address"),
+  REPAIR_RECORDS(2, "a record of repaired networks", "the repair happens without an event"),
+  RETENTION(2, "removing history", "the retention removes no history"),
+  ACCESS_CONTROL(2, "access control"),
+  EXEC_RECORDS(
+      2,
+      "a record of entering a task",
+      "docker exec, attach, cp and kill work only for this host's tasks, and are not recorded as"
+          + " such: 'skep log' has a refused record for them"),
+  APPROVAL_ENDS(
+      3,
+      "ending an approval",
+      "an approval holds for its whole hour: it is not used up, and cannot be withdrawn"),
+  CLIENT_CA_ROTATION(3, "rotating the CA of clients"),
+  REQUEST_RECORDS(3, "a record of a request", "each node keeps its records on its disk"),
+  DEPLOYMENTS(3, "skep deploy"),
+  /** An earlier leader would remove its tasks as orphans. */
+  ONE_OFF_TASKS(3, "skep run"),
+  CANARIES(3, "label io.skep.canary"),
+  /** Earlier managers stored the label without asking for any right. */
+  DEVICES(3, "label io.skep.devices"),
+  /** Earlier nodes would publish the ports on all their addresses. */
+  PUBLISH_ADDRESSES(3, "label io.skep.publish.address"),
+  CLUSTER_VOLUMES(3, "a cluster volume"),
+  /** An earlier leader would hand out empty secrets. */
+  SECRET_DRIVERS(3, "a secret with a driver"),
+  AUTOMATIC_UPDATES(3, "marking runs and scalings", "each replaces the previous spec"),
+  SCHEDULE_DAYS(3, "cron's rule for days in schedules", "the leader's release decides"),
+  LIMITED_REBALANCE(3, "a rebalance by a user with limited rights", "it must name the services"),
+  IMAGE_CLEANUP(3, "image cleanup", "it removes nothing"),
+  /** Earlier managers would neither pass on a removal nor delete their files. */
+  LAST_OUTPUT(3, "the last output of failed tasks", "none is kept"),
+  PULLS_AHEAD(3, "pulling an update's image ahead", "each task pulls at its turn"),
+  CONTAINER_NAMES(3, "updating a plain container's names", "they stay as they were at first"),
+  USAGE(3, "measuring processor and memory", "only upgraded nodes do so"),
+  HOST_CHECKS(3, "checking a host's network settings", "only upgraded nodes are checked"),
+  NODE_CONDITIONS(4, "a condition of a node", "only the node shows it, and still gets tasks"),
+  /** The firewall of an earlier node may call the probed port closed. */
+  TASK_PROBES(4, "asking an absent node for its tasks", "only upgraded nodes are asked");
+
+  private final int format;
+  private final String title;
+  private final String untilThen;
+
+  Feature(int format, String title) {
+    this(format, title, "it is refused");
+  }
+
+  Feature(int format, String title, String untilThen) {
+    this.format = format;
+    this.title = title;
+    this.untilThen = untilThen;
+  }
+
+  /** Whether a swarm or a release with this format has the feature. */
+  public boolean isIn(int otherFormat) {
+    return otherFormat >= format;
+  }
+
+  /** Returns its name, as the subject of a sentence. */
+  public String title() {
+    return title;
+  }
+
+  /** Returns what happens while the swarm has an older format. */
+  public String untilThen() {
+    return untilThen;
+  }
+
+  /** Returns the refusal for a swarm with an older format. */
+  public Rejection refusal() {
+    return new UpgradeUnfinished(
+        "%s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
+            .formatted(title, Release.oldestWith(format - 1).version()));
+  }
+
+  private record UpgradeUnfinished(String message) implements Rejection {
+    @Override
+    public Code code() {
+      return Code.FAILED_PRECONDITION;
+    }
+  }
+}
