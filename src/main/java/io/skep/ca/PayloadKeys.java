@@ -59,7 +59,7 @@ public final class PayloadKeys {
       made.save();
       return made;
     }
-    wipe(old(file));
+    wipeOld(file);
     Sealed sealed = new Sealed(Files.readString(file, StandardCharsets.US_ASCII));
     byte[] bytes = Base64.getDecoder().decode(secretCipher.open(sealed));
     return new PayloadKeys(file, secretCipher, random, KeyTree.of(bytes));
@@ -153,24 +153,29 @@ public final class PayloadKeys {
     Files.createDirectories(Directories.parent(file));
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
       Files.writeString(next.temporary(), secretCipher.seal(exported()).base64());
-      wipe(old(file));
+      wipeOld(file);
       if (Files.exists(file)) {
         Files.createLink(old(file), file);
       }
       next.commit();
     }
-    wipe(old(file));
+    wipeOld(file);
   }
 
   private static Path old(Path file) {
     return file.resolveSibling(".payload.old");
   }
 
-  private static void wipe(Path old) throws IOException {
-    if (Files.exists(old)) {
+  /**
+   * Overwrites and deletes the previous version. If a save ended before its rename, that is a
+   * second name of the current file, and only the name is deleted.
+   */
+  private static void wipeOld(Path file) throws IOException {
+    Path old = old(file);
+    if (Files.exists(old) && (Files.notExists(file) || !Files.isSameFile(old, file))) {
       Files.write(
           old, new byte[(int) Files.size(old)], StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      Files.delete(old);
     }
+    Files.deleteIfExists(old);
   }
 }

@@ -93,6 +93,28 @@ final class PayloadKeysTest {
     assertThat(PayloadKeys.open(other, secretCipher).open("config|a", gone)).isEmpty();
   }
 
+  /** A save links the old file first, to overwrite it once the new one has taken its name. */
+  @Test
+  void aSaveThatEndsBeforeItsRenameKeepsTheKeys() throws IOException {
+    SealedBytes one = PayloadKeys.open(file, secretCipher).seal("secret|one", PLAIN);
+    Path link = Files.createLink(file.resolveSibling(".payload.old"), file);
+
+    assertThat(PayloadKeys.open(file, secretCipher).open("secret|one", one)).hasValue(PLAIN);
+    assertThat(link).doesNotExist();
+  }
+
+  @Test
+  void aSaveThatEndsAfterItsRenameStillOverwritesTheOldKeys() throws IOException {
+    PayloadKeys.open(file, secretCipher);
+    Path old = Files.copy(file, file.resolveSibling(".payload.old"));
+    Path content = Files.createLink(folder.resolve("content"), old);
+
+    PayloadKeys.open(file, secretCipher);
+
+    assertThat(old).doesNotExist();
+    assertThat(Files.readAllBytes(content)).containsOnly(0);
+  }
+
   @Test
   void aPayloadIsItsObjectsAlone() throws IOException {
     PayloadKeys keys = PayloadKeys.open(file, secretCipher);
