@@ -2,7 +2,7 @@ package io.skep.ca;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.model.json.PlainJson;
 import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -33,7 +33,6 @@ public final class ExternalAuthority {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalAuthority.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int OK = 200;
-  private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final Credentials credentials;
   private final List<String> urls;
@@ -100,7 +99,7 @@ public final class ExternalAuthority {
   private String signed(SignRequest request) {
     SignerUnavailable last = new SignerUnavailable("no external CA URLs");
     try {
-      byte[] body = MAPPER.writeValueAsBytes(request);
+      byte[] body = PlainJson.MAPPER.writeValueAsBytes(request);
       for (String url : urls) {
         try {
           return certificate(post(url, body));
@@ -171,7 +170,7 @@ public final class ExternalAuthority {
   private static String certificate(byte[] answer) {
     JsonNode response;
     try {
-      response = MAPPER.readTree(answer);
+      response = PlainJson.MAPPER.readTree(answer);
     } catch (IOException e) {
       throw new SignerUnavailable("unable to parse JSON response: " + e.getMessage(), e);
     }

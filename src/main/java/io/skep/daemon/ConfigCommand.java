@@ -1,8 +1,8 @@
 package io.skep.daemon;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.daemon.settings.Finding;
 import io.skep.daemon.settings.Settings;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ final class ConfigCommand {
       Map<String, String> changed = settings.changed();
       PrintWriter out = spec.commandLine().getOut();
       if (json) {
-        out.println(new ObjectMapper().writeValueAsString(changed));
+        out.println(PlainJson.MAPPER.writeValueAsString(changed));
       } else {
         out.println(file + " is valid.");
         changed.forEach((key, value) -> out.println(key + " = " + value));

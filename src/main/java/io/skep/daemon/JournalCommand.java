@@ -1,11 +1,11 @@
 package io.skep.daemon;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.backup.JournalCopy.Copied;
 import io.skep.backup.JournalMove;
 import io.skep.cli.output.ProgressLine;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.copy.CopyFailedException;
+import io.skep.model.json.PlainJson;
 import io.skep.node.JournalKind;
 import io.skep.node.StartupException;
 import java.io.IOException;
@@ -31,8 +31,6 @@ import picocli.CommandLine.Spec;
     },
     synopsisSubcommandLabel = "COMMAND")
 final class JournalCommand {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   /** The command {@code skep journal copy}. */
   @Command(
       name = "copy",
@@ -88,7 +86,7 @@ final class JournalCommand {
       PrintWriter out = spec.commandLine().getOut();
       if (options.json()) {
         out.println(
-            JSON.writeValueAsString(
+            PlainJson.MAPPER.writeValueAsString(
                 Map.of("events", copied.events(), "root", copied.root().toString())));
       } else {
         out.printf(Locale.ROOT, "%,d events copied and compared%n", copied.events());

@@ -1,11 +1,11 @@
 package io.skep.daemon;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.backup.KeyspaceRepair;
 import io.skep.files.AgeKeys;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.cassandra.JournalRepair.Findings;
 import io.skep.journal.copy.CopyFailedException;
+import io.skep.model.json.PlainJson;
 import io.skep.node.StartupException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,7 +27,6 @@ import picocli.CommandLine.Spec;
 
 /** What {@code skep journal check} and {@code skep journal repair} have in common. */
 final class KeyspaceCommand {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int SHOWN = 20;
   private static final String REPLACED =
       "Replaced events cannot be put back. See 'If no copy is left' in docs/cassandra-repair.md.";
@@ -152,7 +151,7 @@ final class KeyspaceCommand {
       Map<String, Object> fields = new TreeMap<>(done.fields());
       fields.putAll(
           Map.of("events", found.events(), "whole", found.whole(), "missing", found.missing()));
-      out.println(JSON.writeValueAsString(fields));
+      out.println(PlainJson.MAPPER.writeValueAsString(fields));
     } else {
       done.lines().forEach(out::println);
       found.missing().stream().limit(SHOWN).forEach(each -> out.println("missing: " + each));

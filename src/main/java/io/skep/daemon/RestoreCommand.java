@@ -1,6 +1,5 @@
 package io.skep.daemon;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.backup.SwarmRestore;
 import io.skep.backup.SwarmRestore.Restored;
 import io.skep.cli.client.CommandFailed;
@@ -15,6 +14,7 @@ import io.skep.model.Cause;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
+import io.skep.model.json.PlainJson;
 import io.skep.node.StartupException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -46,8 +46,6 @@ import picocli.CommandLine.Spec;
           + " and its webhooks are stopped."
     })
 final class RestoreCommand implements Callable<Integer> {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   @Parameters(arity = "0..1", paramLabel = "FILE", description = "a file from 'skep backup'")
   private @Nullable Path backup;
 
@@ -213,7 +211,7 @@ final class RestoreCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(
-          JSON.writeValueAsString(
+          PlainJson.MAPPER.writeValueAsString(
               Map.of(
                   "event", restored.event(),
                   "services", restored.services(),

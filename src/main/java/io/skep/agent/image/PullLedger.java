@@ -1,13 +1,9 @@
 package io.skep.agent.image;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.files.AtomicFile;
 import io.skep.model.image.LocalImage;
 import io.skep.model.image.PulledImage;
+import io.skep.model.json.StoredJson;
 import io.skep.model.spec.container.ImageName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,12 +27,6 @@ import org.slf4j.LoggerFactory;
 final class PullLedger {
   private static final Logger LOG = LoggerFactory.getLogger(PullLedger.class);
 
-  private final ObjectMapper json =
-      JsonMapper.builder()
-          .addModule(new JavaTimeModule())
-          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .build();
   private final Path file;
   private final Map<String, PulledImage> images = new TreeMap<>();
   private Set<String> inUse = Set.of();
@@ -46,7 +36,7 @@ final class PullLedger {
     this.file = file;
     try {
       if (Files.exists(file)) {
-        Stream.ofNullable(json.readValue(file.toFile(), PulledImage[].class))
+        Stream.ofNullable(StoredJson.MAPPER.readValue(file.toFile(), PulledImage[].class))
             .flatMap(Stream::of)
             .filter(Objects::nonNull)
             .forEach(each -> images.put(each.id(), each));
@@ -108,7 +98,7 @@ final class PullLedger {
       return;
     }
     try {
-      AtomicFile.replace(file, json.writeValueAsBytes(all()), AtomicFile.PUBLIC);
+      AtomicFile.replace(file, StoredJson.MAPPER.writeValueAsBytes(all()), AtomicFile.PUBLIC);
       unsaved = false;
     } catch (IOException e) {
       LOG.warn("cannot write {}: {}", file, e.toString());

@@ -1,8 +1,8 @@
 package io.skep.agent.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -17,8 +17,6 @@ import java.util.Optional;
 record HostDevices(List<Device> all, String outer) {
   /** Prints what {@link #parse} reads. */
   static final String SCRIPT = "ip -j addr show; ip -j route show default\n";
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
    * A network device.
@@ -40,7 +38,10 @@ record HostDevices(List<Device> all, String outer) {
 
   static HostDevices parse(String printed) throws IOException {
     List<JsonNode> parts =
-        JSON.readerFor(JsonNode.class).<JsonNode>readValues(JSON.createParser(printed)).readAll();
+        PlainJson.MAPPER
+            .readerFor(JsonNode.class)
+            .<JsonNode>readValues(PlainJson.MAPPER.createParser(printed))
+            .readAll();
     if (parts.size() != 2) {
       throw new IOException("the program ip does not list the host's devices and routes");
     }

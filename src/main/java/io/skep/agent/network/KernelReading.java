@@ -2,9 +2,9 @@ package io.skep.agent.network;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.skep.agent.engine.OverlayNames;
+import io.skep.model.json.PlainJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -25,7 +25,6 @@ record KernelReading(Map<String, String> sections) {
   /** Nothing was read. */
   static final KernelReading NONE = new KernelReading(Map.of());
 
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String HEADER = "=== ";
 
   /** What is read, and the command that does so. */
@@ -132,7 +131,7 @@ record KernelReading(Map<String, String> sections) {
   private JsonNode json(Section section) {
     String text = text(section);
     try {
-      return text.isEmpty() ? MissingNode.getInstance() : JSON.readTree(text);
+      return text.isEmpty() ? MissingNode.getInstance() : PlainJson.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(section + ": no JSON: " + text, e);
     }

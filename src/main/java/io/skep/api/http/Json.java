@@ -2,15 +2,14 @@ package io.skep.api.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import org.apache.pekko.util.ByteString;
 
 /** Writes JSON as Go's encoder does: on one line that ends with a newline. */
 public final class Json {
 
-  private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final ByteString NEWLINE = ByteString.fromString("\n");
 
   private Json() {}
@@ -18,7 +17,7 @@ public final class Json {
   /** Encodes a value, followed by a newline. */
   public static ByteString line(Object value) {
     try {
-      return ByteString.fromArrayUnsafe(MAPPER.writeValueAsBytes(value)).concat(NEWLINE);
+      return ByteString.fromArrayUnsafe(PlainJson.MAPPER.writeValueAsBytes(value)).concat(NEWLINE);
     } catch (JsonProcessingException unwritable) {
       throw new IllegalStateException("no JSON form: " + value.getClass().getName(), unwritable);
     }
@@ -26,7 +25,7 @@ public final class Json {
 
   /** Returns an empty object. */
   public static ObjectNode object() {
-    return MAPPER.createObjectNode();
+    return PlainJson.MAPPER.createObjectNode();
   }
 
   /**
@@ -35,6 +34,6 @@ public final class Json {
    * @throws IOException if the bytes are not JSON
    */
   public static JsonNode tree(ByteString bytes) throws IOException {
-    return MAPPER.readTree(bytes.toArrayUnsafe());
+    return PlainJson.MAPPER.readTree(bytes.toArrayUnsafe());
   }
 }

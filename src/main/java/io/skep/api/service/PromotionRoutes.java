@@ -23,6 +23,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.fault.SpecFaults;
+import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -36,8 +37,6 @@ import java.util.concurrent.CompletionStage;
 public final class PromotionRoutes {
   /** The field in which the access filter gives the revisions that it has judged, by service id. */
   public static final String JUDGED = "judged";
-
-  private static final String STACK = "com.docker.stack.namespace";
 
   private final Gate gate;
 
@@ -54,7 +53,13 @@ public final class PromotionRoutes {
   public static List<ServiceId> waitingIn(SwarmView view, String stack) {
     return view.services().entrySet().stream()
         .filter(each -> each.getValue().value().awaitsPromotion())
-        .filter(each -> each.getValue().value().spec().label(STACK).equals(Optional.of(stack)))
+        .filter(
+            each ->
+                each.getValue()
+                    .value()
+                    .spec()
+                    .label(StackSpec.NAMESPACE)
+                    .equals(Optional.of(stack)))
         .sorted(Comparator.comparing(each -> each.getValue().value().name()))
         .map(Map.Entry::getKey)
         .toList();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.EntityKind;
 import io.skep.model.display.Masking;
 import io.skep.model.json.SpecJson;
+import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -15,9 +16,6 @@ import java.util.stream.Stream;
  * @param networks returns the name of a network by its id
  */
 public record Differences(UnaryOperator<String> networks, Masking masking) {
-  /** {@code docker stack deploy} repeats the image in this label. */
-  private static final String STACK_IMAGE = "com.docker.stack.image";
-
   /** Returns a comparison that names networks as the first of these views that has them. */
   public static Differences in(Masking masking, SwarmView... views) {
     return new Differences(
@@ -41,7 +39,7 @@ public record Differences(UnaryOperator<String> networks, Masking masking) {
   }
 
   private static boolean repeatsImage(Difference label, List<Difference> all) {
-    return label.key().equals(STACK_IMAGE)
+    return label.key().equals(StackSpec.IMAGE)
         && all.stream()
             .filter(each -> each.field().equals("image"))
             .anyMatch(image -> (image.to() + "@").startsWith(label.to() + "@"));

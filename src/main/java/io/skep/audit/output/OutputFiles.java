@@ -1,15 +1,11 @@
 package io.skep.audit.output;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.ca.SecretCipher;
 import io.skep.files.AtomicFile;
 import io.skep.model.Sealed;
 import io.skep.model.ServiceId;
+import io.skep.model.json.StoredJson;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,12 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class OutputFiles {
   private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .addModule(new JavaTimeModule())
-          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .build();
 
   private final Path folder;
   private final SecretCipher cipher;
@@ -120,7 +110,7 @@ public final class OutputFiles {
   }
 
   static String json(KeptOutput kept) throws JsonProcessingException {
-    return JSON.writeValueAsString(kept);
+    return StoredJson.MAPPER.writeValueAsString(kept);
   }
 
   private static void erase(Path file) throws IOException {
@@ -160,7 +150,8 @@ public final class OutputFiles {
   /** Damaged content counts as missing: the other managers have copies. */
   private Optional<KeptOutput> open(String sealed) {
     try {
-      return Optional.of(JSON.readValue(cipher.open(new Sealed(sealed)), KeptOutput.class));
+      return Optional.of(
+          StoredJson.MAPPER.readValue(cipher.open(new Sealed(sealed)), KeptOutput.class));
     } catch (JsonProcessingException | IllegalStateException | IllegalArgumentException e) {
       // The message could quote the output.
       LOG.warn("ignored a damaged file for {}: {}", folder, e.getClass().getSimpleName());

@@ -1,8 +1,8 @@
 package io.skep.audit.proof;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.files.TextFile;
+import io.skep.model.json.PlainJson;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the lines of an export, see {@link ExportLines}, without judging them. */
 final class ExportReader {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int GZIP = 0x1f;
 
   /** A tile has 11,000 characters. As a tree, JSON needs many times the memory of its text. */
@@ -125,7 +124,7 @@ final class ExportReader {
       }
       return line.length() > LONGEST_OTHER
           ? None.UNREADABLE
-          : new Other(JSON.readTree(bytes(line)));
+          : new Other(PlainJson.MAPPER.readTree(bytes(line)));
     } catch (IOException | IllegalArgumentException e) {
       return None.UNREADABLE;
     }

@@ -2,15 +2,11 @@ package io.skep.audit.record;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.entity.request.RequestServed;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
 import io.skep.model.Principal;
+import io.skep.model.json.StoredJson;
 import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -35,12 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Spool {
   private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .addModule(new JavaTimeModule())
-          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .build();
 
   /** One of the fields is set. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -77,7 +67,7 @@ final class Spool {
 
   private void read(String text) {
     try {
-      apply(JSON.readValue(text, Line.class), text.length());
+      apply(StoredJson.MAPPER.readValue(text, Line.class), text.length());
     } catch (JsonProcessingException torn) {
       LOG.warn("{}: skipped a line that is not whole", file);
     }
@@ -206,7 +196,7 @@ final class Spool {
 
   private static byte[] text(Line line) {
     try {
-      return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
+      return (StoredJson.MAPPER.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a record cannot be written as JSON", e);
     }

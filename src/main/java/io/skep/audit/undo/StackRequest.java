@@ -7,6 +7,7 @@ import io.skep.entity.secret.SecretEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
+import io.skep.model.stack.StackSpec;
 import io.skep.state.LoggedEvent;
 import java.time.Instant;
 import java.util.Optional;
@@ -26,8 +27,6 @@ public record StackRequest(
     EntityKind kind,
     String name,
     boolean removes) {
-  private static final String NAMESPACE = "com.docker.stack.namespace";
-
   /**
    * Returns the request behind an event; empty if {@code docker stack} does not cause such events.
    *
@@ -52,7 +51,7 @@ public record StackRequest(
     return (removes ? lastSpec.apply(event) : specIn(event))
         .flatMap(
             spec ->
-                Optional.ofNullable(Specs.labels(spec).get(NAMESPACE))
+                Optional.ofNullable(Specs.labels(spec).get(StackSpec.NAMESPACE))
                     .map(
                         stack ->
                             new StackRequest(

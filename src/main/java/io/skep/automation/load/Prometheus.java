@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.model.json.PlainJson;
 import io.skep.protocol.web.WebCalls;
 import java.io.IOException;
 import java.net.URI;
@@ -19,7 +19,6 @@ import java.time.Duration;
  * @param url that of the server; empty if there is none
  */
 record Prometheus(String url) {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /** Returns the one number that the query yields, as a scalar or a single series. Blocks. */
@@ -40,7 +39,7 @@ record Prometheus(String url) {
   private static double number(HttpResponse<byte[]> response) throws IOException {
     JsonNode answer;
     try {
-      answer = JSON.readTree(response.body());
+      answer = PlainJson.MAPPER.readTree(response.body());
     } catch (JacksonException e) {
       throw new IOException("status " + response.statusCode() + " without JSON", e);
     }

@@ -2,7 +2,7 @@ package io.skep.automation.load;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,13 +15,12 @@ import java.time.format.DateTimeParseException;
  * @param memory in MiB, without inactive files
  */
 record TaskUsage(double cpu, double memory) {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String USED = "/cpu_usage/total_usage";
 
   /** Reads an engine's statistics; those of a container that has stopped are empty. */
   static TaskUsage of(byte[] statistics) throws IOException {
     try {
-      JsonNode stats = JSON.readTree(statistics);
+      JsonNode stats = PlainJson.MAPPER.readTree(statistics);
       double before = stats.at("/precpu_stats" + USED).asDouble();
       double used = stats.at("/cpu_stats" + USED).asDouble() - before;
       if (before == 0 || used < 0) {

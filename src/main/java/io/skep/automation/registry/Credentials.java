@@ -2,7 +2,7 @@ package io.skep.automation.registry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Map;
@@ -18,14 +18,13 @@ import java.util.TreeMap;
 record Credentials(String username, String password, String identityToken, String registryToken) {
   static final Credentials NONE = new Credentials("", "", "", "");
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   /** Reads the value of {@code X-Registry-Auth}. Like the engine, it takes garbage for none. */
   static Credentials of(String header) {
     Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     try {
       String text = header.strip().replace('+', '-').replace('/', '_');
-      JSON.readTree(Base64.getUrlDecoder().decode(text))
+      PlainJson.MAPPER
+          .readTree(Base64.getUrlDecoder().decode(text))
           .properties()
           .forEach(field -> fields.put(field.getKey(), field.getValue().asText("")));
     } catch (IOException | IllegalArgumentException garbage) {

@@ -1,7 +1,7 @@
 package io.skep.automation.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -27,11 +27,9 @@ record EngineSettings(
       new EngineSettings(
           List.of(), Map.of(), List.of("127.0.0.0/8", "::1/128"), new Proxies("", "", ""));
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   /** Reads the answer to {@code /info}. */
   static EngineSettings of(byte[] json) throws IOException {
-    JsonNode info = JSON.readTree(json);
+    JsonNode info = PlainJson.MAPPER.readTree(json);
     JsonNode config = info.path("RegistryConfig");
     Map<String, Boolean> secure = new HashMap<>();
     config

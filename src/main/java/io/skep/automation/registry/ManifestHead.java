@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.automation.DigestAnswer;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -38,7 +38,6 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Credentials creden
 
   private static final Pattern DIGEST =
       Pattern.compile("sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}");
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   static boolean isDigest(String text) {
     return DIGEST.matcher(text).matches();
@@ -124,7 +123,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Credentials creden
 
   private static String token(HttpResponse<byte[]> granted) throws IOException {
     try {
-      JsonNode body = JSON.readTree(granted.body());
+      JsonNode body = PlainJson.MAPPER.readTree(granted.body());
       String access = body.path("access_token").asText("");
       String token = access.isEmpty() ? body.path("token").asText("") : access;
       if (token.isEmpty()) {

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiClient implements AutoCloseable {
 
+  /** The mapper of all commands. */
   public static final ObjectMapper JSON = new ObjectMapper();
 
   private static final String STALE = "X-Skep-Stale";

@@ -1,8 +1,8 @@
 package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,8 +23,6 @@ import java.util.stream.Stream;
 record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
   static final String INSTALL =
       "install Docker Compose 2 or later, such as Docker's package docker-compose-plugin";
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Remarks on what Compose would do itself, which say nothing about a swarm. */
   private static final Pattern IRRELEVANT =
@@ -69,7 +67,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     List<String> names = EnvText.names(String.join("\n", sources.envFiles().values()));
     Map<String, String> variables = new HashMap<>();
     if (!names.isEmpty()) {
-      ObjectNode probe = JSON.createObjectNode();
+      ObjectNode probe = ApiClient.JSON.createObjectNode();
       names.forEach(
           probe.withObject("/services/probe").put("image", "none").putArray("environment")::add);
       config(
@@ -123,7 +121,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     }
     output.messages().stream().filter(IRRELEVANT.asPredicate().negate()).forEach(warn);
     return output.text().startsWith("{")
-        ? JSON.readValue(output.text(), ObjectNode.class)
+        ? ApiClient.JSON.readValue(output.text(), ObjectNode.class)
         : new YamlTree(output.text()).mapping();
   }
 

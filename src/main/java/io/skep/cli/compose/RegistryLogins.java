@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.client.ApiClient;
 import io.skep.files.TextFile;
 import io.skep.model.spec.container.ImageName;
 import java.io.IOException;
@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 /** The logins of {@code docker login}, from Docker's configuration and its credential helpers. */
 final class RegistryLogins {
   private static final String HUB = "https://index.docker.io/v1/";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Shell shell;
   private final Consumer<String> warn;
@@ -50,7 +49,7 @@ final class RegistryLogins {
             .map(service -> service.path("image").asText())
             .collect(
                 Collectors.groupingBy(RegistryLogins::registry, TreeMap::new, Collectors.toList()));
-    ObjectNode headers = JSON.createObjectNode();
+    ObjectNode headers = ApiClient.JSON.createObjectNode();
     for (Map.Entry<String, List<String>> registry : images.entrySet()) {
       ObjectNode login = login(registry.getKey());
       if (login.isEmpty()) {
@@ -62,7 +61,8 @@ final class RegistryLogins {
         String header =
             Base64.getUrlEncoder()
                 .encodeToString(
-                    JSON.writeValueAsBytes(login.put("serveraddress", registry.getKey())));
+                    ApiClient.JSON.writeValueAsBytes(
+                        login.put("serveraddress", registry.getKey())));
         registry.getValue().forEach(image -> headers.put(image, header));
       }
     }
@@ -90,8 +90,8 @@ final class RegistryLogins {
                 .filter(each -> host(each.getKey()).equals(host(registry)))
                 .map(Map.Entry::getValue)
                 .findFirst()
-                .orElse(JSON.missingNode());
-    ObjectNode login = JSON.createObjectNode();
+                .orElse(ApiClient.JSON.missingNode());
+    ObjectNode login = ApiClient.JSON.createObjectNode();
     Stream.of("username", "password", "identitytoken", "registrytoken")
         .filter(entry::hasNonNull)
         .forEach(key -> login.put(key, entry.path(key).asText()));
@@ -121,7 +121,7 @@ final class RegistryLogins {
                     new IOException(
                         program + ", which Docker's config.json names, is not on the PATH"));
     ToolOutput output = shell.run(List.of(path, "get"), registry);
-    ObjectNode login = JSON.createObjectNode();
+    ObjectNode login = ApiClient.JSON.createObjectNode();
     if (!output.succeeded()) {
       if (output.text().contains("credentials not found")) {
         return login;
@@ -155,7 +155,7 @@ final class RegistryLogins {
 
   private static JsonNode parse(String text, String origin) throws IOException {
     try {
-      return JSON.readTree(text);
+      return ApiClient.JSON.readTree(text);
     } catch (JsonProcessingException e) {
       // Its message would quote the text.
       throw new IOException(origin + " is not JSON", e);

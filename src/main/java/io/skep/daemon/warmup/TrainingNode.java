@@ -1,7 +1,6 @@
 package io.skep.daemon.warmup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
@@ -12,6 +11,7 @@ import io.skep.agent.memory.Program;
 import io.skep.daemon.Daemon;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 /** A node of the training run: a daemon with simulated containers, and a client of its API. */
 final class TrainingNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TrainingNode.class);
-  private static final JsonMapper JSON = new JsonMapper();
 
   private final String name;
   private final String address;
@@ -157,7 +156,7 @@ final class TrainingNode implements AutoCloseable {
       LOG.info("{}: {} {}: {}", name, method, path, response.getStatusCode());
       boolean json =
           response.getStatusCode() < 300 && answer.length > 0 && "{[".indexOf(answer[0]) >= 0;
-      return json ? JSON.readTree(answer) : JSON.nullNode();
+      return json ? PlainJson.MAPPER.readTree(answer) : PlainJson.MAPPER.nullNode();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,8 +1,8 @@
 package io.skep.membership.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.model.json.PlainJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -12,8 +12,6 @@ import java.util.List;
  * NAME:PASSWORD}.
  */
 record EtcdDiscovery(HttpStore store) implements Discovery {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   @Override
   public List<String> find() throws IOException {
     byte[] value = call("kv/range", token(), key()).at("/kvs/0/value").binaryValue();
@@ -39,7 +37,9 @@ record EtcdDiscovery(HttpStore store) implements Discovery {
   }
 
   private ObjectNode key() {
-    return JSON.createObjectNode().put("key", store.key().getBytes(StandardCharsets.UTF_8));
+    return PlainJson.MAPPER
+        .createObjectNode()
+        .put("key", store.key().getBytes(StandardCharsets.UTF_8));
   }
 
   private String token() throws IOException {
@@ -49,12 +49,12 @@ record EtcdDiscovery(HttpStore store) implements Discovery {
         : call(
                 "auth/authenticate",
                 "",
-                JSON.createObjectNode().put("name", user[0]).put("password", user[1]))
+                PlainJson.MAPPER.createObjectNode().put("name", user[0]).put("password", user[1]))
             .path("token")
             .asText();
   }
 
   private JsonNode call(String method, String token, ObjectNode body) throws IOException {
-    return JSON.readTree(store.send("POST", "/v3/" + method, token, body.toString()));
+    return PlainJson.MAPPER.readTree(store.send("POST", "/v3/" + method, token, body.toString()));
   }
 }

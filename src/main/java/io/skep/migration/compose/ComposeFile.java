@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;
 import java.util.Base64;
 import java.util.Map;
@@ -106,7 +107,7 @@ public final class ComposeFile implements ComposeService.Declarations {
   }
 
   private boolean isOwn(JsonNode spec) {
-    return stack.isEmpty() || spec.path("Labels").path(SwarmObjects.STACK).asText().equals(stack);
+    return stack.isEmpty() || spec.path("Labels").path(StackSpec.NAMESPACE).asText().equals(stack);
   }
 
   private ObjectNode declare(String kind, String name) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.stack.StackSpec;
 import io.skep.model.volume.ClusterMount;
 import java.math.BigDecimal;
 import java.util.List;
@@ -294,7 +295,7 @@ final class ComposeService {
       String[] paths = field.split("=");
       JsonNode value = take(from, paths[0]);
       if (value instanceof ObjectNode map) {
-        map.remove(List.of(SwarmObjects.STACK, "com.docker.stack.image", NetworkSpec.VXLANS));
+        map.remove(List.of(StackSpec.NAMESPACE, StackSpec.IMAGE, NetworkSpec.VXLANS));
       }
       if (value.isContainerNode() ? !value.isEmpty() : !value.asText("").isEmpty()) {
         JsonPointer place = JsonPointer.compile("/" + paths[1]);

@@ -17,8 +17,6 @@ public record SwarmObjects(
     SortedMap<String, JsonNode> configs,
     Map<String, String> networkNames,
     SortedMap<String, JsonNode> volumes) {
-  static final String STACK = "com.docker.stack.namespace";
-
   /** The networks of a service; old clients have put them beside the template. */
   public static JsonNode attachments(JsonNode spec) {
     JsonNode usual = spec.at("/TaskTemplate/Networks");

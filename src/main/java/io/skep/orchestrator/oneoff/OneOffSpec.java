@@ -13,6 +13,7 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Healthcheck;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.node.Resources;
+import io.skep.model.stack.StackSpec;
 import io.skep.state.Endpoints;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the spec of a one-off task from that of its service. */
 final class OneOffSpec {
-  private static final String STACK = "com.docker.stack.namespace";
   private static final Healthcheck NO_CHECK = new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0);
   private static final RestartPolicy NO_RESTART = new RestartPolicy("none", null, null, null);
 
@@ -86,7 +86,9 @@ final class OneOffSpec {
   /** Any label may be a proxy's. Skep's own stay, as some of them limit what a task may do. */
   private static Map<String, String> labels(ContainerSpec own, RunRequest run) {
     Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(own.labels()));
-    labels.keySet().removeIf(key -> !key.startsWith("io.skep.") && !key.equals(STACK));
+    labels
+        .keySet()
+        .removeIf(key -> !key.startsWith("io.skep.") && !key.equals(StackSpec.NAMESPACE));
     labels.put(OneOff.LABEL, mode(run));
     if (run.tty() && !run.consoleSize().isEmpty()) {
       labels.put(OneOff.CONSOLE, run.consoleSize().getFirst() + "x" + run.consoleSize().getLast());

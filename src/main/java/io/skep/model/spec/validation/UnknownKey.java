@@ -2,8 +2,8 @@ package io.skep.model.spec.validation;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.model.Spelling;
+import io.skep.model.json.PlainJson;
 import io.skep.model.spec.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param meant the known key at that place that is spelled almost the same; null if there is none
  */
 public record UnknownKey(String path, @Nullable String meant) {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
   /** Returns those of a service's spec, in the order of the text. */
   public static List<UnknownKey> inService(JsonNode spec) {
     List<UnknownKey> found = new ArrayList<>();
-    collect(spec, JSON.constructType(ServiceSpec.class), "", found);
+    collect(spec, PlainJson.MAPPER.constructType(ServiceSpec.class), "", found);
     return found;
   }
 
@@ -50,7 +48,8 @@ public record UnknownKey(String path, @Nullable String meant) {
   /** The API ignores the case of keys. */
   private static Map<String, JavaType> fields(JavaType type) {
     Map<String, JavaType> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    JSON.getDeserializationConfig()
+    PlainJson.MAPPER
+        .getDeserializationConfig()
         .introspect(type)
         .findProperties()
         .forEach(field -> fields.put(field.getName(), field.getPrimaryType()));
