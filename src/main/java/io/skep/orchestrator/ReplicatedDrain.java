@@ -31,6 +31,7 @@ final class ReplicatedDrain {
   private final ServiceContext service;
   private final RestartSupervisor restarts;
   private final DrainPace pace;
+  private final SpecDrift drift;
   private final List<SlotTasks> slots;
   private final List<Handover> handovers;
 
@@ -45,6 +46,7 @@ final class ReplicatedDrain {
     this.service = service;
     this.restarts = new RestartSupervisor(service);
     this.pace = new DrainPace(service);
+    this.drift = new SpecDrift(service);
     this.slots = slots;
     this.handovers = handovers;
   }
@@ -62,7 +64,7 @@ final class ReplicatedDrain {
         && task.task().isRunnable()
         && !task.isUnplaceable()
         && service.view().task(old).filter(it -> service.isDrained(it.value().nodeId())).isPresent()
-        && !SpecDrift.isOn(service.view(), service.service(), task.task());
+        && !drift.isOn(task);
   }
 
   /** Whether a drain has a part in the plans of the service. */
@@ -165,7 +167,10 @@ final class ReplicatedDrain {
       return;
     }
     service.keep(old, DrainWait.REPLACEMENT);
-    if (!pace.runs(old)) {
+    if (drift.isOn(next) && !drift.isOn(old)) {
+      // Only the placement has changed, which no update takes up. The next plan begins again.
+      stop(next, service.desiredIndex());
+    } else if (!pace.runs(old)) {
       stop(old, cause(old));
     } else if (service.isInvalid(target) || service.isDraining(target)) {
       // The next plan begins again, so that the task never has two replacements that may run.

@@ -1,0 +1,61 @@
+package io.skep.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.skep.entity.task.Task;
+import io.skep.model.NodeId;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.Placement;
+import io.skep.model.spec.PortConfig;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.UpdateConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Slots of start-first services in which a task waits beside the one that runs. */
+final class CrowdedSlotTest extends LawBench {
+  private static final Duration DEADLINE = Duration.ofSeconds(20);
+  private static final EndpointSpec HOST_PORT =
+      new EndpointSpec("vip", List.of(new PortConfig(null, "tcp", 80, 8080L, "host")));
+
+  private final NodeId first = swarm.join("n1", 4, Map.of());
+
+  private static Specs web(String action) {
+    return Specs.replicated("web", 1).update(new UpdateConfig(1, 0, action, 0, 0, "start-first"));
+  }
+
+  private static ServiceSpec withDeadline(Specs specs) {
+    return RolloutLawsTest.within(DEADLINE.toSeconds() + "s", specs);
+  }
+
+  private ServiceId start(ServiceSpec spec) {
+    ServiceId id = swarm.create(spec);
+    swarm.settle(LONG);
+    return id;
+  }
+
+  private List<Task> runnable(ServiceId id) {
+    return swarm.tasks(id).stream().filter(Task::isRunnable).toList();
+  }
+
+  @Test
+  void aDrainThatFindsNoNodeGoesOnWhenThePlacementIsRelaxed() {
+    NodeId second = swarm.join("n2", 4, Map.of());
+    Specs web = web("pause").replicas(2);
+    ServiceId id = start(web.placement(new Placement(null, null, 1, null)).build());
+    swarm.availability(first, "drain");
+    swarm.settle(Duration.ofMinutes(1));
+    assertThat(runnable(id)).filteredOn(task -> task.state() == TaskState.PENDING).hasSize(1);
+
+    swarm.update(id, web.build());
+    swarm.settle(Duration.ofMinutes(1));
+
+    assertThat(runnable(id))
+        .hasSize(2)
+        .allMatch(task -> task.state() == TaskState.RUNNING && second.equals(task.nodeId()));
+  }
+}
