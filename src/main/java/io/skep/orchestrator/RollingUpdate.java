@@ -134,16 +134,9 @@ final class RollingUpdate {
         : Optional.of(load(alone).plus(new UpdateLoad(0, 0, 0, affected(alone))));
   }
 
-  /**
-   * Stops surplus tasks in slots that get no new ones, as the old and the new task of an update
-   * would both keep running. If the update is paused, the new tasks may have caused this, so the
-   * old task stays until the new one has run well.
-   */
+  /** Stops surplus tasks in slots that get no new ones. */
   void tidy(List<SlotTasks> slots) {
-    slots.stream()
-        .filter(this::hasDrifted)
-        .filter(slot -> !isPaused() || clean(slot).stream().anyMatch(this::runsWell))
-        .forEach(this::finish);
+    slots.forEach(this::finish);
   }
 
   /**
@@ -152,7 +145,7 @@ final class RollingUpdate {
    */
   private boolean runsWell(SlotTask task) {
     Instant since = task.task().runningAt();
-    if (since == null || task.task().state() != TaskState.RUNNING || isOver(task)) {
+    if (since == null || !runs(task)) {
       return false;
     }
     Instant until = since.plus(failures.monitor());
@@ -217,27 +210,60 @@ final class RollingUpdate {
   }
 
   /**
-   * Stops all tasks of a slot except one. With start-first order, the old task that runs stays
-   * until the new one runs; tasks without a node are stopped. Without this, a quick series of
-   * updates would fill the slot with tasks.
+   * Leaves a slot at most two tasks: one of the present spec, and the most advanced other one while
+   * that is needed. Without this, a quick series of updates would fill the slot with tasks.
+   *
+   * <p>If neither finds a node, a paused update stops its new task, so that the next free place
+   * does not go to the spec that has caused the pause.
    */
   private void finish(SlotTasks slot) {
-    SlotTask running = running(slot);
-    SlotTask keep = fresh(slot).orElse(running == null ? judged(slot).getLast() : running);
-    boolean runs = keep.task().state() == TaskState.RUNNING && !isOver(keep);
-    boolean needsRoom = TaskStatus.NEEDS_ROOM.equals(keep.task().status().err());
-    boolean waitsForData = keep.task().state() == TaskState.PENDING && servesDataOnSickNode(slot);
-    boolean keepsOld = (isStartFirst() || waitsForData) && !runs && !needsRoom;
-    long cause = isStartFirst() && runs ? keep.entry().index() : service.desiredIndex();
-    slot.wanted().stream()
-        .filter(task -> !task.equals(keep) && !(keepsOld && task.equals(running)))
-        .filter(task -> !keepsOld || running != null || task.task().state() == TaskState.PENDING)
+    List<SlotTask> wanted = slot.wanted();
+    if (wanted.size() < 2) {
+      return;
+    }
+    SlotTask next = fresh(slot).orElse(null);
+    SlotTask old = mostAdvanced(wanted.stream().filter(task -> !task.equals(next)));
+    boolean keepsOld = next == null || needsOld(slot, old, next);
+    boolean keepsNext =
+        next != null && !(isPaused() && old.isUnplaceable() && next.isUnplaceable());
+    long cause =
+        next != null && isStartFirst() && runs(next)
+            ? next.entry().index()
+            : service.desiredIndex();
+    wanted.stream()
+        .filter(task -> !(keepsOld && task.equals(old)) && !(keepsNext && task.equals(next)))
         .forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));
   }
 
+  /**
+   * Whether the old task stays beside the new one. With start-first order, one that has a node
+   * stays until the new one runs. In a paused update it stays until the new one has run well, as
+   * the new tasks may have caused the pause.
+   */
+  private boolean needsOld(SlotTasks slot, SlotTask old, SlotTask next) {
+    if (isPaused()) {
+      return !runsWell(next);
+    }
+    boolean needsRoom = TaskStatus.NEEDS_ROOM.equals(next.task().status().err());
+    boolean waitsForData = next.task().state() == TaskState.PENDING && servesDataOnSickNode(slot);
+    boolean overlaps = (isStartFirst() || waitsForData) && !needsRoom;
+    return overlaps && !runs(next) && old.task().state() != TaskState.PENDING;
+  }
+
+  /** Returns the task that is closest to running; of several, the newest. */
+  private SlotTask mostAdvanced(Stream<SlotTask> tasks) {
+    return tasks
+        .max(
+            Comparator.comparing((SlotTask task) -> !isOver(task))
+                .thenComparing(task -> task.task().state())
+                .thenComparingLong(task -> task.entry().createdIndex()))
+        .orElseThrow();
+  }
+
   private boolean servesDataOnSickNode(SlotTasks slot) {
-    SlotTask running = running(slot);
-    return running != null && sickNodes.servesData(running.task(), service.service().spec());
+    return slot.wanted().stream()
+        .anyMatch(
+            task -> runs(task) && sickNodes.servesData(task.task(), service.service().spec()));
   }
 
   /** Returns the task of the present spec that stays. */
@@ -249,12 +275,9 @@ final class RollingUpdate {
                 .thenComparingLong(task -> -task.entry().createdIndex()));
   }
 
-  /** Returns the newest task that runs on a node that may keep it. */
-  private @Nullable SlotTask running(SlotTasks slot) {
-    return slot.wanted().reversed().stream()
-        .filter(task -> task.task().state() == TaskState.RUNNING && !isOver(task))
-        .findFirst()
-        .orElse(null);
+  /** Whether the task runs on a node that may keep it. */
+  private boolean runs(SlotTask task) {
+    return task.task().state() == TaskState.RUNNING && !isOver(task);
   }
 
   /** Creates new tasks for outdated slots, as far as parallelism and delay allow. */

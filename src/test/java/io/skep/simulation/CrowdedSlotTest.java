@@ -58,4 +58,26 @@ final class CrowdedSlotTest extends LawBench {
         .hasSize(2)
         .allMatch(task -> task.state() == TaskState.RUNNING && second.equals(task.nodeId()));
   }
+
+  @Test
+  void aPausedUpdateLeavesTheNextFreePlaceToTheOldSpec() {
+    Specs web = web("pause").endpoint(HOST_PORT);
+    ServiceId id = start(withDeadline(web));
+    swarm.update(id, withDeadline(web.image("alpine:2")));
+    swarm.settle(LONG);
+    assertThat(status(id).state()).isEqualTo("paused");
+
+    swarm.availability(swarm.join("n2", 4, Map.of()), "pause");
+    swarm.availability(first, "drain");
+    swarm.settle(Duration.ofHours(1));
+    assertThat(runnable(id))
+        .singleElement()
+        .matches(task -> task.state() == TaskState.PENDING && task.revision() == 1);
+
+    swarm.availability(first, "active");
+    swarm.settle(LONG);
+    assertThat(runnable(id))
+        .singleElement()
+        .matches(task -> task.state() == TaskState.RUNNING && task.revision() == 1);
+  }
 }

@@ -137,8 +137,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "start-first stops the old task first",
             "orchestrator/RollingUpdate",
-            "boolean keepsOld = (isStartFirst() || waitsForData) && !runs && !needsRoom;",
-            "boolean keepsOld = isStartFirst() && !runs && service.now().isBefore(Instant.EPOCH);"),
+            "boolean overlaps = (isStartFirst() || waitsForData) && !needsRoom;",
+            "boolean overlaps = false;"),
         of(
             "an update goes on after failures",
             "orchestrator/RollingUpdate",
