@@ -129,7 +129,7 @@ final class RollingUpdate {
   Optional<UpdateLoad> draftAlone(SlotTasks slot) {
     List<SlotTasks> alone = List.of(slot);
     tidy(alone);
-    return failures.tooMany(madeIn(slot), 0).isPresent()
+    return failures.tooMany(failedIn(slot), 0).isPresent()
         ? Optional.empty()
         : Optional.of(load(alone).plus(new UpdateLoad(0, 0, 0, affected(alone))));
   }
@@ -184,10 +184,23 @@ final class RollingUpdate {
    * in time. The old task stays until a new one runs.
    */
   private boolean isGivenUp(SlotTasks slot) {
+    List<SlotTask> clean = clean(slot);
+    return clean.stream().noneMatch(task -> task.task().state() == TaskState.RUNNING)
+        && limit.isPast(madeIn(slot), clean);
+  }
+
+  /**
+   * Returns the failed tasks that the update has created in the slot. If there are none, a slot
+   * that is still outdated at its deadline fails with its new task, whoever has created that.
+   */
+  private List<SlotTask> failedIn(SlotTasks slot) {
     List<SlotTask> made = madeIn(slot);
-    return !made.isEmpty()
-        && limit.isPast(made.getLast())
-        && clean(slot).stream().noneMatch(task -> task.task().state() == TaskState.RUNNING);
+    List<SlotTask> failed = made.stream().filter(failures::hasFailed).toList();
+    boolean isLate =
+        failed.isEmpty()
+            && slot.wanted().stream().anyMatch(task -> specDrift.isOn(task) && !isOver(task))
+            && isGivenUp(slot);
+    return isLate ? List.of(fresh(slot).orElseGet(made::getLast)) : failed;
   }
 
   private List<SlotTask> madeIn(List<SlotTasks> slots) {
@@ -195,13 +208,13 @@ final class RollingUpdate {
   }
 
   private List<SlotTask> madeIn(SlotTasks slot) {
-    return slot.tasks().stream()
-        .filter(
-            task ->
-                task.isMadeByUpdate()
-                    ? task.task().revision() == service.service().revision()
-                    : CanaryOutcome.isPromoted(service.service(), task))
-        .toList();
+    return slot.tasks().stream().filter(this::isMade).toList();
+  }
+
+  private boolean isMade(SlotTask task) {
+    return task.isMadeByUpdate()
+        ? task.task().revision() == service.service().revision()
+        : CanaryOutcome.isPromoted(service.service(), task);
   }
 
   /** Whether the task is being replaced, as it has ended or its node may not keep it. */
@@ -324,7 +337,8 @@ final class RollingUpdate {
 
   private boolean hasFailed(List<SlotTasks> slots, UpdateLoad others) {
     long affected = affected(slots) + others.affected();
-    SlotTask last = failures.tooMany(madeIn(slots), affected).orElse(null);
+    List<SlotTask> failed = slots.stream().flatMap(slot -> failedIn(slot).stream()).toList();
+    SlotTask last = failures.tooMany(failed, affected).orElse(null);
     if (last != null) {
       fail(last, FailureAction.ROLLBACK.is(config.failureAction()));
     }
@@ -339,10 +353,13 @@ final class RollingUpdate {
     boolean canFallBack = fallsBack && obstacle.isEmpty();
     String what = canFallBack ? "update rolled back" : "update paused";
     String words = rollBack && rollingBack ? "rollback paused" : what;
+    boolean endedEarly = isMade(task) && failures.endedEarly(task);
     String message =
         words
             + " due to "
-            + limit.reason(task)
+            + (endedEarly
+                ? "failure or early termination of task " + task.id()
+                : limit.reason(task))
             + obstacle.map(why -> "; it cannot be rolled back: " + why.message()).orElse("");
     UpdateState state =
         rollingBack

@@ -30,15 +30,14 @@ final class UpdateFailures {
    * Returns the failed task with which the failure ratio was exceeded, in order of time; empty if
    * it was not.
    *
-   * @param made the tasks that the update has created
+   * @param tasks the failed tasks of the update
    * @param affected the number of slots that the update changes
    */
-  Optional<SlotTask> tooMany(List<SlotTask> made, long affected) {
+  Optional<SlotTask> tooMany(List<SlotTask> tasks, long affected) {
     if (FailureAction.CONTINUE.is(config.failureAction())) {
       return Optional.empty();
     }
-    List<SlotTask> failed =
-        made.stream().filter(this::hasFailed).sorted(Comparator.comparing(this::failedAt)).toList();
+    List<SlotTask> failed = tasks.stream().sorted(Comparator.comparing(this::failedAt)).toList();
     for (int i = 0; i < failed.size(); i++) {
       if ((float) (i + 1) / affected > config.maxFailureRatio()) {
         return Optional.of(failed.get(i));
@@ -52,11 +51,12 @@ final class UpdateFailures {
     return limit.isOver(task) || ended == null ? limit.end(task).orElse(Instant.MAX) : ended;
   }
 
-  private boolean hasFailed(SlotTask task) {
+  /** Whether a task that the update has created counts as failed. */
+  boolean hasFailed(SlotTask task) {
     return endedEarly(task) || limit.isOver(task);
   }
 
-  private boolean endedEarly(SlotTask slotTask) {
+  boolean endedEarly(SlotTask slotTask) {
     Task task = slotTask.task();
     return task.endedAt() != null
         && task.hasRunOut()

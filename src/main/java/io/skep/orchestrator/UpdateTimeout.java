@@ -1,9 +1,13 @@
 package io.skep.orchestrator;
 
+import io.skep.entity.task.Task;
 import io.skep.model.spec.UpdateDeadline;
+import io.skep.model.spec.UpdateStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how long an update waits for each of its tasks to run. A task that exceeds the limit
@@ -27,7 +31,38 @@ final class UpdateTimeout {
 
   /** Whether the task has exceeded its deadline. If not, requests to plan again at that time. */
   boolean isOver(SlotTask task) {
-    Instant end = end(task).orElse(null);
+    return hasCome(end(task).orElse(null));
+  }
+
+  /**
+   * Whether a slot has exceeded the deadline. If not, requests to plan again at that time.
+   *
+   * @param made the tasks that the update has created there; the deadline is that of the last one
+   * @param clean its wanted tasks of the present spec, which count if the update has created none
+   */
+  boolean isPast(List<SlotTask> made, List<SlotTask> clean) {
+    Optional<Instant> start =
+        made.isEmpty()
+            ? clean.stream().findFirst().map(task -> waitsSince(task.task()))
+            : Optional.of(made.getLast().task().createdAt());
+    return hasCome(start.flatMap(since -> deadline.map(since::plus)).orElse(null));
+  }
+
+  /**
+   * Returns when the update began to wait for a task that it has not created: at its own start, or
+   * at the task's creation if that is later. A restart of a task that never ran gains no time.
+   */
+  private Instant waitsSince(Task task) {
+    UpdateStatus status = service.service().updateStatus();
+    Instant start =
+        status == null || status.startedAt() == null ? service.now() : status.startedAt();
+    boolean isRetry =
+        task.replaces() != null
+            && service.view().task(task.replaces()).map(old -> old.value().runningAt()).isEmpty();
+    return isRetry || start.isAfter(task.createdAt()) ? start : task.createdAt();
+  }
+
+  private boolean hasCome(@Nullable Instant end) {
     if (end == null) {
       return false;
     }
@@ -38,28 +73,10 @@ final class UpdateTimeout {
     return true;
   }
 
-  /**
-   * Whether the slot of this task has exceeded the deadline, which counts from the first task that
-   * the update created there. If not, requests to plan again at that time.
-   */
-  boolean isPast(SlotTask made) {
-    Instant end = deadline.map(made.task().createdAt()::plus).orElse(null);
-    if (end != null && service.now().isBefore(end)) {
-      service.draft().wakeAt(end);
-    }
-    return end != null && !service.now().isBefore(end);
-  }
-
-  /** Returns why a task counts as failed, with Swarm's message if it has one. */
+  /** Returns the message for a task that has missed the deadline. */
   String reason(SlotTask task) {
-    return isOver(task)
-        ? "task "
-            + task.id()
-            + " not running within "
-            + UpdateDeadline.text(service.service().spec()).orElse("")
-            + " ("
-            + UpdateDeadline.LABEL
-            + ")"
-        : "failure or early termination of task " + task.id();
+    String deadline = UpdateDeadline.text(service.service().spec()).orElse("");
+    return "task %s not running within %s (%s)"
+        .formatted(task.id(), deadline, UpdateDeadline.LABEL);
   }
 }

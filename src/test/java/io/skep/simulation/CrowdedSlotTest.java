@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Slots of start-first services in which a task waits beside the one that runs. */
 final class CrowdedSlotTest extends LawBench {
@@ -79,5 +81,46 @@ final class CrowdedSlotTest extends LawBench {
     assertThat(runnable(id))
         .singleElement()
         .matches(task -> task.state() == TaskState.RUNNING && task.revision() == 1);
+  }
+
+  /** The second update finds the task of the first, which has no node or is rejected each time. */
+  @ParameterizedTest
+  @CsvSource({
+    "pause, alpine:2, paused",
+    "continue, alpine:2, completed",
+    "pause, bad:1, paused",
+    "continue, bad:1, completed"
+  })
+  void aResumedUpdateHasANewDeadline(String action, String image, String outcome) {
+    Specs web = image.equals("bad:1") ? web(action) : web(action).endpoint(HOST_PORT);
+    ServiceId id = start(withDeadline(web));
+    swarm.update(id, withDeadline(web.image(image)));
+    swarm.settle(LONG);
+
+    swarm.update(id, withDeadline(web.image(image)));
+    swarm.settle(DEADLINE.minusSeconds(2));
+    assertThat(status(id).state()).isEqualTo("updating");
+
+    swarm.settle(LONG);
+    assertThat(status(id).state()).isEqualTo(outcome);
+    assertThat(running(id)).singleElement().matches(task -> task.revision() == 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pause, paused", "rollback, rollback_completed"})
+  void theDeadlineHoldsForTheReplacementOfATaskThatLostItsNode(String action, String outcome) {
+    Specs web = web(action).endpoint(HOST_PORT);
+    ServiceId id = start(withDeadline(web));
+    NodeId second = swarm.join("n2", 4, Map.of());
+    swarm.update(id, withDeadline(web.image("alpine:2")));
+    while (swarm.view().tasksOn(second).isEmpty()) {
+      swarm.step();
+    }
+
+    swarm.expel(second);
+    swarm.settle(LONG);
+
+    assertThat(status(id).state()).isEqualTo(outcome);
+    assertThat(running(id)).singleElement().matches(task -> task.revision() == 1);
   }
 }

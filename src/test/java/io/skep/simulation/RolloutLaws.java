@@ -88,7 +88,8 @@ final class RolloutLaws {
                 || !SpecDrift.isOn(view, service, entry.value())
                 || stopped.contains(entry)
                 || made.stream()
-                    .anyMatch(by -> by.slot() == entry.value().slot() && isLate(service, by, now)),
+                    .anyMatch(by -> by.slot() == entry.value().slot() && isLate(service, by, now))
+                || hasWaitedFor(view, service, entry.value(), now),
             entry.value(),
             service);
       }
@@ -130,6 +131,17 @@ final class RolloutLaws {
     return UpdateDeadline.of(service.spec())
         .filter(deadline -> !now.isBefore(task.createdAt().plus(deadline)))
         .isPresent();
+  }
+
+  /** Whether the update found a new task beside this one, and has waited out its deadline. */
+  private static boolean hasWaitedFor(SwarmView view, Service service, Task old, Instant now) {
+    return UpdateDeadline.of(service.spec())
+            .filter(deadline -> !now.isBefore(service.updateStatus().startedAt().plus(deadline)))
+            .isPresent()
+        && ServicePlanLaws.slot(view, old.serviceId(), old.slot(), null).stream()
+            .map(Versioned::value)
+            .filter(task -> !task.desired().isAfter(TaskState.RUNNING) && task.runningAt() == null)
+            .anyMatch(task -> !SpecDrift.isOn(view, service, task));
   }
 
   /** Whether the task has neither started nor ended, and can be placed. */
