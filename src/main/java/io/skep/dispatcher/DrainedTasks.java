@@ -4,7 +4,6 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -54,10 +53,9 @@ final class DrainedTasks {
     Task now = after.task(id).map(Versioned::value).orElse(null);
     return old != null
         && now != null
-        && old.state() == TaskState.RUNNING
+        && old.isRunning()
         && !old.heldAddresses().isEmpty()
-        && !old.desired().isAfter(TaskState.COMPLETE)
-        && now.desired().isAfter(TaskState.COMPLETE)
+        && !now.isWanted()
         && after.services().containsKey(now.serviceId());
   }
 
@@ -101,7 +99,7 @@ final class DrainedTasks {
     return view.tasksOf(service).stream()
         .flatMap(id -> view.task(id).stream())
         .map(Versioned::value)
-        .filter(task -> task.status().runsWell() && task.isRunnable())
+        .filter(Task::isServing)
         .flatMap(task -> Optional.ofNullable(task.nodeId()).flatMap(view::node).stream())
         .anyMatch(node -> !node.value().isDown() && !node.value().isSilent());
   }

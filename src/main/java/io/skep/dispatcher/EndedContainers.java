@@ -6,7 +6,6 @@ import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.EndpointSpec;
-import io.skep.model.spec.RestartCondition;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -107,14 +106,10 @@ final class EndedContainers {
 
   /** A job, or a task that is not always restarted, must not run twice unless it is a server. */
   private Duration waitFor(Task task) {
-    RestartPolicy policy = task.spec().restartPolicy();
-    String condition = policy == null ? null : policy.condition();
     EndpointSpec endpoint = task.endpoint();
-    boolean always =
-        !RestartCondition.NONE.is(condition) && !RestartCondition.ON_FAILURE.is(condition);
+    boolean always = RestartPolicy.of(task.spec()).alwaysRestarts();
     boolean serves = endpoint != null && endpoint.ports() != null && !endpoint.ports().isEmpty();
-    boolean isWanted = !task.desired().isAfter(TaskState.COMPLETE);
-    return !isWanted || (task.desired() == TaskState.RUNNING && (always || serves))
+    return !task.isWanted() || (task.desired() == TaskState.RUNNING && (always || serves))
         ? WAIT
         : longWait;
   }
@@ -123,7 +118,7 @@ final class EndedContainers {
     ContainerStatus was = task.status().containerStatus();
     ContainerStatus container =
         was == null ? null : new ContainerStatus(was.containerId(), 0, 0, was.remoteVolumes());
-    return task.desired().isAfter(TaskState.COMPLETE)
+    return !task.isWanted()
         ? new TaskStatus(time, TaskState.SHUTDOWN, "shutdown", null, container, null)
         : new TaskStatus(time, TaskState.FAILED, TaskStatus.INTERRUPTED, LOST, container, null);
   }

@@ -17,7 +17,6 @@ import io.skep.model.spec.IpBlock;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.EngineDescription;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.NetworkUpdate;
@@ -295,7 +294,7 @@ public final class NetworkFeed {
         addresses.put(each.network().value(), each.ip());
       }
     }
-    boolean ready = task.status().runsWell() && !task.desired().isAfter(TaskState.COMPLETE);
+    boolean ready = task.isServing();
     return Optional.of(
         new TaskEndpoint(
             id.value(),

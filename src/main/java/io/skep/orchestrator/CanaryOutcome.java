@@ -5,8 +5,6 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.CanaryProgress;
@@ -38,7 +36,7 @@ final class CanaryOutcome {
     for (CanaryProgress.Canary canary : progress.tasks()) {
       Task task = canary.task();
       if (hasFailed(task)) {
-        return of(canary, task.state() == TaskState.COMPLETE ? "exited with code 0" : "failed");
+        return of(canary, task.outcome().isError() ? "failed" : "exited with code 0");
       }
       if (task.runningAt() == null && hasCome(service, task.createdAt().plus(patience))) {
         String limit = UpdateDeadline.text(spec).orElse(PATIENCE.toMinutes() + "m");
@@ -79,12 +77,12 @@ final class CanaryOutcome {
     return true;
   }
 
-  /** What happens to a task's node says nothing about its spec. */
+  /** A canary has to keep running. What happens to its node says nothing about its spec. */
   private static boolean hasFailed(Task task) {
-    return task.hasRunOut()
-        && task.state() != TaskState.SHUTDOWN
-        && task.state() != TaskState.ORPHANED
-        && !TaskStatus.EVICTED.equals(task.status().message());
+    return switch (task.outcome()) {
+      case COMPLETED, CRASHED, REJECTED -> true;
+      case NOT_ENDED, EVICTED, INTERRUPTED, WITHDRAWN, VOLUME_LOST, NODE_LOST, STOPPED -> false;
+    };
   }
 
   /** Whether the task is a promoted canary, which the update monitors like its other tasks. */

@@ -58,7 +58,7 @@ final class Departures {
     }
     List<Departure> all = new ArrayList<>();
     for (SlotTasks slot :
-        HistoryLength.isGlobal(service)
+        service != null && service.spec().isGlobal()
             ? SlotTasks.byNode(view, id)
             : SlotTasks.byNumber(view, id)) {
       slot.tasks().stream().filter(this::wasThere).forEach(task -> all.add(of(slot, task)));
@@ -156,7 +156,7 @@ final class Departures {
     }
     return later.stream()
         .map(SlotTask::task)
-        .filter(task -> task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED)
+        .filter(task -> task.outcome().isError())
         .findFirst()
         .map(
             task ->

@@ -32,11 +32,7 @@ final class DrainPace {
     this.service = service;
     this.config =
         Objects.requireNonNullElse(service.service().spec().updateConfig(), UpdateConfig.of(0));
-    this.proof = Collections.min(List.of(monitor(config), PROOF));
-  }
-
-  private Duration monitor(UpdateConfig of) {
-    return new UpdateFailures(new UpdateTimeout(service), of).monitor();
+    this.proof = Collections.min(List.of(config.monitorOrDefault(), PROOF));
   }
 
   long places() {
@@ -77,8 +73,7 @@ final class DrainPace {
 
   /** Whether the task runs, and will still do so after this plan. */
   boolean runs(SlotTask task) {
-    return task.isWanted()
-        && task.task().state() == TaskState.RUNNING
+    return task.task().isRunning()
         && !service.draft().hasTold(task)
         && !service.isInvalid(task.task().nodeId());
   }
@@ -87,7 +82,7 @@ final class DrainPace {
   boolean standsIn(SlotTask task, SlotTask leaving) {
     return !task.id().equals(leaving.id())
         && runs(task)
-        && task.task().status().runsWell()
+        && task.task().isServing()
         && (!isSilent(task) || isSilent(leaving))
         && isProven(task);
   }
@@ -133,7 +128,7 @@ final class DrainPace {
         && task.task().state() != TaskState.PENDING
         && task.task().revision() == owner.revision()
         && (owner.updateStatus() == null || !(owner.hasSettled() || owner.hasPaused()))
-        && !hasRunFor(task, monitor(rollout).plusMillis(1));
+        && !hasRunFor(task, rollout.monitorOrDefault().plusMillis(1));
   }
 
   private boolean hasRunFor(SlotTask task, Duration time) {

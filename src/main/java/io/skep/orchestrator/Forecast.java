@@ -268,7 +268,7 @@ public final class Forecast {
         move(Move.Kind.START, task, state, state.nodeId(), leaving.getOrDefault(task, List.of()));
       }
     } else if (logged.recorded().event() instanceof TaskEvent.TaskDesired desired
-        && desired.desired().isAfter(TaskState.COMPLETE)
+        && !desired.desired().isWanted()
         && state.isRunnable()) {
       move(Move.Kind.STOP, task, state, state.nodeId(), List.of());
     }

@@ -8,8 +8,6 @@ import io.skep.model.limit.Limits;
 import io.skep.model.limit.ServiceLimits;
 import io.skep.model.limit.Size;
 import io.skep.model.spec.RestartPolicy;
-import io.skep.model.spec.ServiceMode;
-import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.swarm.OrchestrationConfig;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -46,7 +44,8 @@ final class HistoryLength {
     long slots = 0;
     for (Map.Entry<ServiceId, Versioned<Service>> each : view.services().entrySet()) {
       Service other = each.getValue().value();
-      long asked = isGlobal(other) ? view.nodes().size() : ServiceLimits.tasks(other.spec());
+      long asked =
+          other.spec().isGlobal() ? view.nodes().size() : ServiceLimits.tasks(other.spec());
       slots += Math.min(asked, view.tasksOf(each.getKey()).size());
     }
     return view.tasks().size() - slots <= most
@@ -54,16 +53,9 @@ final class HistoryLength {
         : Math.min(length, 1 + most / Math.max(1, slots));
   }
 
-  static boolean isGlobal(@Nullable Service service) {
-    ServiceMode mode = service == null ? null : service.spec().mode();
-    return mode != null && (mode.global() != null || mode.globalJob() != null);
-  }
-
   private static long asked(@Nullable Versioned<Cluster> cluster, Service service) {
-    TaskSpec template = service.spec().taskTemplate();
-    RestartPolicy policy = template == null ? null : template.restartPolicy();
-    Long attempts = policy == null ? null : policy.maxAttempts();
-    return attempts != null && attempts > 0 ? unlimitedIfNegative(attempts + 1) : asked(cluster);
+    long attempts = RestartPolicy.of(service.spec().taskTemplate()).attemptLimit();
+    return attempts > 0 ? unlimitedIfNegative(attempts + 1) : asked(cluster);
   }
 
   private static long asked(@Nullable Versioned<Cluster> cluster) {

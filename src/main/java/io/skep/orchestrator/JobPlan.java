@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * left to the reaper, and a new run waits for them.
  */
 final class JobPlan {
-  private static final Set<TaskState> ENDED_BY_ITSELF =
-      Set.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED);
-
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
   private boolean waits;
@@ -111,11 +108,7 @@ final class JobPlan {
    */
   private static boolean isFilled(SlotTasks slot) {
     return slot.tasks().stream()
-        .anyMatch(
-            task ->
-                task.isWanted()
-                    || (ENDED_BY_ITSELF.contains(task.task().state())
-                        && !task.task().isWithdrawn()));
+        .anyMatch(task -> task.isWanted() || task.task().outcome().countsAsRun());
   }
 
   private boolean isEligible(NodeId id, Node node) {

@@ -1,8 +1,8 @@
 package io.skep.orchestrator;
 
 import io.skep.entity.node.Node;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.NodeId;
-import io.skep.model.spec.RestartCondition;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
@@ -20,13 +20,8 @@ import org.jspecify.annotations.Nullable;
  * part of the view, so that it survives a change of the leader.
  */
 final class RestartSupervisor {
-  /** Swarm's default, if the restart policy has no delay. */
-  static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
-
   /** How long a replacement waits for the old task to stop. */
   static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
-
-  private static final RestartPolicy DEFAULT = new RestartPolicy(null, null, null, null);
 
   private final ServiceContext service;
 
@@ -91,15 +86,17 @@ final class RestartSupervisor {
    * itself.
    */
   boolean mayRestart(SlotTasks slot, SlotTask task) {
-    if (task.task().isWithdrawn()) {
+    if (task.task().outcome() == TaskOutcome.WITHDRAWN) {
       return true; // It has not had its first run.
     }
-    RestartPolicy policy = policy(task);
-    if (RestartCondition.NONE.is(policy.condition())
-        || (isOnlyAfterFailure(policy) && task.task().state() == TaskState.COMPLETE)) {
+    RestartPolicy policy = RestartPolicy.of(task.task().spec());
+    boolean isDone =
+        task.task().outcome() == TaskOutcome.COMPLETED
+            && (service.isJob() || !policy.alwaysRestarts());
+    if (policy.neverRestarts() || isDone) {
       return false;
     }
-    if (!task.task().hasRunOut()) {
+    if (!task.task().countsAsAttempt()) {
       return true;
     }
     Long attempts = policy.maxAttempts();
@@ -130,26 +127,14 @@ final class RestartSupervisor {
         .count();
   }
 
-  /** A task of a job that has completed is not run again, whatever the policy says. */
-  private boolean isOnlyAfterFailure(RestartPolicy policy) {
-    return service.isJob() || RestartCondition.ON_FAILURE.is(policy.condition());
-  }
-
   /**
    * The delay before a replacement. There is none for a task that was interrupted or lost its node:
    * the delay is meant for programs that fail repeatedly.
    */
   Duration delay(SlotTask task) {
-    if (!task.task().hasRunOut()) {
-      return Duration.ZERO;
-    }
-    Long delay = policy(task).delay();
-    return delay == null ? DEFAULT_DELAY : Duration.ofNanos(delay);
-  }
-
-  private static RestartPolicy policy(SlotTask task) {
-    RestartPolicy policy = task.task().spec().restartPolicy();
-    return policy == null ? DEFAULT : policy;
+    return task.task().countsAsAttempt()
+        ? RestartPolicy.of(task.task().spec()).delayOrDefault()
+        : Duration.ZERO;
   }
 
   private void promote(SlotTasks slot, SlotTask task, boolean startFirst) {

@@ -182,8 +182,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
         .services()
         .forEach(
             (id, service) -> {
-              ServiceMode mode = service.value().spec().mode();
-              if (mode != null && (mode.global() != null || mode.globalJob() != null)) {
+              if (service.value().spec().isGlobal()) {
                 services.add(id);
               }
             });

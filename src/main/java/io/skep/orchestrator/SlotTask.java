@@ -13,7 +13,7 @@ record SlotTask(TaskId id, Versioned<Task> entry) {
 
   /** Whether the task should run, whatever its observed state is. */
   boolean isWanted() {
-    return !task().desired().isAfter(TaskState.COMPLETE);
+    return task().isWanted();
   }
 
   /** Whether the task has ended, for any reason. */
@@ -26,7 +26,7 @@ record SlotTask(TaskId id, Versioned<Task> entry) {
     return !isWanted() && task().state().compareTo(TaskState.ASSIGNED) < 0;
   }
 
-  /** Whether the scheduler has found no node for the task. */
+  /** Whether the scheduler has not placed it: it lacks a node, or needs room on its own. */
   boolean isUnplaceable() {
     return task().state() == TaskState.PENDING && task().status().err() != null;
   }

@@ -3,7 +3,6 @@ package io.skep.orchestrator;
 import io.skep.entity.task.Task;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.TaskState;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -78,8 +77,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
 
   /** Whether one of the tasks runs and should do so. */
   boolean isRunning() {
-    return tasks.stream()
-        .anyMatch(task -> task.isWanted() && task.task().state() == TaskState.RUNNING);
+    return tasks.stream().anyMatch(task -> task.task().isRunning());
   }
 
   /** Whether a newer task than this one should run in the slot. */

@@ -56,7 +56,9 @@ public final class TaskReaper implements Planner<ServiceId> {
     Plan.Draft draft = new Plan.Draft();
     Service service = view.service(id).map(Versioned::value).orElse(null);
     List<SlotTasks> slots =
-        HistoryLength.isGlobal(service) ? SlotTasks.byNode(view, id) : SlotTasks.byNumber(view, id);
+        service != null && service.spec().isGlobal()
+            ? SlotTasks.byNode(view, id)
+            : SlotTasks.byNumber(view, id);
     long limit = service == null ? 0 : HistoryLength.of(limits, view, service);
     if (service != null && Schedule.isAsked(service.spec())) {
       slots = ofKeptRuns(view, id, slots, draft);

@@ -4,7 +4,6 @@ import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.LocalVolumes;
-import io.skep.model.spec.RestartCondition;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -80,10 +79,10 @@ final class TaskWithdrawal {
     if (task.status().awaitsDisk()) {
       return true; // An agent starts no container before it has stored this state.
     }
-    RestartPolicy policy = task.spec().restartPolicy();
+
     ContainerStatus container = task.status().containerStatus();
     return task.desired() != TaskState.COMPLETE
-        && (policy == null || !RestartCondition.NONE.is(policy.condition()))
+        && !RestartPolicy.of(task.spec()).neverRestarts()
         && LocalVolumes.of(task.spec()).isEmpty()
         && task.volumes().isEmpty()
         && (container == null

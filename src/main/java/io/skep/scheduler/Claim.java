@@ -33,7 +33,7 @@ record Claim(
     }
     return Optional.of(
         ResourceDemand.of(task.serviceId(), task.spec(), task.endpoint())
-            .claim(node, task.resources(), !task.desired().isAfter(TaskState.COMPLETE)));
+            .claim(node, task.resources(), task.isWanted()));
   }
 
   /**

@@ -202,7 +202,7 @@ final class PlacementRound {
     NodeId unable =
         Optional.ofNullable(task.replaces())
             .flatMap(homing.view()::task)
-            .filter(old -> TaskStatus.NO_VOLUME.equals(old.value().status().message()))
+            .filter(old -> old.value().wasRejectedForVolume())
             .map(old -> old.value().nodeId())
             .orElse(null);
     ToIntFunction<NodeInfo> penalty =

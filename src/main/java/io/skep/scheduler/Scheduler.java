@@ -161,11 +161,14 @@ public final class Scheduler {
     return new NodeInfo(id, node, () -> sickNodes);
   }
 
+  /** A node is avoided after any end that it may have a part in, as in Swarm. */
   private void noteFailure(Task task) {
-    TaskState state = task.state();
-    if (task.nodeId() != null
-        && task.endedAt() != null
-        && (state == TaskState.FAILED || state == TaskState.REJECTED)) {
+    boolean counts =
+        switch (task.outcome()) {
+          case CRASHED, REJECTED, EVICTED, INTERRUPTED, WITHDRAWN -> true;
+          case NOT_ENDED, COMPLETED, VOLUME_LOST, NODE_LOST, STOPPED -> false;
+        };
+    if (counts && task.nodeId() != null && task.endedAt() != null) {
       failures.add(task.nodeId(), TaskGroup.Key.of(task), task.endedAt());
     }
   }
@@ -185,9 +188,7 @@ public final class Scheduler {
   }
 
   private void setPending(TaskId id, @Nullable Versioned<Task> entry) {
-    if (entry != null
-        && entry.value().state() == TaskState.PENDING
-        && !entry.value().desired().isAfter(TaskState.COMPLETE)) {
+    if (entry != null && entry.value().state() == TaskState.PENDING && entry.value().isWanted()) {
       pending.put(id, entry);
     } else {
       pending.remove(id);

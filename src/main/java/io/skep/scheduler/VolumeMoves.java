@@ -4,7 +4,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.spec.LocalVolumes;
-import io.skep.model.spec.RestartCondition;
+import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.volume.ClusterMount;
 import io.skep.state.SwarmView;
@@ -58,9 +58,7 @@ public final class VolumeMoves {
         && lasts(view, first)
         && !admits(view, first.spec(), from)
         && successor(view, holder).filter(next -> admits(view, next.spec(), to)).isPresent()
-        && Optional.ofNullable(holder.spec().restartPolicy())
-            .filter(policy -> RestartCondition.NONE.is(policy.condition()))
-            .isEmpty()
+        && !RestartPolicy.of(holder.spec()).neverRestarts()
         && ClusterMount.of(holder.spec()).size() == 1
         && LocalVolumes.of(holder.spec()).isEmpty();
   }

@@ -5,7 +5,6 @@ import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.TaskVolume;
 import io.skep.state.SwarmView;
@@ -82,8 +81,7 @@ final class VolumeUses {
                 .map(id -> view.task(id).orElseThrow().value())
                 .filter(next -> next.isRunnable() && next.state() == TaskState.PENDING)
                 .filter(next -> next.slot() == task.slot() && task.slot() > 0)
-                .map(next -> next.status().err())
-                .anyMatch(error -> error == null || error.equals(TaskStatus.NEEDS_ROOM)));
+                .anyMatch(next -> !next.lacksNode()));
   }
 
   /** Returns the volumes that are needed on a node. */

@@ -66,7 +66,7 @@ public record CanaryProgress(
   }
 
   private static boolean isHealthy(SwarmView view, Task task) {
-    return task.status().runsWell()
+    return task.isServing()
         && Optional.ofNullable(task.nodeId())
             .flatMap(view::node)
             .filter(node -> node.value().isReady())

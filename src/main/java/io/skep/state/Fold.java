@@ -275,7 +275,7 @@ final class Fold {
     if (!isAttempt(v, created.replaces()) || !v.services().containsKey(service)) {
       return v.restarts();
     }
-    Slot slot = new Slot(service, created.slot(), created.nodeId());
+    Slot slot = Slot.of(created);
     PMap<Slot, RestartHistory> slots =
         v.restarts().getOrDefault(service, HashTreePMap.<Slot, RestartHistory>empty());
     RestartHistory before = slots.get(slot);
@@ -283,7 +283,8 @@ final class Fold {
         before != null && before.revision() == created.revision()
             ? before
             : RestartHistory.of(created.revision());
-    RestartHistory after = counted.and(meta.time(), mostCounted(created));
+    long kept = Math.max(RestartHistory.LIMIT, RestartPolicy.of(created.spec()).attemptLimit());
+    RestartHistory after = counted.and(meta.time(), kept);
     return v.restarts().plus(service, slots.plus(slot, after));
   }
 
@@ -293,13 +294,7 @@ final class Fold {
    */
   private static boolean isAttempt(SwarmView v, @Nullable TaskId replaced) {
     Versioned<Task> before = replaced == null ? null : v.tasks().get(replaced);
-    return replaced != null && (before == null || before.value().hasRunOut());
-  }
-
-  private static long mostCounted(TaskEvent.TaskCreated created) {
-    RestartPolicy policy = created.spec().restartPolicy();
-    Long attempts = policy == null ? null : policy.maxAttempts();
-    return attempts == null ? RestartHistory.LIMIT : Math.max(RestartHistory.LIMIT, attempts);
+    return replaced != null && (before == null || before.value().countsAsAttempt());
   }
 
   private static <T> @Nullable T valueOf(@Nullable Versioned<T> entry) {

@@ -39,7 +39,7 @@ enum Phase {
     if (state.compareTo(TaskState.ASSIGNED) < 0) {
       return null;
     }
-    if (task.desired().isAfter(TaskState.COMPLETE)) {
+    if (!task.isWanted()) {
       return STOPPING;
     }
     if (state.compareTo(TaskState.READY) < 0) {

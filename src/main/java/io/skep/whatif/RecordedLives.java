@@ -7,7 +7,6 @@ import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskStatusChanged;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.orchestrator.TrialSwarm;
 import io.skep.state.LoggedEvent;
@@ -55,8 +54,8 @@ final class RecordedLives implements TrialSwarm.Listener {
             task -> {
               Task value = task.getValue().value();
               services.put(task.getKey(), value.serviceId());
-              if (!value.desired().isAfter(TaskState.COMPLETE)) {
-                last.put(Slots.of(view, value), life(task.getKey()));
+              if (value.isWanted()) {
+                last.put(Slot.of(view, value), life(task.getKey()));
               }
             });
     phases.begin(view, start);
@@ -71,7 +70,7 @@ final class RecordedLives implements TrialSwarm.Listener {
     event = next;
     if (next.recorded().event() instanceof TaskCreated task) {
       TaskId id = new TaskId(next.id());
-      Slot slot = Slots.of(task);
+      Slot slot = Slot.of(task);
       services.put(id, task.serviceId());
       created.computeIfAbsent(slot, first -> new ArrayList<>()).add(life(id));
       TaskLife before = last.put(slot, life(id));

@@ -70,7 +70,7 @@ final class ReplayedAgents {
 
   void follow(SwarmView after, LoggedEvent event) {
     if (event.recorded().event() instanceof TaskCreated task) {
-      Slot slot = Slots.of(task);
+      Slot slot = Slot.of(task);
       followers.put(new TaskId(event.id()), new Follower(next(task)));
       created.put(slot, number(task) + 1);
     }
@@ -104,7 +104,7 @@ final class ReplayedAgents {
   }
 
   private TaskLife next(TaskCreated task) {
-    Slot slot = Slots.of(task);
+    Slot slot = Slot.of(task);
     return lives.created(slot, number(task)).orElseGet(() -> lives.expected(slot));
   }
 
@@ -113,7 +113,7 @@ final class ReplayedAgents {
    * tasks of older revisions just before its own.
    */
   private int number(TaskCreated task) {
-    Slot slot = Slots.of(task);
+    Slot slot = Slot.of(task);
     int next = created.getOrDefault(slot, 0);
     for (int number = next; ; number++) {
       TaskLife life = lives.created(slot, number).orElse(null);

@@ -49,7 +49,7 @@ final class Shortages implements Course.TaskListener {
     }
     Count count = count(any.serviceId());
     count.running += (isRunning(after) ? 1 : 0) - (isRunning(before) ? 1 : 0);
-    count.wanted += (isWanted(after) ? 1 : 0) - (isWanted(before) ? 1 : 0);
+    count.wanted += (isReplica(after) ? 1 : 0) - (isReplica(before) ? 1 : 0);
     update(view, any.serviceId(), now);
   }
 
@@ -57,12 +57,13 @@ final class Shortages implements Course.TaskListener {
     return counts.computeIfAbsent(service, first -> new Count());
   }
 
-  private static boolean isWanted(@Nullable Task task) {
+  /** Whether it is a wanted task of a service. Jobs have no shortages. */
+  private static boolean isReplica(@Nullable Task task) {
     return task != null && !task.desired().isAfter(TaskState.RUNNING);
   }
 
   private static boolean isRunning(@Nullable Task task) {
-    return task != null && isWanted(task) && task.state() == TaskState.RUNNING;
+    return task != null && isReplica(task) && task.isRunning();
   }
 
   /** Compares the counts of a service with its present spec. */

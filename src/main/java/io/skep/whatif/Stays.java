@@ -43,13 +43,13 @@ final class Stays implements Course.TaskListener {
     NodeId had = node(before);
     NodeId has = node(after);
     if (before != null && had != null && has == null) {
-      Slot slot = Slots.of(view, before);
+      Slot slot = Slot.of(view, before);
       Open present = open.get(slot);
       if (present != null && present.task().equals(id)) {
         close(slot, now);
       }
     } else if (after != null && had == null && has != null) {
-      Slot slot = Slots.of(view, after);
+      Slot slot = Slot.of(view, after);
       close(slot, now);
       open.put(slot, new Open(id, has, now, view.index() > start));
     }

@@ -37,7 +37,7 @@ final class Waits implements Course.TaskListener {
     if (after != null && after.state() == TaskState.PENDING && reason != null) {
       Open present = open.get(id);
       Instant since = present == null ? now : present.since();
-      open.put(id, new Open(Slots.of(view, after), since, reason));
+      open.put(id, new Open(Slot.of(view, after), since, reason));
     } else {
       close(id, now, false);
     }

@@ -132,7 +132,7 @@ final class CanaryLaws {
                     task ->
                         task.revision() == service.revision()
                             && task.desired() == TaskState.RUNNING)
-                .noneMatch(task -> task.state() == TaskState.FAILED && task.hasRunOut()),
+                .noneMatch(task -> task.state() == TaskState.FAILED && task.countsAsAttempt()),
         service);
   }
 

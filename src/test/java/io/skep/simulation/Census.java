@@ -66,7 +66,9 @@ record Census(SwarmView view) {
   static boolean hasFailed(Task task) {
     return task.state() == TaskState.COMPLETE
         ? !mayFinish(task)
-        : FAILED.contains(task.state()) && !TaskStatus.EVICTED.equals(task.status().message());
+        : FAILED.contains(task.state())
+            && !TaskStatus.EVICTED.equals(task.status().message())
+            && !TaskStatus.VOLUME_DRAINED.equals(task.status().message());
   }
 
   private static boolean mayFinish(Task task) {

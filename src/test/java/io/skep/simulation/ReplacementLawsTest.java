@@ -174,7 +174,7 @@ final class ReplacementLawsTest extends LawBench {
     assertThat(running(id)).extracting(Task::nodeId).containsExactly(second);
     assertThat(swarm.tasks(id))
         .filteredOn(task -> task.state() == TaskState.ORPHANED)
-        .extracting(Task::hasRunOut)
+        .extracting(Task::countsAsAttempt)
         .containsExactly(false);
   }
 

@@ -41,7 +41,7 @@ final class RestartLaws {
         new Place(
             new Slot(created.serviceId(), created.slot(), created.nodeId()), created.revision());
     List<Instant> times = replaced.computeIfAbsent(place, key -> new ArrayList<>());
-    if (entry != null && !entry.value().hasRunOut()) {
+    if (entry != null && !entry.value().countsAsAttempt()) {
       return; // interrupted or lost with its node, which is no attempt
     }
     if (entry != null && policy != null && entry.value().spec().equals(created.spec())) {

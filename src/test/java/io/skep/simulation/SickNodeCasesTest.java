@@ -10,6 +10,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ServiceSpec;
@@ -90,7 +91,9 @@ final class SickNodeCasesTest {
     assertThat(nodesOf("web")).containsExactly("n1", "n1", "n1", "n1");
     assertThat(bench.running("old")).isEqualTo(before);
     assertThat(
-            swarm.view().tasks().values().stream().map(Versioned::value).filter(Task::isWithdrawn))
+            swarm.view().tasks().values().stream()
+                .map(Versioned::value)
+                .filter(task -> task.outcome() == TaskOutcome.WITHDRAWN))
         .hasSize(2)
         .allSatisfy(task -> assertThat(task.status().err()).endsWith(" on n2: simulated"));
     assertThat(HealthVerdict.ofNode(node(sick), 1).state()).isEqualTo(HealthVerdict.State.FAILING);

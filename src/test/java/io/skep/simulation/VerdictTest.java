@@ -291,7 +291,8 @@ final class VerdictTest {
         view.task(new TaskId(event.id()))
             .filter(
                 task ->
-                    task.value().hasRunOut() && Images.BAD.contains(task.value().spec().image()))
+                    task.value().countsAsAttempt()
+                        && Images.BAD.contains(task.value().spec().image()))
             .filter(
                 task ->
                     task.value().state() != TaskState.SHUTDOWN && task.value().runningAt() != null)

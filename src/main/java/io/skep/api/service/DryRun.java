@@ -202,7 +202,7 @@ public final class DryRun {
     outcome.end().tasksOf(id).stream()
         .flatMap(
             task -> outcome.end().task(task).map(entry -> Map.entry(task, entry.value())).stream())
-        .filter(task -> !task.getValue().desired().isAfter(TaskState.COMPLETE))
+        .filter(task -> task.getValue().isWanted())
         .sorted(
             Comparator.comparingLong((Map.Entry<TaskId, Task> task) -> task.getValue().slot())
                 .thenComparing(task -> String.valueOf(task.getValue().nodeId())))

@@ -32,11 +32,10 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
       if (task == null) {
         continue;
       }
-      boolean runs = task.state() == TaskState.RUNNING && !task.status().hasLostContainer();
-      if (runs && isWanted(task) && isReached(view, task)) {
+      if (task.isRunning() && !task.status().hasLostContainer() && isReached(view, task)) {
         running++;
       }
-      if (isWanted(task)) {
+      if (isToldToRun(task)) {
         wanted++;
       }
       if (task.state() == TaskState.COMPLETE && task.revision() == service.revision()) {
@@ -49,7 +48,8 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
         service.spec().runsToCompletion() ? completed : 0);
   }
 
-  private static boolean isWanted(Task task) {
+  /** Unlike a wanted task, not one that waits for its turn, or has ended in a job. */
+  private static boolean isToldToRun(Task task) {
     return task.desired() == TaskState.RUNNING
         || (task.desired() == TaskState.COMPLETE && !task.state().isTerminal());
   }

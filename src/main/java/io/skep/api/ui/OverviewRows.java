@@ -15,7 +15,6 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.ResourceRequirements;
-import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.node.NodeDescription;
@@ -88,9 +87,7 @@ final class OverviewRows {
   }
 
   private static String mode(ServiceSpec spec) {
-    ServiceMode mode = spec.mode();
-    boolean global = mode != null && (mode.global() != null || mode.globalJob() != null);
-    return (global ? "global" : "replicated") + (spec.runsToCompletion() ? "-job" : "");
+    return (spec.isGlobal() ? "global" : "replicated") + (spec.runsToCompletion() ? "-job" : "");
   }
 
   static String host(SwarmView view, @Nullable NodeId node) {
@@ -109,6 +106,8 @@ final class OverviewRows {
     NodeId node = task.nodeId();
     String host = host(view, node);
     ResourceRequirements resources = task.spec().resources();
+    boolean failed =
+        view.service(task.serviceId()).filter(it -> task.hasFailed(it.value().spec())).isPresent();
     ObjectNode row =
         sized("task", resources == null ? null : resources.reservations())
             .put("name", slotName(task.serviceName(), task.slot(), host))
@@ -120,6 +119,7 @@ final class OverviewRows {
             .put("image", task.spec().image().replaceFirst("@.*", ""))
             .put("state", task.state().toString())
             .put("wanted", task.isRunnable())
+            .put("failed", failed)
             .put("error", task.status().err())
             .put(
                 "time",

@@ -16,7 +16,6 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.TaskState;
 import io.skep.state.RestartHistory;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
@@ -49,9 +48,26 @@ final class ChartMarks {
     this.from = from;
   }
 
-  /** Marks the changes of a service, and its failures, also those whose tasks are gone. */
+  /**
+   * Marks the changes of a service, and its failures, also those whose tasks are gone. A periodic
+   * service gets no marks for the latter, as most of its restarts are no failures.
+   */
   ChartMarks ofService(ServiceId id, EntityEvents events) {
     markDeploys(events);
+    List<Task> tasks = tasks(view.tasksOf(id));
+    if (tasks.stream().noneMatch(Task::isPeriodicRun)) {
+      markRestarts(id);
+    }
+    for (Task task : tasks) {
+      if (task.replaces() != null && view.task(task.replaces()).isPresent()) {
+        failures.remove(task.createdAt()); // The task that it replaced tells more.
+      }
+    }
+    tasks.forEach(this::markFailure);
+    return this;
+  }
+
+  private void markRestarts(ServiceId id) {
     DisplayNames names = new DisplayNames(view);
     view.restarts()
         .getOrDefault(id, HashTreePMap.<Slot, RestartHistory>empty())
@@ -67,13 +83,6 @@ final class ChartMarks {
                   .filter(from::isBefore)
                   .forEach(time -> failures.put(time, text));
             });
-    for (Task task : tasks(view.tasksOf(id))) {
-      if (task.replaces() != null && view.task(task.replaces()).isPresent()) {
-        failures.remove(task.createdAt()); // The task that it replaced tells more.
-      }
-    }
-    tasks(view.tasksOf(id)).forEach(this::markFailure);
-    return this;
   }
 
   private void markDeploys(EntityEvents events) {
@@ -118,20 +127,12 @@ final class ChartMarks {
 
   private void markFailure(Task task) {
     Instant ended = task.endedAt();
-    boolean early =
-        task.state() == TaskState.COMPLETE
-            && view.service(task.serviceId())
-                .filter(service -> !service.value().spec().runsToCompletion())
-                .isPresent();
     if (ended != null
-        && !task.isWithdrawn()
-        && (early || task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED)) {
-      failures.put(
-          ended,
-          task.serviceName()
-              + (task.slot() > 0 ? "." + task.slot() : "")
-              + ": "
-              + Objects.requireNonNullElse(task.status().err(), task.state().toString()));
+        && view.service(task.serviceId())
+            .filter(it -> task.hasFailed(it.value().spec()))
+            .isPresent()) {
+      String error = Objects.requireNonNullElse(task.status().err(), task.state().toString());
+      failures.put(ended, task.slotName() + ": " + error);
     }
   }
 

@@ -4,13 +4,13 @@ import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
-import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.DataHomes;
@@ -124,8 +124,7 @@ public final class CauseChain {
             .anyMatch(
                 event ->
                     event.recorded().event() instanceof TaskEvent.TaskStatusChanged(var status)
-                        && (status.state() == TaskState.FAILED
-                            || status.state() == TaskState.REJECTED));
+                        && TaskOutcome.of(status).isError());
     return chain.reversed().stream()
         .filter(event -> event.kind() == EntityKind.SERVICE)
         .findFirst()

@@ -17,6 +17,7 @@ import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskDesired;
 import io.skep.entity.task.TaskEvent.TaskRemoved;
 import io.skep.entity.task.TaskEvent.TaskStatusChanged;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.journal.TermOpened;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
@@ -61,12 +62,10 @@ final class CauseOfEvent {
       case TaskCreated created when created.replaces() != null ->
           newRevision(event, created).or(() -> stored(event));
       // It had to wait for another task to stop, but this is not why it exists.
-      case TaskDesired(TaskState desired) when !desired.isAfter(TaskState.COMPLETE) ->
+      case TaskDesired(TaskState desired) when desired.isWanted() ->
           first(event).or(() -> stored(event));
       case TaskStatusChanged(TaskStatus status)
-          when TaskStatus.INTERRUPTED.equals(status.message())
-              && !status.isWithdrawal()
-              && status.state() != TaskState.ORPHANED ->
+          when TaskOutcome.of(status) == TaskOutcome.INTERRUPTED ->
           returnOfNode(event).or(() -> stored(event));
       // A task is forgotten when newer ones take its place in the history, not because of them.
       case TaskRemoved removed ->

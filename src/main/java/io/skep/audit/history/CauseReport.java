@@ -6,6 +6,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
@@ -168,7 +169,7 @@ public record CauseReport(
     boolean usesNetworks = SickNodes.usesNetworks(task.spec(), task.endpoint());
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> !task.state().isTerminal())
-        .filter(_ -> task.state() != TaskState.RUNNING || !task.isRunnable())
+        .filter(_ -> !task.isRunning())
         .flatMap(view::node)
         .flatMap(node -> SickNodes.hindering(node.value(), usesNetworks).findFirst())
         .map(condition -> condition.summary() + " on its node: " + condition.message());
@@ -335,7 +336,7 @@ public record CauseReport(
     if (task.nodeId() == null) {
       return List.of("skep explain " + brief);
     }
-    if (task.isWithdrawn()) {
+    if (task.outcome() == TaskOutcome.WITHDRAWN) {
       return List.of("skep why " + new DisplayNames(view).node(task.nodeId()));
     }
     Service service = view.service(task.serviceId()).orElseThrow().value();

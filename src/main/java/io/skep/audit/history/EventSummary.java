@@ -26,6 +26,7 @@ import io.skep.entity.subscription.SubscriptionEvent;
 import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.entity.volume.VolumeEvent;
 import io.skep.journal.TermOpened;
 import io.skep.model.ConfigId;
@@ -403,7 +404,11 @@ public record EventSummary(
 
   /** Returns what went wrong; empty if nothing did. */
   static String reason(TaskStatus status) {
-    boolean interrupted = TaskStatus.INTERRUPTED.equals(status.message());
-    return status.err() != null ? status.err() : interrupted ? TaskStatus.INTERRUPTED : "";
+    return status.err() != null
+        ? status.err()
+        : switch (TaskOutcome.of(status)) {
+          case INTERRUPTED, WITHDRAWN, VOLUME_LOST, NODE_LOST -> "interrupted";
+          case NOT_ENDED, COMPLETED, CRASHED, REJECTED, EVICTED, STOPPED -> "";
+        };
   }
 }

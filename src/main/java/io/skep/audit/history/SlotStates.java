@@ -1,23 +1,18 @@
 package io.skep.audit.history;
 
 import io.skep.entity.node.Node;
-import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskState;
-import io.skep.state.Slot;
+import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Which slots of a service have a task that runs, and which do not.
@@ -31,47 +26,30 @@ record SlotStates(long running, List<TaskId> missing) {
     if (view.service(id).filter(service -> service.value().rests()).isPresent()) {
       return new SlotStates(0, List.of());
     }
-    boolean global = view.service(id).filter(service -> isGlobal(service.value())).isPresent();
-    Map<Slot, TaskId> newest = new HashMap<>();
-    Set<Slot> running = new HashSet<>();
-    view.tasksOf(id).stream()
-        .sorted(Comparator.comparingLong(task -> createdIndex(view, task)))
-        .forEach(
-            task -> {
-              Task known = view.task(task).orElseThrow().value();
-              Slot slot = new Slot(id, known.slot(), global ? known.nodeId() : null);
-              newest.put(slot, task);
-              if (known.state() == TaskState.RUNNING
-                  && known.desired() == TaskState.RUNNING
-                  && lostNode(view, known).isEmpty()) {
-                running.add(slot);
-              }
-            });
-    newest.keySet().removeAll(running);
-    return new SlotStates(
-        running.size(),
-        newest.values().stream()
-            .filter(task -> isMissing(view, view.task(task).orElseThrow().value()))
-            .sorted(Comparator.comparingLong(task -> -createdIndex(view, task)))
-            .toList());
+    long running = 0;
+    List<SlotHistory.Entry> missing = new ArrayList<>();
+    for (SlotHistory slot : SlotHistory.of(view, id, _ -> true)) {
+      if (slot.tasks().stream().anyMatch(each -> runs(view, each.task()))) {
+        running++;
+      } else if (isMissing(view, slot.tasks().getLast().task())) {
+        missing.add(slot.tasks().getLast());
+      }
+    }
+    missing.sort(Comparator.comparingLong(SlotHistory.Entry::created).reversed());
+    return new SlotStates(running, missing.stream().map(SlotHistory.Entry::id).toList());
   }
 
-  private static boolean isGlobal(Service service) {
-    ServiceMode mode = service.spec().mode();
-    return mode != null && (mode.global() != null || mode.globalJob() != null);
-  }
-
-  private static long createdIndex(SwarmView view, TaskId task) {
-    return view.task(task).map(Versioned::createdIndex).orElse(0L);
+  private static boolean runs(SwarmView view, Task task) {
+    return task.isRunning()
+        && task.desired() == TaskState.RUNNING
+        && lostNode(view, task).isEmpty();
   }
 
   private static boolean isMissing(SwarmView view, Task task) {
-    return switch (task.state()) {
-      case COMPLETE, SHUTDOWN -> false;
-      case FAILED, REJECTED, ORPHANED -> task.desired() != TaskState.REMOVE;
-      default ->
-          task.isRunnable()
-              || (task.desired() != TaskState.REMOVE && lostNode(view, task).isPresent());
+    return switch (task.outcome()) {
+      case NOT_ENDED -> task.isWanted() || lostNode(view, task).isPresent();
+      case CRASHED, REJECTED, EVICTED, INTERRUPTED, WITHDRAWN, NODE_LOST -> true;
+      case COMPLETED, VOLUME_LOST, STOPPED -> false;
     };
   }
 

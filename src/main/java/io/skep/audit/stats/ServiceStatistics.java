@@ -173,7 +173,7 @@ public final class ServiceStatistics {
     Set<TrackedService> changed = new HashSet<>();
     for (TrackedTask task : tasks.values()) {
       if (id.equals(task.node)) {
-        if (lost && task.isWanted()) {
+        if (lost && task.desired.isWanted()) {
           failing.add(task.service);
         }
         count(task);
@@ -231,7 +231,7 @@ public final class ServiceStatistics {
       }
       case TaskEvent.TaskStatusChanged changed -> {
         task.observe(changed.status());
-        failure = task.isWanted() && task.hasFailed();
+        failure = task.desired.isWanted() && task.hasFailed();
       }
       case TaskEvent.TaskDesired desired -> task.desired = desired.desired();
       case TaskEvent.TaskRemoved removed -> {

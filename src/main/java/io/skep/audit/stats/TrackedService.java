@@ -1,7 +1,6 @@
 package io.skep.audit.stats;
 
 import io.skep.model.NodeId;
-import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
@@ -18,7 +17,7 @@ final class TrackedService {
   private final String name;
   private final Weeks weeks;
   private final Map<Slot, TrackedTask> newest = new HashMap<>();
-  private @Nullable ServiceMode mode;
+  private ServiceSpec spec;
   private final Predicate<ServiceSpec> visible;
   private boolean isHidden;
   private boolean removed;
@@ -36,13 +35,13 @@ final class TrackedService {
     this.visible = visible;
     this.isHidden = !visible.test(spec);
     this.name = String.valueOf(spec.name());
-    this.mode = spec.mode();
+    this.spec = spec;
     this.weeks = weeks;
   }
 
   /** Changes the number of tasks that should run. */
   void specify(ServiceSpec spec) {
-    mode = spec.mode();
+    this.spec = spec;
     isHidden = !visible.test(spec);
   }
 
@@ -65,11 +64,7 @@ final class TrackedService {
   }
 
   private Slot slot(TrackedTask task) {
-    return new Slot(task.slot, isGlobal() ? task.node : null);
-  }
-
-  private boolean isGlobal() {
-    return mode != null && (mode.global() != null || mode.globalJob() != null);
+    return new Slot(task.slot, spec.isGlobal() ? task.node : null);
   }
 
   /** Replaces what a task counts as. */
@@ -85,16 +80,13 @@ final class TrackedService {
   }
 
   private long wanted() {
-    if (removed
-        || isHidden
-        || (mode != null && (mode.replicatedJob() != null || mode.globalJob() != null))) {
+    if (removed || isHidden || spec.runsToCompletion()) {
       return 0;
     }
-    if (isGlobal()) {
+    if (spec.isGlobal()) {
       return expected;
     }
-    Long replicas = mode == null || mode.replicated() == null ? null : mode.replicated().replicas();
-    return Math.max(0, (replicas == null ? 1 : replicas) - finished);
+    return Math.max(0, spec.replicas().orElse(1L) - finished);
   }
 
   /**

@@ -2,8 +2,8 @@ package io.skep.audit.stats;
 
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.NodeId;
-import io.skep.model.spec.RestartCondition;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
@@ -21,7 +21,8 @@ final class TrackedTask {
   final long slot;
   @Nullable NodeId node;
   TaskState desired;
-  TaskState state = TaskState.PENDING;
+  private boolean runs;
+  private TaskOutcome outcome = TaskOutcome.NOT_ENDED;
 
   /** Whether there is no newer task in the slot. */
   boolean newest = true;
@@ -37,10 +38,7 @@ final class TrackedTask {
     this.slot = slot;
     this.node = node;
     this.desired = desired;
-    RestartPolicy policy = spec.restartPolicy();
-    String condition = policy == null ? null : policy.condition();
-    this.mayFinish =
-        RestartCondition.NONE.is(condition) || RestartCondition.ON_FAILURE.is(condition);
+    this.mayFinish = RestartPolicy.of(spec).expectsExit();
   }
 
   static TrackedTask of(TrackedService service, TaskCreated task) {
@@ -54,29 +52,20 @@ final class TrackedTask {
     return tracked;
   }
 
-  /**
-   * Sets the observed state. A task that a changed constraint or a sick node has moved counts as
-   * stopped.
-   */
   void observe(TaskStatus status) {
-    TaskState seen = status.state() == null ? TaskState.NEW : status.state();
-    state =
-        TaskStatus.EVICTED.equals(status.message()) || status.isWithdrawal()
-            ? TaskState.SHUTDOWN
-            : seen;
+    runs = status.state() == TaskState.RUNNING;
+    outcome = TaskOutcome.of(status);
   }
 
-  /** Whether it should run. */
-  boolean isWanted() {
-    return !desired.isAfter(TaskState.COMPLETE);
-  }
-
-  /** Whether it ended although it should run on, or could not run at all. */
+  /**
+   * Whether the service lost it unplanned. Unlike its health, statistics do not ask whose fault it
+   * was.
+   */
   boolean hasFailed() {
-    return switch (state) {
-      case FAILED, REJECTED, ORPHANED -> true;
-      case COMPLETE -> !mayFinish;
-      default -> false;
+    return switch (outcome) {
+      case CRASHED, REJECTED, INTERRUPTED, NODE_LOST -> true;
+      case COMPLETED -> !mayFinish;
+      case NOT_ENDED, EVICTED, WITHDRAWN, VOLUME_LOST, STOPPED -> false;
     };
   }
 
@@ -88,15 +77,15 @@ final class TrackedTask {
   Counts counted(@Nullable TrackedNode where) {
     boolean reached = where != null && !where.isDown();
     boolean finished =
-        newest && state == TaskState.COMPLETE && mayFinish && desired != TaskState.REMOVE;
+        newest && outcome == TaskOutcome.COMPLETED && mayFinish && desired != TaskState.REMOVE;
     boolean lost = desired == TaskState.SHUTDOWN && hasFailed();
     return new Counts(
-        isWanted() && state == TaskState.RUNNING && reached,
+        desired.isWanted() && runs && reached,
         finished,
         newest
             && !finished
             && where != null
             && reached
-            && (isWanted() || (lost && !where.isDrained())));
+            && (desired.isWanted() || (lost && !where.isDrained())));
   }
 }

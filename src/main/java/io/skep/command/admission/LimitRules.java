@@ -27,7 +27,6 @@ import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
 import io.skep.model.limit.ServiceLimits;
 import io.skep.model.limit.Size;
-import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.state.SharedObjects;
@@ -126,8 +125,7 @@ public final class LimitRules {
    * others.
    */
   private static Demand demand(Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
-    ServiceMode mode = spec.mode();
-    boolean global = mode != null && (mode.global() != null || mode.globalJob() != null);
+    boolean global = spec.isGlobal();
     long tasks = global ? view.nodes().size() : ServiceLimits.tasks(spec);
     Size size = Size.of(spec);
     Demand asked = Demand.ofService(size, tasks);

@@ -2,23 +2,19 @@ package io.skep.diagnosis.verdict;
 
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
-import io.skep.model.TaskId;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.state.RestartHistory;
+import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,15 +42,21 @@ record FailureSeries(
 
   static Optional<FailureSeries> of(SwarmView view, Service service, SlotHistory slot) {
     Task current = slot.current().task();
-    Predicate<Task> counts = task -> hasFailed(service, task) && task.spec().equals(current.spec());
-    TreeSet<Instant> times = times(view, slot, counts);
+    Predicate<Task> counts =
+        task -> task.hasFailed(service.spec()) && task.spec().equals(current.spec());
+    NavigableSet<Instant> times =
+        slot.restarts(view, revision -> revision == current.revision(), counts);
+    if (current.endedAt() != null && counts.test(current)) {
+      times.add(current.endedAt());
+    }
     if (times.isEmpty()) {
       return Optional.empty();
     }
+    Duration delay = RestartPolicy.of(current.spec()).delayOrDefault();
     List<Duration> runs = new ArrayList<>();
     Instant later = times.last();
     for (Instant earlier : times.headSet(later, false).descendingSet()) {
-      Duration run = Duration.between(earlier, later).minus(delay(current));
+      Duration run = Duration.between(earlier, later).minus(delay);
       if (run.compareTo(LONGEST_GAP) > 0) {
         break;
       }
@@ -88,44 +90,6 @@ record FailureSeries(
             last));
   }
 
-  /** Whether the task ended by itself although it should not have. */
-  static boolean hasFailed(Service service, Task task) {
-    return task.hasRunOut()
-        && !TaskStatus.EVICTED.equals(task.status().message())
-        && (task.state() == TaskState.FAILED
-            || task.state() == TaskState.REJECTED
-            || (task.state() == TaskState.COMPLETE && !service.spec().runsToCompletion()));
-  }
-
-  private static TreeSet<Instant> times(SwarmView view, SlotHistory slot, Predicate<Task> counts) {
-    long revision = slot.current().task().revision();
-    TreeSet<Instant> times = new TreeSet<>();
-    view.restartsOf(slot.slot())
-        .filter(history -> history.revision() == revision)
-        .ifPresent(history -> times.addAll(history.restarts()));
-    Map<TaskId, Instant> replaced = new HashMap<>();
-    for (SlotHistory.Entry each : slot.tasks()) {
-      TaskId before = each.task().replaces();
-      if (before != null) {
-        replaced.put(before, each.task().createdAt());
-      }
-    }
-    for (SlotHistory.Entry each : slot.tasks()) {
-      Instant restart = replaced.get(each.id());
-      Instant ended = each.task().endedAt();
-      if (!counts.test(each.task())) {
-        if (restart != null) {
-          times.remove(restart);
-        }
-      } else if (restart != null) {
-        times.add(restart);
-      } else if (ended != null && each.id().equals(slot.current().id())) {
-        times.add(ended);
-      }
-    }
-    return times;
-  }
-
   /** A task that failed early may be the first of a loop, so the next has to outlive it. */
   private static Duration afterOne(Service service, SlotHistory.@Nullable Entry last, Instant end) {
     Instant begun =
@@ -141,16 +105,11 @@ record FailureSeries(
                 LONGEST_PROOF_AFTER_ONE));
   }
 
-  static Duration delay(Task task) {
-    RestartPolicy policy = task.spec().restartPolicy();
-    Long delay = policy == null ? null : policy.delay();
-    return delay == null ? Duration.ZERO : Duration.ofNanos(delay);
-  }
-
   /** Whether this task of the slot, or one before it, has run long enough since. */
   boolean isOver(Task current, Deadlines time) {
     Instant since = current.runningAt();
-    return current.createdAt().isAfter(latest.plus(delay(current)).plus(proof))
+    Duration delay = RestartPolicy.of(current.spec()).delayOrDefault();
+    return current.createdAt().isAfter(latest.plus(delay).plus(proof))
         || (since != null && !current.state().isTerminal() && time.hasPassed(since.plus(proof)));
   }
 }

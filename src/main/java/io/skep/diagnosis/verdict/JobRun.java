@@ -5,7 +5,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.TaskState;
+import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param ended null while one of its tasks may still run
  * @param state running, completed, failed, or replaced if a newer run has stopped it
  * @param failed how many of its tasks have failed, including those that were tried again
- * @param error of the last of them; null if there is none
+ * @param error of the last of them, or else why the run has failed; null if nothing has
  */
 public record JobRun(
     long revision,
@@ -37,15 +37,12 @@ public record JobRun(
     Service job = view.service(id).orElseThrow().value();
     ServiceHealth health = ServiceHealth.of(view, id, now);
     List<SlotHistory.Entry> entries =
-        SlotHistory.of(view, id, false, task -> task.revision() == job.revision()).stream()
+        SlotHistory.of(view, id, task -> task.revision() == job.revision()).stream()
             .flatMap(slot -> slot.tasks().stream())
             .sorted(Comparator.comparingLong(SlotHistory.Entry::created))
             .toList();
     List<Task> tasks = entries.stream().map(SlotHistory.Entry::task).toList();
-    List<Task> failed =
-        tasks.stream()
-            .filter(task -> task.state().isAfter(TaskState.SHUTDOWN) && !task.isWithdrawn())
-            .toList();
+    List<Task> failed = tasks.stream().filter(task -> task.hasFailed(job.spec())).toList();
     String state =
         health.verdict().state() == HealthVerdict.State.IDLE
             ? "completed"
@@ -53,6 +50,7 @@ public record JobRun(
                     && tasks.stream().noneMatch(Task::isRunnable)
                 ? "failed"
                 : "running";
+    String otherError = state.equals("failed") ? health.verdict().reason() : null;
     Automatic mark = job.automation().automatic();
     return new JobRun(
         job.revision(),
@@ -68,7 +66,7 @@ public record JobRun(
         health.completed(),
         failed.size(),
         health.desired(),
-        failed.isEmpty() ? null : SlotVerdicts.ending(failed.getLast()),
+        failed.isEmpty() ? otherError : SlotVerdicts.ending(failed.getLast()),
         entries.stream().map(SlotHistory.Entry::id).toList());
   }
 

@@ -12,11 +12,12 @@ import io.skep.model.spec.ReplicatedJob;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskSpec;
-import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.Eligibility;
+import io.skep.orchestrator.SpecDrift;
 import io.skep.state.SickNodes;
+import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.TaskWaits;
 import io.skep.state.Versioned;
@@ -54,7 +55,7 @@ final class ServiceJudge {
         Objects.requireNonNullElse(service.spec().mode(), new ServiceMode(null, null, null, null));
     this.time = new Deadlines(now);
     this.job = service.spec().runsToCompletion();
-    this.global = mode.global() != null || mode.globalJob() != null;
+    this.global = service.spec().isGlobal();
   }
 
   ServiceHealth judge() {
@@ -67,7 +68,7 @@ final class ServiceJudge {
       return new ServiceHealth(rests, 0, 0, 0, time.next());
     }
     List<SlotHistory> slots =
-        SlotHistory.of(view, id, global, this::isJudged).stream()
+        SlotHistory.of(view, id, this::isJudged).stream()
             .filter(slot -> !global || counts(slot))
             .toList();
     SlotVerdicts verdicts = new SlotVerdicts(view, service, time);
@@ -83,7 +84,9 @@ final class ServiceJudge {
                 .orElseGet(
                     () ->
                         withWait(
-                            job ? ofJob(completed, desired) : ofService(judged, running, desired),
+                            job
+                                ? ofJob(completed, desired)
+                                : ofService(slots, judged, running, desired),
                             judged));
     return new ServiceHealth(verdict, running, desired, completed, time.next());
   }
@@ -96,7 +99,7 @@ final class ServiceJudge {
   /** Whether the slot of a global service is on a node that should have a task. */
   private boolean counts(SlotHistory slot) {
     Task task = slot.current().task();
-    if (job && task.hasRunOut() && task.state() != TaskState.SHUTDOWN) {
+    if (job && task.countsAsAttempt() && task.outcome().countsAsRun()) {
       return true;
     }
     NodeId node = slot.slot().node();
@@ -104,7 +107,7 @@ final class ServiceJudge {
         && view.node(node)
             .map(Versioned::value)
             .filter(there -> mayHaveTask(node, there))
-            .filter(there -> takesTasks(there) || task.isRunnable() || task.hasRunOut())
+            .filter(there -> takesTasks(there) || task.isRunnable() || task.countsAsAttempt())
             .isPresent();
   }
 
@@ -220,10 +223,18 @@ final class ServiceJudge {
         : fault;
   }
 
-  private HealthVerdict ofService(List<Judged> judged, long running, long desired) {
+  private HealthVerdict ofService(
+      List<SlotHistory> slots, List<Judged> judged, long running, long desired) {
     String tasks = running + " of " + desired + (desired == 1 ? " task runs" : " tasks run");
     UpdateStatus update = service.updateStatus();
-    if (update != null && !service.hasSettled()) {
+    // A planned exit pauses an update too, which is no fault once all tasks are up to date.
+    boolean isDone =
+        service.hasPaused()
+            && !judged.isEmpty()
+            && judged.stream().allMatch(each -> each.phase().isIdle())
+            && slots.stream()
+                .noneMatch(slot -> SpecDrift.isOn(view, service, slot.current().task()));
+    if (update != null && !service.hasSettled() && !isDone) {
       String words = Objects.requireNonNullElse(update.message(), "update") + "; " + tasks;
       return service.hasPaused()
           ? new HealthVerdict(State.DEGRADED, "update-paused", words)
@@ -289,10 +300,9 @@ final class ServiceJudge {
 
   /** A scheduled job that fails each time must not look well while it runs. */
   private Optional<SlotHistory.Entry> failureOfLastRun() {
-    return SlotHistory.of(view, id, global, task -> task.revision() == service.revision() - 1)
-        .stream()
+    return SlotHistory.of(view, id, task -> task.revision() == service.revision() - 1).stream()
         .map(slot -> slot.tasks().getLast())
-        .filter(last -> FailureSeries.hasFailed(service, last.task()))
+        .filter(last -> last.task().hasFailed(service.spec()))
         .filter(last -> last.task().spec().equals(service.spec().taskTemplate()))
         .findFirst();
   }

@@ -3,15 +3,13 @@ package io.skep.diagnosis.verdict;
 import io.skep.entity.node.Node;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.RestartCondition;
-import io.skep.model.spec.RestartPolicy;
-import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Restarts;
 import io.skep.orchestrator.VolumeWait;
+import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -27,8 +25,8 @@ final class SlotVerdicts {
   /** How long a task may take from when it is due until it runs. */
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  /** A program that exits with 0 and is restarted after such a delay is meant to run so. */
-  private static final Duration PERIOD = Duration.ofMinutes(5);
+  /** A run of a periodic service that lasts longer than this counts as running. */
+  private static final Duration SHORT_RUN = Duration.ofMinutes(1);
 
   /** What a slot is doing, the most telling first. */
   enum Phase {
@@ -52,6 +50,10 @@ final class SlotVerdicts {
 
     boolean isFault() {
       return compareTo(NODE_SILENT) <= 0;
+    }
+
+    boolean isIdle() {
+      return this == PERIODIC || this == COMPLETED;
     }
 
     String code() {
@@ -82,7 +84,7 @@ final class SlotVerdicts {
     SlotHistory.Entry current = slot.current();
     Task task = current.task();
     if (!task.isRunnable() && !Restarts.follow(view, slot.slot(), current.id(), time.now())) {
-      return task.state() == TaskState.COMPLETE && !isRestartedAlways(task)
+      return task.outcome() == TaskOutcome.COMPLETED && !task.hasFailed(service.spec())
           ? of(slot, Phase.COMPLETED, current, () -> "has completed")
           : of(
               slot,
@@ -94,10 +96,7 @@ final class SlotVerdicts {
                           : "is not restarted any more: ")
                       + ending(task));
     }
-    if (task.isRunnable()
-        && task.state() == TaskState.PENDING
-        && task.status().err() != null
-        && !TaskStatus.NEEDS_ROOM.equals(task.status().err())) {
+    if (task.lacksNode()) {
       return of(slot, Phase.UNPLACEABLE, current, () -> "has no node: " + unplaceable(task));
     }
     return FailureSeries.of(view, service, slot)
@@ -105,14 +104,6 @@ final class SlotVerdicts {
         .filter(series -> series.count() > 1 || VolumeWait.of(task).isEmpty())
         .map(series -> failed(slot, series))
         .orElseGet(() -> withoutFailures(slot));
-  }
-
-  private boolean isRestartedAlways(Task task) {
-    RestartPolicy policy = task.spec().restartPolicy();
-    String condition = policy == null ? null : policy.condition();
-    return !service.spec().runsToCompletion()
-        && !RestartCondition.NONE.is(condition)
-        && !RestartCondition.ON_FAILURE.is(condition);
   }
 
   private Judged failed(SlotHistory slot, FailureSeries series) {
@@ -123,14 +114,11 @@ final class SlotVerdicts {
           : of(slot, Phase.CRASH_LOOP, slot.current(), () -> "has ended " + inARow(series));
     }
     Task task = last.task();
-    if (task.state() == TaskState.COMPLETE && FailureSeries.delay(task).compareTo(PERIOD) >= 0) {
-      return of(slot, Phase.PERIODIC, last, () -> "has completed, and runs again after a delay");
-    }
     if (series.count() == 1) {
       return of(slot, Phase.RESTARTING, last, () -> "has ended and is restarted: " + ending(task));
     }
     String words = inARow(series) + ", last: " + ending(task);
-    return task.state() == TaskState.REJECTED
+    return task.outcome() == TaskOutcome.REJECTED
         ? of(slot, Phase.CANNOT_START, last, () -> "could not start " + words)
         : of(slot, Phase.CRASH_LOOP, last, () -> "has ended " + words);
   }
@@ -145,24 +133,37 @@ final class SlotVerdicts {
     if (task.status().hasLostContainer()) {
       return of(slot, Phase.RESTARTING, current, () -> "has ended, and its node cannot say how");
     }
-    if (runs(task)) {
-      return node(task).filter(Node::isOutOfReach).isPresent()
-          ? of(slot, Phase.NODE_SILENT, current, () -> "is on a node that does not answer")
-          : of(slot, Phase.RUNNING, current, () -> "runs");
+    if (task.isRunning() && !task.isServing()) {
+      return of(slot, Phase.RESTARTING, current, () -> "has failed its health check");
+    }
+    if (runs(task) && node(task).filter(Node::isOutOfReach).isPresent()) {
+      return of(slot, Phase.NODE_SILENT, current, () -> "is on a node that does not answer");
     }
     Instant due = Objects.requireNonNullElse(task.notBefore(), task.createdAt());
+    Instant since = task.runningAt();
     String error = task.status().err() == null ? "" : ": " + task.status().err();
-    return task.isRunnable() && task.runningAt() == null && time.hasPassed(due.plus(PATIENCE))
-        ? of(
-            slot,
-            Phase.STUCK,
-            current,
-            () ->
-                "is still %s after %d minutes%s"
-                    .formatted(task.state(), PATIENCE.toMinutes(), error))
+    if (task.isRunnable() && since == null && time.hasPassed(due.plus(PATIENCE))) {
+      String wait = task.state() + " after " + PATIENCE.toMinutes() + " minutes";
+      return of(slot, Phase.STUCK, current, () -> "is still " + wait + error);
+    }
+    SlotHistory.Entry run = periodicRun(slot).orElse(null);
+    if (run != null && !(runs(task) && since != null && time.hasPassed(since.plus(SHORT_RUN)))) {
+      return of(slot, Phase.PERIODIC, run, () -> "has completed, and runs again after a delay");
+    }
+    return runs(task)
+        ? of(slot, Phase.RUNNING, current, () -> "runs")
         : VolumeWait.of(task)
             .map(why -> of(slot, Phase.WAITING_FOR_VOLUME, current, () -> "is " + why))
             .orElseGet(() -> of(slot, Phase.STARTING, current, () -> "is starting" + error));
+  }
+
+  /** Returns the slot's last ended task, if that was a periodic run of the present spec. */
+  private static Optional<SlotHistory.Entry> periodicRun(SlotHistory slot) {
+    return slot.tasks().reversed().stream()
+        .filter(each -> each.task().state().isTerminal())
+        .findFirst()
+        .filter(last -> last.task().isPeriodicRun())
+        .filter(last -> last.task().spec().equals(slot.current().task().spec()));
   }
 
   private Judged of(SlotHistory slot, Phase phase, SlotHistory.Entry told, Supplier<String> words) {
@@ -190,10 +191,7 @@ final class SlotVerdicts {
   }
 
   private boolean runs(Task task) {
-    return task.isRunnable()
-        && task.state() == TaskState.RUNNING
-        && !task.status().hasLostContainer()
-        && node(task).filter(node -> !node.isDown()).isPresent();
+    return task.isServing() && node(task).filter(node -> !node.isDown()).isPresent();
   }
 
   private Optional<Node> node(Task task) {
@@ -212,8 +210,11 @@ final class SlotVerdicts {
     if (error != null && !error.isEmpty()) {
       return error;
     }
-    return task.state() == TaskState.COMPLETE
-        ? "its program exited with code 0"
-        : task.state().isTerminal() ? "its state is " + task.state() : "it has lost its node";
+    return switch (task.outcome()) {
+      case COMPLETED -> "its program exited with code 0";
+      case NOT_ENDED, NODE_LOST -> "it has lost its node";
+      case CRASHED, REJECTED, EVICTED, INTERRUPTED, WITHDRAWN, VOLUME_LOST, STOPPED ->
+          "its state is " + task.state();
+    };
   }
 }

@@ -6,6 +6,8 @@ import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.address.AllocatedAddress;
 import io.skep.model.spec.EndpointSpec;
+import io.skep.model.spec.RestartPolicy;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
@@ -52,22 +54,74 @@ public record Task(
     return stateOf(status);
   }
 
-  /** Whether the task runs or may still run: it is desired to run, and has not ended. */
+  /** Returns how the task has ended. */
+  public TaskOutcome outcome() {
+    return TaskOutcome.of(status);
+  }
+
+  /** Whether the task should run. One that has ended does until the orchestrator has seen that. */
+  public boolean isWanted() {
+    return desired.isWanted();
+  }
+
+  /** Whether the task runs or may still run: it is wanted, and has not ended. */
   public boolean isRunnable() {
-    return !desired.isAfter(TaskState.COMPLETE) && !state().isTerminal();
+    return isWanted() && !state().isTerminal();
+  }
+
+  /** Whether the task is wanted and in state running, even if it is about to fail. */
+  public boolean isRunning() {
+    return isWanted() && state() == TaskState.RUNNING;
+  }
+
+  /** Whether the task is running, still has its container, and has not failed its health check. */
+  public boolean isServing() {
+    return isWanted() && status.runsWell();
+  }
+
+  /** Whether the scheduler has found no node for it, not even once its predecessor has stopped. */
+  public boolean lacksNode() {
+    return isWanted() && state() == TaskState.PENDING && status.err() != null && !needsRoom();
+  }
+
+  /** Whether it gets its node as soon as the previous task of its slot has stopped. */
+  public boolean needsRoom() {
+    return TaskStatus.NEEDS_ROOM.equals(status.err());
+  }
+
+  /** Whether it was rejected because its node could not get a cluster volume. */
+  public boolean wasRejectedForVolume() {
+    return TaskStatus.NO_VOLUME.equals(status.message());
+  }
+
+  /** Whether it has ended with an error, or has exited although its service should keep running. */
+  public boolean hasFailed(ServiceSpec service) {
+    return outcome() == TaskOutcome.COMPLETED
+        ? !service.runsToCompletion() && !RestartPolicy.of(spec).expectsExit()
+        : outcome().isError();
+  }
+
+  /** Whether it has completed, and its restart policy makes that one of many runs. */
+  public boolean isPeriodicRun() {
+    return outcome() == TaskOutcome.COMPLETED && RestartPolicy.of(spec).isPeriodic();
   }
 
   /**
-   * Whether the task ended by itself or could not run. False if it has not ended, or was
-   * interrupted from outside.
+   * Whether its replacement counts as a restart attempt, and waits for the restart delay. Releases
+   * up to 0.3.0 counted an orphaned task and stored it with its last message; their logs keep that
+   * meaning.
    */
-  public boolean hasRunOut() {
-    return state().isTerminal() && !TaskStatus.INTERRUPTED.equals(status.message());
+  public boolean countsAsAttempt() {
+    return switch (outcome()) {
+      case COMPLETED, CRASHED, REJECTED, EVICTED, STOPPED -> true;
+      case NOT_ENDED, INTERRUPTED, WITHDRAWN, VOLUME_LOST -> false;
+      case NODE_LOST -> !TaskStatus.INTERRUPTED.equals(status.message());
+    };
   }
 
-  /** Whether the leader took the task from a node that could not start it. */
-  public boolean isWithdrawn() {
-    return status.isWithdrawal();
+  /** Whether an update counts its end. */
+  public boolean hasRunOut() {
+    return countsAsAttempt();
   }
 
   /**

@@ -65,7 +65,7 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
     if (state.nodeId() != null && !command.nodeId().equals(state.nodeId())) {
       return Decision.refuse(new OnAnotherNode(id, state.nodeId(), command.nodeId()));
     }
-    if (state.desired().isAfter(TaskState.COMPLETE)) {
+    if (!state.isWanted()) {
       return Decision.refuse(new NotAssignable(id, "desired " + state.desired()));
     }
     if (command.status().state() != TaskState.ASSIGNED) {
@@ -87,7 +87,9 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
     if (!from.equals(node)) {
       return Decision.refuse(new OnAnotherNode(id, node, from));
     }
-    return changeStatus(state, untilEnded(state.state(), statuses));
+    // The node's report of the stop has the same state, and would erase why the leader ended it.
+    boolean isFinal = state.outcome() == TaskOutcome.VOLUME_LOST;
+    return changeStatus(state, isFinal ? List.of() : untilEnded(state.state(), statuses));
   }
 
   /** A task ends once. A node that could not store the end may see another one after a restart. */

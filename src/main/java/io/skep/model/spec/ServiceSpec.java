@@ -1,5 +1,6 @@
 package io.skep.model.spec;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.Immutable;
 import io.skep.model.json.DockerJson;
@@ -80,9 +81,15 @@ public record ServiceSpec(
     return mode != null && (mode.replicatedJob() != null || mode.globalJob() != null);
   }
 
+  /** Whether it has one slot on each node, as a service or as a job. */
+  @JsonIgnore
+  public boolean isGlobal() {
+    return mode != null && (mode.global() != null || mode.globalJob() != null);
+  }
+
   /** Returns the number of replicas; empty for jobs and global services. */
   public Optional<Long> replicas() {
-    return runsToCompletion() || (mode != null && mode.global() != null)
+    return runsToCompletion() || isGlobal()
         ? Optional.empty()
         : Optional.of(
             Optional.ofNullable(mode)

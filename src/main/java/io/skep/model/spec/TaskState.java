@@ -32,6 +32,11 @@ public enum TaskState {
     return compareTo(other) > 0;
   }
 
+  /** Whether a task with this desired state should run, now or later. */
+  public boolean isWanted() {
+    return !isAfter(COMPLETE);
+  }
+
   /** Whether a task in this state will never run again. */
   public boolean isTerminal() {
     return isAfter(RUNNING);

@@ -22,8 +22,8 @@ public record TaskStatus(
     @JsonInclude @Nullable PortStatus portStatus,
     @Nullable Ending ending) {
   /**
-   * The message of a task whose container was stopped from outside: by hand, or together with its
-   * engine or host. Such a task has neither completed nor failed by itself.
+   * The message of a task that was cut short, and has neither completed nor failed by itself. Its
+   * state tells what happened.
    */
   public static final String INTERRUPTED = "interrupted";
 
@@ -37,6 +37,9 @@ public record TaskStatus(
 
   /** The message of a task that was rejected because its node no longer meets its constraints. */
   public static final String EVICTED = "task rejected by constraint enforcer";
+
+  /** The message of a task that was rejected because its cluster volume is being drained. */
+  public static final String VOLUME_DRAINED = "task rejected by volume enforcer";
 
   /** The message of a task that was rejected because its node could not get a cluster volume. */
   public static final String NO_VOLUME = "cluster volume not available on the node";
@@ -102,12 +105,6 @@ public record TaskStatus(
   /** Whether its error begins with {@link #AWAITS_DISK}. */
   public boolean awaitsDisk() {
     return err != null && err.startsWith(AWAITS_DISK);
-  }
-
-  /** Whether the leader has taken the task from a node that could not start it. */
-  @JsonIgnore
-  public boolean isWithdrawal() {
-    return state == TaskState.REJECTED && INTERRUPTED.equals(message);
   }
 
   /** Whether it names a container. */

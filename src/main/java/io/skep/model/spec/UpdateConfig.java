@@ -3,6 +3,7 @@ package io.skep.model.spec;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** How an update or a rollback proceeds; times in nanoseconds, the ratio from 0 to 1. */
@@ -14,6 +15,14 @@ public record UpdateConfig(
     @OmitZero long monitor,
     double maxFailureRatio,
     @JsonInclude @Nullable String order) {
+  /** Swarm's monitoring time, if none is set. */
+  public static final Duration DEFAULT_MONITOR = Duration.ofSeconds(5);
+
+  /** Returns how long a new task must run to count as successful. */
+  public Duration monitorOrDefault() {
+    return monitor == 0 ? DEFAULT_MONITOR : Duration.ofNanos(monitor);
+  }
+
   /** Returns Swarm's defaults, with this monitoring time in nanoseconds. */
   public static UpdateConfig of(long monitor) {
     return new UpdateConfig(

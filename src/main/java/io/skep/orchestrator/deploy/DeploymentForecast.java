@@ -160,7 +160,7 @@ public final class DeploymentForecast {
       List<Task> waiting =
           view.serviceNamed(step.object()).stream()
               .flatMap(this::tasksOf)
-              .filter(ServiceWatch::lacksNode)
+              .filter(Task::lacksNode)
               .toList();
       if (!waiting.isEmpty()) {
         unplaced.put(step.object(), waiting);
@@ -256,7 +256,7 @@ public final class DeploymentForecast {
   private void requireRoomForCanaries(ServiceStep step) {
     Service service = view.service(step.id()).orElseThrow().value();
     tasksOf(step.id())
-        .filter(task -> service.isCanary(task.revision()) && ServiceWatch.lacksNode(task))
+        .filter(task -> service.isCanary(task.revision()) && task.lacksNode())
         .findFirst()
         .ifPresent(
             task ->

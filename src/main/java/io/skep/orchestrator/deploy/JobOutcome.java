@@ -42,7 +42,7 @@ public final class JobOutcome {
         done.stream().map(task -> requireNonNull(task.nodeId())).collect(Collectors.toSet());
     return !done.isEmpty()
         && tasks.stream()
-            .filter(task -> task.isRunnable() || ServiceWatch.hasFailed(task))
+            .filter(task -> task.isRunnable() || task.outcome().countsAsRun())
             .allMatch(task -> nodes.contains(task.nodeId()));
   }
 }

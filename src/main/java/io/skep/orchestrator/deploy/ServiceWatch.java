@@ -3,14 +3,12 @@ package io.skep.orchestrator.deploy;
 import io.skep.entity.deployment.Deployment;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limits;
-import io.skep.model.spec.RestartCondition;
 import io.skep.model.spec.RestartPolicy;
-import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.JobRuns;
@@ -21,28 +19,22 @@ import io.skep.orchestrator.deploy.Readiness.State;
 import io.skep.state.CanaryProgress;
 import io.skep.state.Deployments;
 import io.skep.state.NodeDrain;
-import io.skep.state.Slot;
+import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link Readiness} of a service from its tasks. */
 final class ServiceWatch {
   private static final int MOST_RESTARTS = 3;
-  private static final Duration MONITOR = Duration.ofSeconds(5);
-
-  /** With such a restart delay, a program that ends well is meant to run from time to time. */
-  private static final Duration PERIODIC = Duration.ofMinutes(1);
 
   private final SwarmView view;
   private final Deployment deployment;
@@ -52,7 +44,7 @@ final class ServiceWatch {
   private final Instant now;
   private final Limits limits;
   private final boolean allowsPending;
-  private final List<Versioned<Task>> tasks;
+  private final List<SlotHistory> slots;
 
   /** Looks at a service that exists, and has had this change. */
   ServiceWatch(Rollout rollout, ServiceId id, Deployments.Applied change) {
@@ -69,22 +61,16 @@ final class ServiceWatch {
             && !(service.spec().runsToCompletion()
                 && rollout.changes().services().stream()
                     .anyMatch(step -> step.id().equals(id) && rollout.isAwaited(step)));
-    this.tasks =
-        view.tasksOf(id).stream()
-            .flatMap(task -> view.task(task).stream())
-            .filter(each -> each.value().desired() != TaskState.REMOVE)
-            .sorted(Comparator.comparingLong(Versioned::createdIndex))
-            .toList();
+    this.slots = SlotHistory.of(view, id, _ -> true);
   }
 
   /** Whether one of its containers has started. */
   boolean hasStarted() {
-    return tasks.stream()
-        .anyMatch(
-            each ->
-                (each.value().state() == TaskState.STARTING
-                        && !VolumeWait.lacksContainer(each.value()))
-                    || each.value().runningAt() != null);
+    return tasks().anyMatch(task -> isContainerStarting(task) || task.runningAt() != null);
+  }
+
+  private static boolean isContainerStarting(Task task) {
+    return task.state() == TaskState.STARTING && !VolumeWait.lacksContainer(task);
   }
 
   Readiness readiness() {
@@ -108,9 +94,7 @@ final class ServiceWatch {
           lastFailure().map(each -> each.value().status().err()).filter(why::contains).isPresent();
       return Optional.of(is(State.FAILED, hasError ? why : why + lastError()));
     }
-    return restarts() >= MOST_RESTARTS
-            && !givesUpByItself()
-            && !newest().stream().allMatch(this::isFine)
+    return restarts() >= MOST_RESTARTS && !givesUpByItself() && !newest().allMatch(this::isFine)
         ? Optional.of(
             byLastFailure(
                 State.CRASHING,
@@ -121,7 +105,7 @@ final class ServiceWatch {
   }
 
   private Readiness ofJob() {
-    if (mayLeavePending() && wanted().allMatch(ServiceWatch::lacksNode)) {
+    if (mayLeavePending() && wanted().allMatch(Task::lacksNode)) {
       return is(State.READY, counts());
     }
     if (JobRuns.isUnderWay(view, id, now, limits)) {
@@ -143,8 +127,8 @@ final class ServiceWatch {
   }
 
   private boolean wasDrained() {
-    return newest().stream()
-        .filter(task -> isRecent(task) && task.state() == TaskState.SHUTDOWN)
+    return newest()
+        .filter(task -> isRecent(task) && task.outcome() == TaskOutcome.STOPPED)
         .anyMatch(task -> NodeDrain.of(view, task.nodeId()).isPresent());
   }
 
@@ -155,19 +139,17 @@ final class ServiceWatch {
             .orders()
             .isEmpty();
     List<Task> awaited =
-        newest().stream()
-            .filter(task -> !hasDoneItsWork(task) && !(allowsPending && lacksNode(task)))
+        newest()
+            .filter(task -> !hasDoneItsWork(task) && !(allowsPending && task.lacksNode()))
             .toList();
     boolean isUpdating = !service.hasSettled() && !service.hasPaused() && !mayLeavePending();
-    if (isPlanned
-        && !isUpdating
-        && awaited.stream()
-            .anyMatch(task -> isRecent(task) && hasFailed(task) && !isWanted(task))) {
+    if (isPlanned && !isUpdating && awaited.stream().anyMatch(this::leavesSlotEmpty)) {
+      String how = lastFailure().isPresent() ? "failed" : "ended";
       return byLastFailure(
-          State.FAILED, "a task has failed, and its restart policy allows no other");
+          State.FAILED, "a task has " + how + ", and its restart policy allows no other");
     }
-    List<Task> live = awaited.stream().filter(ServiceWatch::isWanted).toList();
-    if (!isPlanned || live.stream().anyMatch(task -> !task.status().runsWell())) {
+    List<Task> live = awaited.stream().filter(Task::isWanted).toList();
+    if (!isPlanned || live.stream().anyMatch(task -> !task.isServing())) {
       return new Readiness(
           restarts() > 0 ? State.RETRYING : State.STARTING,
           counts() + obstacle(),
@@ -193,11 +175,21 @@ final class ServiceWatch {
         .orElseGet(() -> is(State.READY, counts()));
   }
 
+  /** Whether it ended unplanned without a successor. A global slot may have gone with its node. */
+  private boolean leavesSlotEmpty(Task task) {
+    return isRecent(task)
+        && !task.isWanted()
+        && switch (task.outcome()) {
+          case COMPLETED, CRASHED, REJECTED -> task.hasFailed(service.spec());
+          case EVICTED, INTERRUPTED, VOLUME_LOST, NODE_LOST -> !service.spec().isGlobal();
+          case NOT_ENDED, WITHDRAWN, STOPPED -> false;
+        };
+  }
+
   /** When a task will have run for the monitoring time. */
   private Instant provenAt(Task task) {
     UpdateConfig config = service.spec().updateConfig();
-    Duration monitor =
-        config == null || config.monitor() == 0 ? MONITOR : Duration.ofNanos(config.monitor());
+    Duration monitor = config == null ? UpdateConfig.DEFAULT_MONITOR : config.monitorOrDefault();
     Instant since = task.runningAt();
     if (since == null) {
       return Instant.MAX;
@@ -206,14 +198,15 @@ final class ServiceWatch {
     if (!isRecent(task)) {
       return task.replaces() == null
           ? Instant.MIN
-          : since.plus(MONITOR); // It may be in a crash loop.
+          : since.plus(UpdateConfig.DEFAULT_MONITOR); // It may be in a crash loop.
     }
     return isOfUpdate ? Instant.MIN : since.plus(monitor);
   }
 
   private boolean isFine(Task task) {
     return hasDoneItsWork(task)
-        || (!task.hasRunOut() && (!task.isRunnable() || !now.isBefore(provenAt(task))));
+        || (!task.hasFailed(service.spec())
+            && (!task.isRunnable() || !now.isBefore(provenAt(task))));
   }
 
   private Optional<Readiness> overdue() {
@@ -226,9 +219,7 @@ final class ServiceWatch {
                     State.FAILED,
                     "a task is still %s after %d s%s"
                         .formatted(
-                            task.state() == TaskState.STARTING && !VolumeWait.lacksContainer(task)
-                                ? "not healthy"
-                                : task.state(),
+                            isContainerStarting(task) ? "not healthy" : task.state(),
                             deployment.spec().timeoutSeconds(),
                             obstacle())));
   }
@@ -236,7 +227,7 @@ final class ServiceWatch {
   private Stream<Task> starting() {
     return wanted()
         .filter(task -> task.state() != TaskState.RUNNING && !hasDoneItsWork(task))
-        .filter(task -> !(allowsPending && lacksNode(task)));
+        .filter(task -> !(allowsPending && task.lacksNode()));
   }
 
   private Instant timeout(Task task) {
@@ -249,86 +240,54 @@ final class ServiceWatch {
   }
 
   private boolean mayLeavePending() {
-    return allowsPending
-        && !service.awaitsPromotion()
-        && wanted().anyMatch(ServiceWatch::lacksNode);
-  }
-
-  /** Whether the scheduler has found no node for it. */
-  static boolean lacksNode(Task task) {
-    return task.isRunnable()
-        && task.state() == TaskState.PENDING
-        && task.status().err() != null
-        && !TaskStatus.NEEDS_ROOM.equals(task.status().err());
+    return allowsPending && !service.awaitsPromotion() && wanted().anyMatch(Task::lacksNode);
   }
 
   /** The most restarts of a slot since the deployment last got on, which may have been the cure. */
   private long restarts() {
     Instant since =
         deployment.updatedAt().isAfter(change.time()) ? deployment.updatedAt() : change.time();
-    return Stream.ofNullable(view.restarts().get(id))
-        .flatMap(slots -> slots.values().stream())
-        .filter(history -> history.revision() >= change.revision())
-        .mapToLong(history -> history.restarts().stream().filter(since::isBefore).count())
+    Predicate<Task> counts = task -> isRecent(task) && task.hasFailed(service.spec());
+    return slots.stream()
+        .map(slot -> slot.restarts(view, revision -> revision >= change.revision(), counts))
+        .mapToLong(restarts -> restarts.tailSet(since, false).size())
         .max()
         .orElse(0);
   }
 
-  private RestartPolicy policy() {
-    return Optional.ofNullable(service.spec().taskTemplate())
-        .map(TaskSpec::restartPolicy)
-        .orElse(new RestartPolicy(null, null, null, null));
-  }
-
   private boolean givesUpByItself() {
-    return Objects.requireNonNullElse(policy().maxAttempts(), 0L) > 0
-        && Objects.requireNonNullElse(policy().window(), 0L) == 0;
+    RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
+    return policy.attemptLimit() > 0 && Objects.requireNonNullElse(policy.window(), 0L) == 0;
   }
 
   /** An update takes any early end for a failure, also that of a program which is meant to end. */
   private boolean runsOnlyOnce() {
-    return !tasks.isEmpty()
-        && newest().stream().allMatch(task -> hasDoneItsWork(task) && isCurrent(task));
+    return !slots.isEmpty() && newest().allMatch(task -> hasDoneItsWork(task) && isCurrent(task));
   }
 
   /** Whether it has ended well as it is meant to, or waits to repeat one that has. */
   private boolean hasDoneItsWork(Task task) {
-    RestartPolicy policy = policy();
-    boolean isPeriodic = Objects.requireNonNullElse(policy.delay(), 0L) >= PERIODIC.toNanos();
-    if (task.state() == TaskState.COMPLETE) {
-      return isPeriodic
-          || service.spec().runsToCompletion()
-          || RestartCondition.NONE.is(policy.condition())
-          || RestartCondition.ON_FAILURE.is(policy.condition());
+    if (task.outcome() == TaskOutcome.COMPLETED) {
+      return !task.hasFailed(service.spec());
     }
-    return isPeriodic
-        && task.desired() == TaskState.READY
+    return task.desired() == TaskState.READY
         && Optional.ofNullable(task.replaces())
             .flatMap(view::task)
-            .filter(before -> before.value().state() == TaskState.COMPLETE)
+            .filter(before -> before.value().isPeriodicRun())
             .isPresent();
   }
 
-  /** The task that stands for each slot: the newest of those that should run, or else of all. */
-  private Collection<Task> newest() {
-    Map<Slot, Task> slots = new LinkedHashMap<>();
-    for (Versioned<Task> each : tasks) {
-      Task task = each.value();
-      slots.merge(
-          new Slot(id, task.slot(), task.slot() == 0 ? task.nodeId() : null),
-          task,
-          (older, newer) -> isWanted(older) && !isWanted(newer) ? older : newer);
-    }
-    return slots.values();
+  /** The task that stands for each slot. */
+  private Stream<Task> newest() {
+    return slots.stream().map(slot -> slot.current().task());
+  }
+
+  private Stream<Task> tasks() {
+    return slots.stream().flatMap(slot -> slot.tasks().stream()).map(SlotHistory.Entry::task);
   }
 
   private Stream<Task> wanted() {
-    return tasks.stream().map(Versioned::value).filter(Task::isRunnable);
-  }
-
-  /** Also a task that has ended is, until the orchestrator has decided whether it restarts. */
-  private static boolean isWanted(Task task) {
-    return !task.desired().isAfter(TaskState.COMPLETE);
+    return tasks().filter(Task::isRunnable);
   }
 
   private boolean isRecent(Task task) {
@@ -339,28 +298,16 @@ final class ServiceWatch {
     return !SpecDrift.isOn(view, service, task);
   }
 
-  static boolean hasFailed(Task task) {
-    return task.hasRunOut()
-        && (task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED);
-  }
-
   private String counts() {
     Optional<CanaryProgress> canaries = CanaryProgress.of(view, id);
     if (canaries.isPresent()) {
       return canaries.get().words();
     }
-    long all =
-        service
-            .spec()
-            .replicas()
-            .orElseGet(() -> newest().stream().filter(Task::isRunnable).count());
+    long all = service.spec().replicas().orElseGet(() -> newest().filter(Task::isRunnable).count());
     return "%d of %d tasks are up"
         .formatted(
-            newest().stream()
-                .filter(
-                    task ->
-                        (task.state() == TaskState.RUNNING && task.isRunnable())
-                            || hasDoneItsWork(task))
+            newest()
+                .filter(task -> task.isRunning() || hasDoneItsWork(task))
                 .filter(this::isCurrent)
                 .count(),
             all);
@@ -368,7 +315,7 @@ final class ServiceWatch {
 
   private String obstacle() {
     return wanted()
-        .filter(task -> lacksNode(task) || VolumeWait.of(task).isPresent())
+        .filter(task -> task.lacksNode() || VolumeWait.of(task).isPresent())
         .findFirst()
         .or(() -> wanted().filter(task -> task.status().isWaiting()).findFirst())
         .map(task -> " (" + task.status().err() + ")")
@@ -376,9 +323,11 @@ final class ServiceWatch {
   }
 
   private Optional<Versioned<Task>> lastFailure() {
-    return tasks.reversed().stream()
-        .filter(each -> isRecent(each.value()) && hasFailed(each.value()))
-        .findFirst();
+    return slots.stream()
+        .flatMap(slot -> slot.tasks().stream())
+        .filter(each -> isRecent(each.task()) && each.task().outcome().isError())
+        .max(Comparator.comparingLong(SlotHistory.Entry::created))
+        .flatMap(each -> view.task(each.id()));
   }
 
   private String lastError() {

@@ -4,8 +4,6 @@ import io.skep.entity.task.OneOffTasks;
 import io.skep.entity.task.Task;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Ending;
-import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Optional;
@@ -43,31 +41,29 @@ public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
           ? Optional.empty()
           : Optional.of(new RunOutcome(null, task.isRunnable() ? task.status().err() : why));
     }
-    if (task.state().isTerminal() && task.state() != TaskState.ORPHANED) {
-      return Optional.of(ended(task, why));
-    }
-    return Interruption.isCutOff(view, task) || task.state() == TaskState.ORPHANED
-        ? unknown(why)
-        : Optional.empty();
+    Long code = OneOffTasks.exitCode(task).orElse(null);
+    return switch (task.outcome()) {
+      case NOT_ENDED -> Interruption.isCutOff(view, task) ? unknown(why) : Optional.empty();
+      case NODE_LOST -> unknown(why);
+      case STOPPED, VOLUME_LOST ->
+          Optional.of(new RunOutcome(code, "the command was stopped: " + why));
+      case INTERRUPTED -> Optional.of(ended(task, code, FROM_OUTSIDE));
+      case COMPLETED, CRASHED, REJECTED, EVICTED, WITHDRAWN -> Optional.of(ended(task, code, null));
+    };
   }
 
   private static Optional<RunOutcome> unknown(String why) {
     return Optional.of(new RunOutcome(null, "the outcome of the command is unknown: " + why));
   }
 
-  private static RunOutcome ended(Task task, String whyStopped) {
-    Long code = OneOffTasks.exitCode(task).orElse(null);
+  private static RunOutcome ended(Task task, @Nullable Long code, @Nullable String error) {
     Ending ending = task.status().ending();
-    if (task.state() == TaskState.SHUTDOWN) {
-      return new RunOutcome(code, "the command was stopped: " + whyStopped);
-    }
     if (code == null) {
       return new RunOutcome(null, task.status().err());
     }
     if (ending != null && ending.kind() == Ending.Kind.OUT_OF_MEMORY) {
       return new RunOutcome(code, "the command ran out of memory");
     }
-    boolean interrupted = TaskStatus.INTERRUPTED.equals(task.status().message());
-    return new RunOutcome(code, interrupted ? FROM_OUTSIDE : null);
+    return new RunOutcome(code, error);
   }
 }

@@ -17,7 +17,7 @@ record UserPlan(VolumeScene scene, VolumeDraft draft) {
     if (volume.availability().equals("drain")) {
       draft.reject(
           user,
-          "task rejected by volume enforcer",
+          TaskStatus.VOLUME_DRAINED,
           "attached to volume which is being drained",
           scene.entry().desiredIndex());
     } else if (!scene.hasGrant(user) && volume.stage() != Volume.Stage.PRESENT) {

@@ -284,7 +284,7 @@ components:
         restarts:
           type: integer
           description: >-
-            tasks that replaced one that had failed or ended, was rejected or had lost its node
+            tasks that replaced one that had ended unplanned, was rejected or had lost its node
         updates: { type: integer, description: rolling updates that ended }
         failedUpdates: { type: integer, description: those of them that were paused or rolled back }
         recoveries:

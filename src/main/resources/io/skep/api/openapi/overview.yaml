@@ -113,6 +113,7 @@ components:
         image: { type: string }
         state: { type: string }
         wanted: { type: boolean, description: whether it should run }
+        failed: { type: boolean, description: whether it has ended by a fault of its own }
         error: { type: [string, "null"] }
         time:
           type: integer

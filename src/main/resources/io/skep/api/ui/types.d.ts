@@ -21,6 +21,7 @@ export interface Task {
   image: string;
   state: string;
   wanted: boolean;
+  failed: boolean;
   error: string | null;
   time: number;
   revision?: number;

@@ -39,7 +39,6 @@ public final class ServiceSpecs {
   private static final Set<String> ISOLATIONS = Set.of("default", "process", "hyperv");
   private static final long SECOND = 1_000_000_000L;
   private static final long STOP_GRACE = 10 * SECOND;
-  private static final long FIVE_SECONDS = 5 * SECOND;
 
   private ServiceSpecs() {}
 
@@ -249,24 +248,22 @@ public final class ServiceSpecs {
   }
 
   private static RestartPolicy withDefaults(@Nullable RestartPolicy policy) {
+    long delay = RestartPolicy.DEFAULT_DELAY.toNanos();
     return policy == null
-        ? new RestartPolicy(RestartCondition.ANY.toString(), FIVE_SECONDS, 0L, null)
+        ? new RestartPolicy(RestartCondition.ANY.toString(), delay, 0L, null)
         : new RestartPolicy(
-            policy.condition(),
-            or(policy.delay(), FIVE_SECONDS),
-            policy.maxAttempts(),
-            policy.window());
+            policy.condition(), or(policy.delay(), delay), policy.maxAttempts(), policy.window());
   }
 
   private static UpdateConfig withDefaults(@Nullable UpdateConfig config) {
     if (config == null) {
-      return UpdateConfig.of(FIVE_SECONDS);
+      return UpdateConfig.of(UpdateConfig.DEFAULT_MONITOR.toNanos());
     }
     return new UpdateConfig(
         config.parallelism(),
         config.delay(),
         config.failureAction(),
-        config.monitor() == 0 ? FIVE_SECONDS : config.monitor(),
+        config.monitorOrDefault().toNanos(),
         config.maxFailureRatio(),
         config.order());
   }

@@ -1,5 +1,5 @@
 // Keeps the swarm up to date from the overview's stream, and loads past ones.
-/** @import { Row, Stacks, Swarm, Task, Verdict } from "../types.js" */
+/** @import { Row, Stacks, Swarm, Verdict } from "../types.js" */
 import { linkWith, replace } from "./address.js";
 import { call, pause, request, statusOf, wordsOf } from "./api.js";
 import { eventAt } from "./events.js";
@@ -27,7 +27,8 @@ export const worstFirst = (a, b) => a.health.rank - b.health.rank || compare(a.n
 function arrange(index, rows, stacks) {
   const tasks = rows.filter((row) => row.kind === "task").sort((a, b) => b.time - a.time);
   const ofService = Map.groupBy(tasks, (task) => task.service);
-  const ofNode = Map.groupBy(tasks.filter(isPlaced), (task) => task.node);
+  const placed = tasks.filter((task) => task.wanted);
+  const ofNode = Map.groupBy(placed, (task) => task.node);
   const services = rows
     .filter((row) => row.kind === "service")
     .map((row) => ({ ...row, tasks: ofService.get(row.id) ?? [] }))
@@ -39,9 +40,6 @@ function arrange(index, rows, stacks) {
   const serviceById = new Map(services.map((each) => [each.id, each]));
   return { index, services, nodes, stacks, serviceById };
 }
-
-/** @param {Task} task */
-const isPlaced = (task) => task.wanted && !["complete", "failed", "rejected"].includes(task.state);
 
 /**
  * Follows the swarm until the signal or the session ends.

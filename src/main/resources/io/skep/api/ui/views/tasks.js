@@ -17,10 +17,10 @@ const PAGE = 50;
  * @param {Task} task
  * @returns {HealthState}
  */
-function look({ state, wanted, error }) {
+function look({ state, wanted, failed, error }) {
   if (state === "running") return wanted ? "healthy" : "changing";
-  if (error && state !== "shutdown") return "failing";
-  return wanted && state !== "complete" ? "changing" : "idle";
+  if (failed || (wanted && error)) return "failing";
+  return wanted ? "changing" : "idle";
 }
 
 /** @param {Service} service */

@@ -1,0 +1,64 @@
+package io.skep.entity.task;
+
+import io.skep.model.spec.TaskState;
+import io.skep.model.spec.TaskStatus;
+import java.util.Objects;
+
+/**
+ * How a task has ended. It is derived from the stored state and message, which nothing else
+ * interprets. Switch over it without a default, so that a new outcome has to be decided everywhere.
+ */
+public enum TaskOutcome {
+  NOT_ENDED,
+  /** Its program exited with 0. */
+  COMPLETED,
+  /** Its program exited with an error, could not be started, or failed its health check. */
+  CRASHED,
+  /** Its node could not prepare it, for example because the image is missing. */
+  REJECTED,
+  /** Its node no longer meets its constraints, or its cluster volume is being drained. */
+  EVICTED,
+  /** Its container was stopped from outside: by hand, or together with its engine or host. */
+  INTERRUPTED,
+  /** The leader took it from a sick node before it had started. */
+  WITHDRAWN,
+  /** The leader ended it because its cluster volume was removed or is needed elsewhere. */
+  VOLUME_LOST,
+  /** Its node was removed, or was down for too long. */
+  NODE_LOST,
+  /** Its node stopped it on request. */
+  STOPPED;
+
+  /** Returns the outcome of a task with this status. */
+  public static TaskOutcome of(TaskStatus status) {
+    String message = status.message();
+    boolean interrupted = TaskStatus.INTERRUPTED.equals(message);
+    boolean evicted =
+        TaskStatus.EVICTED.equals(message) || TaskStatus.VOLUME_DRAINED.equals(message);
+    return switch (Objects.requireNonNullElse(status.state(), TaskState.NEW)) {
+      case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING -> NOT_ENDED;
+      case COMPLETE -> COMPLETED;
+      case FAILED -> interrupted ? INTERRUPTED : CRASHED;
+      case REJECTED -> interrupted ? WITHDRAWN : evicted ? EVICTED : REJECTED;
+      case SHUTDOWN, REMOVE -> interrupted ? VOLUME_LOST : STOPPED;
+      case ORPHANED -> NODE_LOST;
+    };
+  }
+
+  /** Whether the task's own program or spec is at fault, whatever the service expects of it. */
+  public boolean isError() {
+    return switch (this) {
+      case CRASHED, REJECTED -> true;
+      case NOT_ENDED, COMPLETED, STOPPED -> false;
+      case EVICTED, INTERRUPTED, WITHDRAWN, VOLUME_LOST, NODE_LOST -> false;
+    };
+  }
+
+  /** Whether a global job has had its run on the task's node, with or without success. */
+  public boolean countsAsRun() {
+    return switch (this) {
+      case COMPLETED, CRASHED, REJECTED, EVICTED, INTERRUPTED -> true;
+      case NOT_ENDED, WITHDRAWN, VOLUME_LOST, NODE_LOST, STOPPED -> false;
+    };
+  }
+}

@@ -1,0 +1,79 @@
+package io.skep.state;
+
+import io.skep.entity.task.Task;
+import io.skep.model.ServiceId;
+import io.skep.model.TaskId;
+import io.skep.model.spec.TaskState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+
+/** The tasks that the view has of a slot, the oldest first; at least one. */
+public record SlotHistory(Slot slot, List<Entry> tasks) {
+  /** A task, with the index of the event that created it. */
+  public record Entry(TaskId id, Task task, long created) {}
+
+  /** Returns the slots in a fixed order, with the tasks that pass the filter and are to be kept. */
+  public static List<SlotHistory> of(SwarmView view, ServiceId id, Predicate<Task> filter) {
+    Map<Slot, List<Entry>> slots = new HashMap<>();
+    for (TaskId taskId : view.tasksOf(id)) {
+      Versioned<Task> entry = view.task(taskId).orElseThrow();
+      Task task = entry.value();
+      if (task.desired() != TaskState.REMOVE && filter.test(task)) {
+        slots
+            .computeIfAbsent(Slot.of(view, task), _ -> new ArrayList<>())
+            .add(new Entry(taskId, task, entry.createdIndex()));
+      }
+    }
+    slots.values().forEach(tasks -> tasks.sort(Comparator.comparingLong(Entry::created)));
+    return slots.entrySet().stream()
+        .map(each -> new SlotHistory(each.getKey(), each.getValue()))
+        .sorted(
+            Comparator.comparingLong((SlotHistory each) -> each.slot().number())
+                .thenComparing(each -> String.valueOf(each.slot().node())))
+        .toList();
+  }
+
+  /** The newest task that should run, or else the newest. */
+  public Entry current() {
+    return tasks.reversed().stream()
+        .filter(each -> each.task().isWanted())
+        .findFirst()
+        .orElse(tasks.getLast());
+  }
+
+  /**
+   * Returns when failed tasks were replaced, since the last periodic run that went well. A restart
+   * in one of these revisions also counts if the view no longer has the task, as its end is
+   * unknown.
+   */
+  public NavigableSet<Instant> restarts(
+      SwarmView view, LongPredicate revisions, Predicate<Task> hasFailed) {
+    NavigableSet<Instant> times = new TreeSet<>();
+    view.restartsOf(slot)
+        .filter(history -> revisions.test(history.revision()))
+        .ifPresent(history -> times.addAll(history.restarts()));
+    Map<TaskId, Task> byId = new HashMap<>();
+    for (Entry each : tasks) {
+      byId.put(each.id(), each.task());
+      Task replaced = byId.get(each.task().replaces());
+      Instant restart = each.task().createdAt();
+      if (replaced != null && hasFailed.test(replaced)) {
+        times.add(restart);
+      } else if (replaced != null) {
+        times.remove(restart);
+      }
+      if (each.task().isPeriodicRun()) {
+        times.headSet(restart, true).clear();
+      }
+    }
+    return times;
+  }
+}
