@@ -1,5 +1,6 @@
 package io.skep.daemon;
 
+import ch.qos.logback.classic.LoggerContext;
 import io.skep.agent.docker.DockerEngine;
 import io.skep.cli.OwnVersion;
 import io.skep.daemon.settings.DaemonOptions;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -84,7 +86,10 @@ final class DaemonCommand implements Callable<Integer> {
             Settings.load(config).checked(),
             defaultAdvertiseAddress,
             Optional.ofNullable(metrics).map(DaemonOptions::metrics));
-    RepeatedMessages.install();
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
+      RepeatedMessages.install(log);
+      FormerLoggers.installIn(log);
+    }
     Daemon.run(options);
     return 0;
   }

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
@@ -77,14 +76,11 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
     this.inAMinute = inAMinute;
   }
 
-  /** Applies the filter to the log of this process. */
-  static void install() {
-    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-      Executor later =
-          CompletableFuture.delayedExecutor(
-              PERIOD, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
-      new RepeatedMessages(System::nanoTime, later).installIn(context);
-    }
+  /** Applies the filter to this log. */
+  static void install(LoggerContext context) {
+    Executor later =
+        CompletableFuture.delayedExecutor(PERIOD, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
+    new RepeatedMessages(System::nanoTime, later).installIn(context);
   }
 
   void installIn(LoggerContext context) {

@@ -98,6 +98,14 @@ final class Declared {
     return find("\"(skep_[a-z_]+)\"", "src/main/java/io/skep/api/health", name -> name.group(1));
   }
 
+  /** The classes that log. */
+  static SortedSet<String> loggers() {
+    return find(
+        "(?s)\\Apackage ([\\w.]+);.*?LoggerFactory\\.getLogger\\((\\w+)\\.class",
+        "src/main/java",
+        logger -> logger.group(1) + "." + logger.group(2));
+  }
+
   static SortedSet<String> events() {
     return find(
         "entry\\([\\w.]+\\.class, \"([a-z-]+)\", (\\d+)\\)",

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Records the release in the working directory; {@code keep.sh} runs it. */
 public final class Recorder {
   /** The node's certificate is valid for 19 years. */
-  private static final String INIT =
+  static final String INIT =
       "POST /swarm/init {\"ListenAddr\":\"127.0.0.78:23778\",\"AdvertiseAddr\":\"127.0.0.78\","
           + "\"Spec\":{\"CAConfig\":{\"NodeCertExpiry\":600000000000000000}}}";
 
@@ -56,12 +56,13 @@ public final class Recorder {
 
   private void record() throws IOException, InterruptedException {
     Set<String> flags = Declared.launcherFlags();
-    Ran.of(LocalDaemon.SOON, release("flags")).orThrow().lines().forEach(flags::add);
+    Ran.of(LocalDaemon.SOON, release(classPath, "flags")).orThrow().lines().forEach(flags::add);
     write("flags.txt", flags);
     Set<String> routes = Declared.routesInSource();
     routes.addAll(Declared.operations());
     write("routes.txt", routes);
     write("labels.txt", Declared.labels());
+    write("loggers.txt", Declared.loggers());
     write("events.txt", Declared.events());
     Path settings = Path.of("config/manager.conf");
     Files.copy(settings, out.resolve("skep.conf"), StandardCopyOption.REPLACE_EXISTING);
@@ -76,7 +77,9 @@ public final class Recorder {
   private void recordDaemon(EmptyEngine engine, Set<String> routes)
       throws IOException, InterruptedException {
     Process daemon =
-        new ProcessBuilder(release("daemon", work + "/data", engine.url())).inheritIO().start();
+        new ProcessBuilder(release(classPath, "daemon", work + "/data", engine.url()))
+            .inheritIO()
+            .start();
     try (Exchanges api = new Exchanges("unix://" + work + "/data.sock")) {
       await().atMost(LocalDaemon.SOON).until(() -> Files.exists(work.resolve("data.sock")));
       var _ = api.run(INIT, _ -> {});
@@ -135,7 +138,7 @@ public final class Recorder {
     write("stored.txt", lines);
   }
 
-  private List<String> release(String... arguments) {
+  static List<String> release(String classPath, String... arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     return Stream.concat(
             Stream.of(
