@@ -54,7 +54,7 @@ public final class CronPlanner implements Planner<ServiceId> {
   public static Optional<Instant> nextRun(Service service, Instant now) {
     return Optional.ofNullable(service.automation().servedUntil())
         .map(served -> Schedule.isCorrection(served, now) ? now.minus(LOOK_BACK) : served)
-        .flatMap(served -> Schedule.of(service.spec()).flatMap(schedule -> schedule.after(served)));
+        .flatMap(served -> service.schedule().flatMap(schedule -> schedule.after(served)));
   }
 
   @Override
@@ -74,7 +74,7 @@ public final class CronPlanner implements Planner<ServiceId> {
     }
     Service job = entry.value();
     String reason =
-        "schedule '%s' was due at %s".formatted(Schedule.of(job.spec()).orElseThrow().text(), due);
+        "schedule '%s' was due at %s".formatted(job.schedule().orElseThrow().text(), due);
     ChangeAutomatically run =
         new ChangeAutomatically(
             Automatic.Kind.RUN, job.spec(), job.revision(), entry.desiredIndex(), reason, due);

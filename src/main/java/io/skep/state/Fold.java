@@ -146,7 +146,9 @@ final class Fold {
   private static SwarmView service(SwarmView v, LoggedEvent logged, ServiceEvent event, Meta meta) {
     ServiceId id = new ServiceId(logged.id());
     Versioned<Service> before = v.services().get(id);
-    Service after = new ServiceDecider(id.value()).apply(valueOf(before), event, meta);
+    Service old = valueOf(before);
+    Service after =
+        OlderSchedules.noted(v, old, new ServiceDecider(id.value()).apply(old, event, meta));
     if (after.removed()) {
       return v.withServices(
           logged.index(),

@@ -22,7 +22,6 @@ import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
-import io.skep.model.spec.Schedule;
 import io.skep.scheduler.PlacementReplay;
 import io.skep.scheduler.Scheduler;
 import io.skep.scheduler.Verdict;
@@ -146,7 +145,8 @@ public final class ExplainRoutes {
   }
 
   private static void schedule(ObjectNode json, Service service, Instant now) {
-    Schedule.of(service.spec())
+    service
+        .schedule()
         .ifPresent(
             schedule -> {
               Optional<Instant> next = CronPlanner.nextRun(service, now);

@@ -3,6 +3,7 @@ package io.skep.api.service;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.command.admission.VolumeAdvice;
 import io.skep.entity.payload.SealedPayload;
+import io.skep.entity.service.AutomationState;
 import io.skep.entity.service.CanaryNotices;
 import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
@@ -50,7 +51,14 @@ public final class ServiceWarnings {
     warnings.addAll(OwnLabels.warnings(spec));
     warnings.addAll(VolumeAdvice.of(view, spec));
     warnings.addAll(VolumeSharers.warnings(view, spec));
-    warnings.addAll(Schedule.warnings(spec));
+    Optional.ofNullable(spec.name())
+        .flatMap(view::serviceNamed)
+        .flatMap(view::service)
+        .map(entry -> entry.value().automation())
+        .orElse(AutomationState.NONE)
+        .schedule(spec)
+        .flatMap(Schedule::warning)
+        .ifPresent(warnings::add);
 
     Optional<ContainerSpec> container =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::containerSpec);

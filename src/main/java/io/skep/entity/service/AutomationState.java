@@ -11,6 +11,7 @@ import io.skep.model.spec.ServiceSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,22 +24,39 @@ import org.jspecify.annotations.Nullable;
  *     not; null if the user named none, or without autoscaling
  * @param rebalanced whether it was rebalanced after the last change of its application
  * @param rolledBackDigests the digests of the last images that were taken back, the oldest first
+ * @param olderSchedules the ambiguous cron expressions that Skep 0.2.0 stored for it. They keep
+ *     their meaning as long as the service exists, so that a rollback restores it too.
  */
 public record AutomationState(
     @Nullable Automatic automatic,
     @Nullable Instant servedUntil,
     @Nullable Long declaredReplicas,
     boolean rebalanced,
-    List<String> rolledBackDigests) {
+    List<String> rolledBackDigests,
+    List<String> olderSchedules) {
   /** That of a service without automation and rollbacks. */
   public static final AutomationState NONE =
-      new AutomationState(null, null, null, false, List.of());
+      new AutomationState(null, null, null, false, List.of(), List.of());
 
   private static final int MOST_DIGESTS = 16;
 
-  /** Copies the list. */
+  /** Copies the lists. */
   public AutomationState {
     rolledBackDigests = List.copyOf(rolledBackDigests);
+    olderSchedules = List.copyOf(olderSchedules);
+  }
+
+  /** Returns the schedule of a spec of this service, with the meaning that it was written with. */
+  public Optional<Schedule> schedule(ServiceSpec spec) {
+    return Schedule.of(spec)
+        .map(read -> olderSchedules.contains(read.text()) ? read.byOlderRule() : read);
+  }
+
+  AutomationState withOlderSchedule(Schedule schedule) {
+    List<String> all =
+        Stream.concat(olderSchedules.stream(), Stream.of(schedule.text())).distinct().toList();
+    return new AutomationState(
+        automatic, servedUntil, declaredReplicas, rebalanced, rolledBackDigests, all);
   }
 
   static AutomationState of(ServiceCreated event, Meta meta) {
@@ -49,6 +67,7 @@ public record AutomationState(
         NONE.served(spec, meta),
         ifScaled(spec, declared == null ? spec.replicas().orElse(null) : declared.replicas()),
         false,
+        List.of(),
         List.of());
   }
 
@@ -61,7 +80,8 @@ public record AutomationState(
         ifScaled(event.spec(), declared(before, event, meta)),
         !event.changesApplication()
             && (rebalanced || (mark != null && mark.kind() == Automatic.Kind.REBALANCE)),
-        rolledBackDigests);
+        rolledBackDigests,
+        olderSchedules);
   }
 
   AutomationState after(ServiceSpec before, ServiceRolledBack event, Meta meta) {
@@ -78,14 +98,20 @@ public record AutomationState(
             event.spec(),
             Autoscaling.isAsked(before) ? declaredReplicas : event.spec().replicas().orElse(null)),
         false,
-        digests.subList(Math.max(0, digests.size() - MOST_DIGESTS), digests.size()));
+        digests.subList(Math.max(0, digests.size() - MOST_DIGESTS), digests.size()),
+        olderSchedules);
   }
 
   AutomationState declaring(@Nullable Replicated declared) {
     return declared == null
         ? this
         : new AutomationState(
-            automatic, servedUntil, declared.replicas(), rebalanced, rolledBackDigests);
+            automatic,
+            servedUntil,
+            declared.replicas(),
+            rebalanced,
+            rolledBackDigests,
+            olderSchedules);
   }
 
   /** Each revision of a job is a run, which also serves the runs that were due by then. */

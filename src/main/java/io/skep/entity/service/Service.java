@@ -1,6 +1,7 @@
 package io.skep.entity.service;
 
 import io.skep.model.Sealed;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateOrder;
@@ -91,6 +92,27 @@ public record Service(
         previousRegistryAuth,
         null,
         automation);
+  }
+
+  /** Returns its schedule; empty if it has none that can be read. */
+  public Optional<Schedule> schedule() {
+    return automation.schedule(spec);
+  }
+
+  /** Returns the service with the note that Skep 0.2.0 has stored this schedule. */
+  public Service withOlderSchedule(Schedule schedule) {
+    return new Service(
+        spec,
+        previousSpec,
+        revision,
+        updateStatus,
+        createdAt,
+        updatedAt,
+        removed,
+        registryAuth,
+        previousRegistryAuth,
+        automation.withOlderSchedule(schedule),
+        canaries);
   }
 
   /** The name; empty if the spec has none. */

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The readings of a wall clock that a cron expression selects, by the rules of crontab(5). It knows
@@ -19,6 +21,7 @@ import java.util.stream.IntStream;
 final class CronExpression {
   private static final int FIELDS = 6;
   private static final int MOST = 32;
+  private static final Set<String> EVERY_DAY = Set.of("*", "*/1", "?");
   private static final Map<String, String> SHORTCUTS =
       Map.of(
           "@yearly", "0 0 1 1 *",
@@ -36,8 +39,12 @@ final class CronExpression {
   private final Predicate<LocalDate> days;
   private final boolean fixedTime;
   private final boolean eitherDay;
+  private final boolean ambiguous;
 
-  private CronExpression(List<String> fields) {
+  private CronExpression(List<String> written, boolean olderRule) {
+    boolean hasSeconds = written.size() == FIELDS;
+    List<String> fields =
+        hasSeconds ? written : Stream.concat(Stream.of("0"), written.stream()).toList();
     seconds = CronField.SECOND.values(fields.get(0));
     minutes = CronField.MINUTE.values(fields.get(1));
     hours = CronField.HOUR.values(fields.get(2));
@@ -45,15 +52,21 @@ final class CronExpression {
     months = CronField.MONTH.values(fields.get(4));
     Predicate<LocalDate> ofWeek = CronDays.ofWeek(fields.get(5));
     fixedTime = !isWildcard(fields.get(1)) && !isWildcard(fields.get(2));
-    eitherDay = !isWildcard(fields.get(3)) && !isWildcard(fields.get(5));
+    boolean eitherInCron = !isWildcard(fields.get(3)) && !isWildcard(fields.get(5));
+    boolean eitherByOlderRule =
+        !hasSeconds && !EVERY_DAY.contains(fields.get(3)) && !EVERY_DAY.contains(fields.get(5));
+    ambiguous = eitherInCron != eitherByOlderRule;
+    eitherDay = olderRule ? eitherByOlderRule : eitherInCron;
     days = eitherDay ? ofMonth.or(ofWeek) : ofMonth.and(ofWeek);
   }
 
   /**
    * Reads the expressions of a text; throws {@link IllegalArgumentException} with what is wrong in
    * it. There are several in {@code 0 9 * * * || 30 17 * * *}, and in {@code 0|30 9|17 * * *}.
+   *
+   * @param olderRule see {@link Schedule#byOlderRule}
    */
-  static List<CronExpression> parse(String text) {
+  static List<CronExpression> parse(String text, boolean olderRule) {
     List<CronExpression> all = new ArrayList<>();
     for (String part : text.split("\\|\\|", -1)) {
       List<String[]> fields = fields(part.strip()).stream().map(it -> it.split("\\|", -1)).toList();
@@ -64,7 +77,7 @@ final class CronExpression {
       }
       IntStream.range(0, count)
           .mapToObj(at -> fields.stream().map(it -> it[Math.min(at, it.length - 1)]).toList())
-          .map(CronExpression::new)
+          .map(written -> new CronExpression(written, olderRule))
           .forEach(all::add);
     }
     return all;
@@ -76,11 +89,8 @@ final class CronExpression {
       throw new IllegalArgumentException(
           "is an unknown shortcut (expected: @hourly, @daily, @weekly, @monthly or @yearly)");
     }
-    List<String> fields = new ArrayList<>(List.of(whole.split("\\s+")));
-    if (fields.size() == FIELDS - 1) {
-      fields.addFirst("0");
-    }
-    if (fields.size() != FIELDS) {
+    List<String> fields = List.of(whole.split("\\s+"));
+    if (fields.size() != FIELDS - 1 && fields.size() != FIELDS) {
       throw new IllegalArgumentException(
           "is no cron expression (expected: five fields, such as '30 2 * * *', six with the"
               + " seconds first, or a shortcut such as @daily)");
@@ -100,6 +110,11 @@ final class CronExpression {
   /** Whether it names both days of the month and weekdays, either of which is enough. */
   boolean takesEitherDay() {
     return eitherDay;
+  }
+
+  /** Whether cron and Skep 0.2.0 combine its two fields for days differently. */
+  boolean isAmbiguous() {
+    return ambiguous;
   }
 
   /** Returns the first reading from a whole second on, and before the end. */

@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,11 +39,13 @@ public final class Schedule {
   private final String text;
   private final List<CronExpression> expressions;
   private final ZoneId zone;
+  private final boolean olderRule;
 
-  private Schedule(String text, ZoneId zone) {
+  private Schedule(String text, ZoneId zone, boolean olderRule) {
     this.text = text;
-    this.expressions = CronExpression.parse(text);
+    this.expressions = CronExpression.parse(text, olderRule);
     this.zone = zone;
+    this.olderRule = olderRule;
   }
 
   /** Whether the spec is that of a job with the label, be it right or wrong. */
@@ -50,7 +53,7 @@ public final class Schedule {
     return spec.runsToCompletion() && spec.label(LABEL).isPresent();
   }
 
-  /** Reads the labels; empty if there is no schedule, or none that can be read. */
+  /** Reads the labels as new ones; empty if there is no schedule, or none that can be read. */
   public static Optional<Schedule> of(ServiceSpec spec) {
     try {
       return isAsked(spec) ? Optional.of(read(spec)) : Optional.empty();
@@ -61,7 +64,7 @@ public final class Schedule {
 
   private static Schedule read(ServiceSpec spec) {
     return new Schedule(
-        spec.label(LABEL).orElseThrow().strip(), ZoneId.of(spec.label(ZONE).orElse("UTC")));
+        spec.label(LABEL).orElseThrow().strip(), ZoneId.of(spec.label(ZONE).orElse("UTC")), false);
   }
 
   /** Returns the fault of the labels. A schedule that is never due is one. */
@@ -93,16 +96,34 @@ public final class Schedule {
     return one.label(LABEL).equals(other.label(LABEL)) && one.label(ZONE).equals(other.label(ZONE));
   }
 
-  /** Returns what the author of a schedule may not expect. */
-  public static List<String> warnings(ServiceSpec spec) {
-    return of(spec)
-        .filter(schedule -> schedule.expressions.stream().anyMatch(CronExpression::takesEitherDay))
-        .stream()
+  /**
+   * Returns the schedule as Skep 0.2.0 read it. With six fields, a day must match both the days of
+   * the month and the weekdays, as in Spring. With five, either is enough, also for a step.
+   */
+  public Schedule byOlderRule() {
+    return new Schedule(text, zone, true);
+  }
+
+  /** Whether it is due on other days {@link #byOlderRule} than in cron. */
+  public boolean isAmbiguous() {
+    return expressions.stream().anyMatch(CronExpression::isAmbiguous);
+  }
+
+  /** Says how the two fields for days are combined, if its author may expect something else. */
+  public Optional<String> warning() {
+    String rule =
+        olderRule
+            ? "as in Skep 0.2.0, which stored it, and unlike a new schedule"
+            : "as in cron" + (isAmbiguous() ? ", and unlike Skep 0.2.0" : "");
+    return expressions.stream()
+        .filter(each -> each.isAmbiguous() || each.takesEitherDay())
+        .max(Comparator.comparing(CronExpression::isAmbiguous))
         .map(
-            schedule ->
-                "schedule '%s' is due on its days of the month and also on its weekdays, as in cron"
-                    .formatted(schedule.text()))
-        .toList();
+            each ->
+                each.takesEitherDay()
+                    ? "on its days of the month and also on its weekdays"
+                    : "only on days that match both its days of the month and its weekdays")
+        .map(days -> "schedule '%s' is due %s, %s".formatted(text(), days, rule));
   }
 
   /**

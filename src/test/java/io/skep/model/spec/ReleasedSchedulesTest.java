@@ -23,9 +23,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Schedules keep the meaning that they had in release 0.2.0, which read them with cron-utils.
  *
- * <p>Left out is what it read otherwise than cron: both days of the month and weekdays in one
- * expression, ranges of days or months that go round, {@code SUN-7}, and {@code L} or {@code W} in
- * a list or on a day that some months lack.
+ * <p>Left out is what it read wrongly: ranges of days or months that go round, {@code SUN-7}, and
+ * {@code L} or {@code W} in a list or on a day that some months lack.
  */
 final class ReleasedSchedulesTest {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -41,10 +40,30 @@ final class ReleasedSchedulesTest {
   void everyScheduleThatWasAcceptedIsDueAtTheSameTimes() {
     List<String> shortcuts =
         List.of("@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly");
+    List<String> bothDays =
+        List.of(
+            "0 0 9 1-7 * MON",
+            "0 0 9 13 * FRI",
+            "0 0 9 */2 * MON",
+            "0 0 9 1-7 * */2",
+            "0 0 9 L * FRI",
+            "0 0 9 1-10 * MON#2",
+            "0 0 9 20-31 * FRIL",
+            "0 9 1-7 * MON",
+            "0 9 */10 * MON",
+            "0 9 */1 * MON",
+            "0 9 13 * */3",
+            "0 9 13 * */1",
+            "0 9 *,3 * MON",
+            "0 0 9 1-7 * MON || 0 0 9 20 * *");
     List<String> different = new ArrayList<>();
     int accepted = 0;
     for (String text :
-        Stream.concat(shortcuts.stream(), Stream.generate(this::expression).limit(EXPRESSIONS))
+        Stream.of(
+                shortcuts.stream(),
+                bothDays.stream(),
+                Stream.generate(this::expression).limit(EXPRESSIONS))
+            .flatMap(texts -> texts)
             .toList()) {
       ExecutionTime released = released(text).orElse(null);
       if (released != null) {
@@ -66,7 +85,10 @@ final class ReleasedSchedulesTest {
       } catch (IllegalArgumentException neverRan) {
         return Optional.empty();
       }
-      Optional<Instant> now = Schedule.of(job(text)).flatMap(schedule -> schedule.after(after));
+      Optional<Instant> now =
+          Schedule.of(job(text))
+              .map(schedule -> schedule.isAmbiguous() ? schedule.byOlderRule() : schedule)
+              .flatMap(schedule -> schedule.after(after));
       if (!then.equals(now)) {
         return Optional.of("'%s' after %s: %s, but was %s".formatted(text, after, now, then));
       }

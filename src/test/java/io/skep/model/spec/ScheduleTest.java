@@ -200,7 +200,14 @@ final class ScheduleTest {
 
   @Test
   void namingDaysOfTheMonthAndWeekdaysGetsAWarning() {
-    assertThat(Schedule.warnings(job("0 0 1-7 * MON"))).singleElement().asString().contains("also");
-    assertThat(Schedule.warnings(job("0 0 * * MON#1"))).isEmpty();
+    assertThat(warning("0 0 1-7 * MON")).contains("also").endsWith("as in cron");
+    assertThat(warning("0 0 0 1-7 * MON")).contains("also", "unlike Skep 0.2.0");
+    assertThat(warning("0 0 */2 * MON")).contains("match both", "unlike Skep 0.2.0");
+    assertThat(warning("0 0 * * MON#1")).isEmpty();
+    assertThat(warning("0 0 0 1 * ? || 0 0 0 ? * MON")).isEmpty();
+  }
+
+  private static String warning(String cron) {
+    return Schedule.of(job(cron)).orElseThrow().warning().orElse("");
   }
 }

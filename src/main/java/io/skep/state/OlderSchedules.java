@@ -1,0 +1,37 @@
+package io.skep.state;
+
+import io.skep.entity.node.ManagerStatus;
+import io.skep.entity.node.Node;
+import io.skep.entity.service.Service;
+import io.skep.model.Feature;
+import io.skep.model.spec.Schedule;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notes which schedules Skep 0.2.0 has written. An event does not name its release, but the view
+ * before it has the swarm's format and the leader's release, whose events are never removed.
+ */
+final class OlderSchedules {
+  private OlderSchedules() {}
+
+  /** Returns the service after an event, given the view and the service before it. */
+  static Service noted(SwarmView view, @Nullable Service before, Service after) {
+    if (view.cluster() == null || view.allows(Feature.SCHEDULE_DAYS)) {
+      return after;
+    }
+    Optional<String> kept =
+        Optional.ofNullable(before).flatMap(Service::schedule).map(Schedule::text);
+    return after
+        .schedule()
+        .filter(schedule -> schedule.isAmbiguous() && !kept.equals(Optional.of(schedule.text())))
+        .filter(_ -> view.nodes().values().stream().noneMatch(node -> isNewerLeader(node.value())))
+        .map(after::withOlderSchedule)
+        .orElse(after);
+  }
+
+  private static boolean isNewerLeader(Node node) {
+    ManagerStatus status = node.managerStatus();
+    return status != null && status.leader() && node.release().supports(Feature.SCHEDULE_DAYS);
+  }
+}
