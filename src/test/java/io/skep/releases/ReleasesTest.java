@@ -120,6 +120,40 @@ final class ReleasesTest {
   }
 
   @Test
+  void theDoctorNamesWhoIsAffectedUntilTheUpgradeIsFinished() throws IOException {
+    try (EmptyEngine engine = new EmptyEngine();
+        LocalDaemon daemon = new LocalDaemon(new Kept("3278b6cb").data(folder), engine.address());
+        LocalDaemon worker = new LocalDaemon(folder.resolve("worker"));
+        Exchanges api = new Exchanges(daemon.host())) {
+      var _ =
+          api.run(
+              "GET /skep/v1/upgrade | until /nodes/0/format " + Release.CURRENT.format(), _ -> {});
+      daemon.post("/services/create", ScheduleRecorder.spec("nightly", "@daily", "a"));
+      String proxy =
+          "{'Name':'proxy','TaskTemplate':{'ContainerSpec':{'Image':'a','Mounts':[{'Type':'bind',"
+              + "'Source':'/var/run/docker.sock','Target':'/s'}]}},'Mode':{'Replicated':{'Replicas':0}}}";
+      daemon.post("/services/create", proxy);
+      assertThat(daemon.get("/skep/v1/doctor").toString())
+          .contains("no longer runs nightly;", "new tasks of proxy is", "--keep 1")
+          .doesNotContain("a drain of", "five minutes", "Job nightly");
+      daemon.post(
+          "/services/create",
+          "{'Name':'db','TaskTemplate':{'ContainerSpec':{'Image':'a:1',"
+              + "'Mounts':[{'Type':'volume','Source':'rows','Target':'/rows'}]}}}");
+      worker.join(daemon, "127.0.0.78:23778", "Worker");
+      var _ =
+          api.run(
+              "GET /skep/v1/upgrade | until /nodes/1/format " + Release.CURRENT.format(), _ -> {});
+      var _ =
+          api.run(
+              "GET /skep/v1/doctor",
+              answer -> assertThat(answer.text()).contains("a drain of", "tasks of db wait five"));
+      daemon.skep("upgrade", "finish").orThrow();
+      assertThat(daemon.get("/skep/v1/doctor").toString()).doesNotContain("Since Skep 0.3.0");
+    }
+  }
+
+  @Test
   void everyEventBelongsToAFormat() throws IOException {
     assertThat(EventNames.all())
         .filteredOn(name -> !name.equals("content-removed"))

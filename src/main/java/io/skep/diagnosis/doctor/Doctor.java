@@ -78,6 +78,7 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
                 checks.addAll(
                     SwarmChecks.of(
                         manager.view(), node.withoutGossip(manager.view()), Instant.now()));
+                checks.addAll(UpgradeChecks.of(manager.view()));
                 checks.addAll(NetworkChecks.ofSubnets(manager.view()));
               }
               checks.addAll(CassandraChecks.of(manager.journal()));
