@@ -10,7 +10,6 @@ import io.skep.model.FormerNodes;
 import io.skep.model.NodeId;
 import io.skep.model.OneOff;
 import io.skep.model.TaskId;
-import io.skep.model.spec.TaskState;
 import io.skep.protocol.AssignedTask;
 import java.time.Duration;
 import java.util.Collections;
@@ -71,7 +70,7 @@ final class EarlierContainers {
 
   /** Notes what the managers want of a task. */
   void assigned(AssignedTask task) {
-    if (task.desired().isAfter(TaskState.COMPLETE)) {
+    if (!task.desired().isWanted()) {
       wanted.remove(task.id().value());
     } else {
       wanted.put(task.id().value(), task);

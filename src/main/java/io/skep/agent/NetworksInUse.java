@@ -3,7 +3,6 @@ package io.skep.agent;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.model.TaskId;
-import io.skep.model.spec.TaskState;
 import io.skep.protocol.AssignedTask;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +34,7 @@ final class NetworksInUse {
       spanning.add(NetworkEngine.MESH);
     }
     // A drained node keeps its tasks as history. The engine spares a network until they stop.
-    if (!task.desired().isAfter(TaskState.COMPLETE)) {
+    if (task.desired().isWanted()) {
       ids.addAll(spanning);
     }
     if (ids.isEmpty() && spanning.isEmpty()) {

@@ -94,8 +94,7 @@ final class TaskWait {
     }
     boolean unhealthy =
         record.status().isUnhealthy()
-            || (record.state() == TaskState.RUNNING
-                && !record.task().desired().isAfter(TaskState.COMPLETE));
+            || (record.state() == TaskState.RUNNING && record.task().desired().isWanted());
     String error = WaitMessages.plain(unhealthy ? TaskStatus.UNHEALTHY + ": " + what : what);
     List<TaskReport> fresh = record.news(List.of(statuses.waiting(record.status(), error)));
     for (TaskReport report : fresh) {

@@ -10,7 +10,6 @@ import io.skep.model.Feature;
 import io.skep.model.NodeId;
 import io.skep.model.SecretId;
 import io.skep.model.spec.DeviceLabel;
-import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ConfigReference;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.LogDriver;
@@ -65,7 +64,7 @@ final class AssignedDependencies {
    * task that should stop needs none.
    */
   private static boolean needsPayloads(Task task) {
-    return task.lacksContainer() && !task.desired().isAfter(TaskState.COMPLETE);
+    return task.lacksContainer() && task.isWanted();
   }
 
   private List<Payload> payloads(SwarmView view, Task task) {

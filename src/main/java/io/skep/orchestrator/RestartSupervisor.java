@@ -96,11 +96,8 @@ final class RestartSupervisor {
     if (policy.neverRestarts() || isDone) {
       return false;
     }
-    if (!task.task().countsAsAttempt()) {
-      return true;
-    }
-    Long attempts = policy.maxAttempts();
-    if (attempts == null || attempts == 0) {
+    long attempts = policy.attemptLimit();
+    if (attempts == 0 || !task.task().countsAsAttempt()) {
       return true;
     }
     Optional<RestartHistory> history =

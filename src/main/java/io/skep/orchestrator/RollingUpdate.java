@@ -7,7 +7,6 @@ import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.model.Rejection;
 import io.skep.model.spec.FailureAction;
 import io.skep.model.spec.TaskState;
-import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
@@ -145,10 +144,10 @@ final class RollingUpdate {
    */
   private boolean runsWell(SlotTask task) {
     Instant since = task.task().runningAt();
-    if (since == null || !runs(task)) {
+    if (since == null || !task.task().isServing() || isOver(task)) {
       return false;
     }
-    Instant until = since.plus(failures.monitor());
+    Instant until = since.plus(config.monitorOrDefault());
     if (service.now().isBefore(until)) {
       service.draft().wakeAt(until);
       return false;
@@ -257,7 +256,7 @@ final class RollingUpdate {
     if (isPaused()) {
       return !runsWell(next);
     }
-    boolean needsRoom = TaskStatus.NEEDS_ROOM.equals(next.task().status().err());
+    boolean needsRoom = next.task().needsRoom();
     boolean waitsForData = next.task().state() == TaskState.PENDING && servesDataOnSickNode(slot);
     boolean overlaps = (isStartFirst() || waitsForData) && !needsRoom;
     return overlaps && !runs(next) && old.task().state() != TaskState.PENDING;
@@ -389,7 +388,7 @@ final class RollingUpdate {
       if (up == null) {
         return;
       }
-      Instant settled = up.plusNanos(config.delay()).plus(failures.monitor());
+      Instant settled = up.plusNanos(config.delay()).plus(config.monitorOrDefault());
       until = settled.isAfter(until) ? settled : until;
     }
     if (service.now().isBefore(until)) {

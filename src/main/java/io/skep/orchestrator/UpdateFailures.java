@@ -3,7 +3,6 @@ package io.skep.orchestrator;
 import io.skep.entity.task.Task;
 import io.skep.model.spec.FailureAction;
 import io.skep.model.spec.UpdateConfig;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -11,19 +10,12 @@ import java.util.Optional;
 
 /** Decides whether too many of the tasks that an update has created have failed. */
 final class UpdateFailures {
-  private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(5);
-
   private final UpdateTimeout limit;
   private final UpdateConfig config;
 
   UpdateFailures(UpdateTimeout limit, UpdateConfig config) {
     this.limit = limit;
     this.config = config;
-  }
-
-  /** How long a task must run to count as successful. */
-  Duration monitor() {
-    return config.monitor() == 0 ? DEFAULT_MONITOR : Duration.ofNanos(config.monitor());
   }
 
   /**
@@ -56,10 +48,15 @@ final class UpdateFailures {
     return endedEarly(task) || limit.isOver(task);
   }
 
+  /** As in Swarm, any end within the monitoring time counts, unless the task was cut short. */
   boolean endedEarly(SlotTask slotTask) {
     Task task = slotTask.task();
-    return task.endedAt() != null
-        && task.hasRunOut()
-        && (task.runningAt() == null || !task.endedAt().isAfter(task.runningAt().plus(monitor())));
+    Instant since = task.runningAt();
+    Instant ended = task.endedAt();
+    return switch (task.outcome()) {
+      case COMPLETED, CRASHED, REJECTED, EVICTED, STOPPED ->
+          ended != null && (since == null || !ended.isAfter(since.plus(config.monitorOrDefault())));
+      case NOT_ENDED, INTERRUPTED, WITHDRAWN, VOLUME_LOST, NODE_LOST -> false;
+    };
   }
 }

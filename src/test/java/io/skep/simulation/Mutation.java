@@ -34,9 +34,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a global job's MaxAttempts is never enforced",
             "orchestrator/RestartSupervisor",
-            "if (attempts == null || attempts == 0) {",
-            "if (attempts == null || attempts == 0"
-                + " || service.service().spec().mode().globalJob() != null) {"),
+            "if (attempts == 0 ||",
+            "if (attempts == 0 || service.service().spec().mode().globalJob() != null ||"),
         of(
             "one service's tasks change another's path",
             "orchestrator/SlotTasks",

@@ -55,6 +55,7 @@ final class TaskOutcomesTest {
           rejected | task rejected by volume enforcer     | 1s  | update attempt
           failed   | interrupted                          | 1s  | stats
           orphaned | interrupted                          | 1s  | stats
+          orphaned | started                              | 1s  | stats attempt
           rejected | interrupted                          | 1s  | ''
           shutdown | interrupted                          | 1s  | ''
           """)

@@ -373,7 +373,7 @@ public record CauseReport(
       next.add("skep rollback " + task.serviceName() + " --revision " + lastGood);
     }
     boolean isStarted = task.state() == TaskState.STARTING && hasProcess(task);
-    if ((task.state() == TaskState.FAILED || isStarted) && hasNode) {
+    if ((task.outcome().hasLastOutput() || isStarted) && hasNode) {
       next.add("docker service logs " + brief);
     }
     return next;

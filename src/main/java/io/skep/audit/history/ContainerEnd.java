@@ -12,7 +12,6 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.Signals;
-import io.skep.model.spec.TaskState;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Duration;
@@ -113,7 +112,7 @@ public final class ContainerEnd {
   private static Stream<TaskId> lastFailed(SwarmView now, List<LoggedEvent> chain) {
     return now.tasksOf(new ServiceId(chain.getFirst().id())).stream()
         .filter(id -> now.task(id).orElseThrow().index() > chain.getLast().index())
-        .filter(id -> now.task(id).orElseThrow().value().state() == TaskState.FAILED)
+        .filter(id -> now.task(id).orElseThrow().value().outcome().hasLastOutput())
         .max(Comparator.comparingLong(id -> now.task(id).orElseThrow().createdIndex()))
         .stream();
   }

@@ -7,7 +7,6 @@ import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.LastOutputLabel;
-import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Comparator;
@@ -39,7 +38,7 @@ public record Failure(
   static Optional<Failure> of(SwarmView view, TaskId id, Task task) {
     NodeId node = task.nodeId();
     Instant time = task.endedAt();
-    if (task.state() != TaskState.FAILED
+    if (!task.outcome().hasLastOutput()
         || node == null
         || time == null
         || !LastOutputLabel.allows(task.serviceLabels())) {

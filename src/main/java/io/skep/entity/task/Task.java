@@ -119,11 +119,6 @@ public record Task(
     };
   }
 
-  /** Whether an update counts its end. */
-  public boolean hasRunOut() {
-    return countsAsAttempt();
-  }
-
   /**
    * Whether an update created the task: it had to wait for its start, but does not replace an ended
    * task.

@@ -54,6 +54,15 @@ public enum TaskOutcome {
     };
   }
 
+  /** Whether its container has ended abnormally, so that its last output may tell why. */
+  public boolean hasLastOutput() {
+    return switch (this) {
+      case CRASHED, INTERRUPTED -> true;
+      case NOT_ENDED, COMPLETED, REJECTED, EVICTED, WITHDRAWN, VOLUME_LOST, NODE_LOST, STOPPED ->
+          false;
+    };
+  }
+
   /** Whether a global job has had its run on the task's node, with or without success. */
   public boolean countsAsRun() {
     return switch (this) {
