@@ -72,6 +72,9 @@ final class ServiceConvergence {
     }
     int all = waiting;
     slots.forEach((place, tasks) -> slot(tasks, all, id + "." + place));
+    if (isUnderWay() && (waiting == 0 || UpdateDeadline.of(service.spec()).isPresent())) {
+      problems.add(id + ":" + status() + brief());
+    }
     if (hasGivenUp()) {
       return problems;
     }
@@ -86,9 +89,6 @@ final class ServiceConvergence {
     }
     int over = ended.size() - slots.size();
     numbers(slots.size(), over, running, waiting, complete.size());
-    if (isUnderWay() && (waiting == 0 || UpdateDeadline.of(service.spec()).isPresent())) {
-      problems.add(id + ":" + status() + brief());
-    }
     return problems;
   }
 
