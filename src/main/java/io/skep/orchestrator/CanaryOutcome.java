@@ -38,7 +38,7 @@ final class CanaryOutcome {
       if (hasFailed(task)) {
         return of(canary, task.outcome().isError() ? "failed" : "exited with code 0");
       }
-      if (task.runningAt() == null && hasCome(service, task.createdAt().plus(patience))) {
+      if (task.runningAt() == null && service.hasCome(task.createdAt().plus(patience))) {
         String limit = UpdateDeadline.text(spec).orElse(PATIENCE.toMinutes() + "m");
         return of(canary, "was not healthy within " + limit + " (" + UpdateDeadline.LABEL + ")");
       }
@@ -51,7 +51,7 @@ final class CanaryOutcome {
     return progress
         .deadline()
         .filter(end -> progress.promotesAt().orElse(Instant.MAX).isAfter(end))
-        .filter(end -> hasCome(service, end))
+        .filter(service::hasCome)
         .flatMap(_ -> spec.label(CanaryPolicy.DEADLINE))
         .map(
             limit ->
@@ -66,15 +66,6 @@ final class CanaryOutcome {
         new Failure(
             "task " + canary.id() + " " + what + (error == null ? "" : ": " + error),
             canary.entry().index()));
-  }
-
-  /** Whether the time has come. If not, requests to plan again then. */
-  static boolean hasCome(ServiceContext service, Instant time) {
-    if (service.now().isBefore(time)) {
-      service.draft().wakeAt(time);
-      return false;
-    }
-    return true;
   }
 
   /** A canary has to keep running. What happens to its node says nothing about its spec. */

@@ -164,7 +164,7 @@ final class CanaryPlan {
         progress.tasks().stream()
             .mapToLong(each -> each.entry().index())
             .reduce(service.desiredIndex(), Math::max);
-    if (progress.promotesAt().filter(time -> CanaryOutcome.hasCome(service, time)).isPresent()) {
+    if (progress.promotesAt().filter(service::hasCome).isPresent()) {
       String after = service.service().spec().label(CanaryPolicy.PROMOTE_AFTER).orElseThrow();
       promote("canaries promoted, as they were healthy for " + after, false, cause);
       return;

@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** What the tasks of a service tell about how fast more of them may leave a draining node. */
 final class DrainPace {
@@ -133,15 +132,6 @@ final class DrainPace {
 
   private boolean hasRunFor(SlotTask task, Duration time) {
     Instant since = task.task().runningAt();
-    return since != null && hasCome(since.plus(time));
-  }
-
-  /** Whether the time has come. If not, requests to plan again then. */
-  boolean hasCome(@Nullable Instant time) {
-    if (time != null && service.now().isBefore(time)) {
-      service.draft().wakeAt(time);
-      return false;
-    }
-    return true;
+    return since != null && service.hasCome(since.plus(time));
   }
 }

@@ -175,7 +175,7 @@ final class ReplicatedDrain {
     } else if (service.isInvalid(target) || service.isDraining(target)) {
       // The next plan begins again, so that the task never has two replacements that may run.
       stop(next, service.causeOfInvalid(Objects.requireNonNull(target)));
-    } else if (pace.hasCome(next.task().notBefore())) {
+    } else if (service.hasCome(next.task().notBefore())) {
       if (next.hasEnded()) {
         retry(
             handover,

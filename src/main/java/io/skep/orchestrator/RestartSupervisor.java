@@ -59,11 +59,9 @@ final class RestartSupervisor {
   }
 
   private void replace(SlotTasks slot, SlotTask task) {
-    Instant turn = task.task().notBefore();
-    if (turn != null && task.task().desired() == TaskState.READY && service.now().isBefore(turn)) {
+    if (task.task().desired() == TaskState.READY && !service.hasCome(task.task().notBefore())) {
       // It failed while it was prepared. Wait for its own delay first, to avoid a quick series of
       // failures.
-      service.draft().wakeAt(turn);
       return;
     }
     NodeId node = task.task().nodeId();
@@ -135,9 +133,7 @@ final class RestartSupervisor {
   }
 
   private void promote(SlotTasks slot, SlotTask task, boolean startFirst) {
-    Instant earliest = task.task().notBefore();
-    if (earliest != null && service.now().isBefore(earliest)) {
-      service.draft().wakeAt(earliest);
+    if (!service.hasCome(task.task().notBefore())) {
       return;
     }
     SlotTask blocker = blocker(slot, task, startFirst);
@@ -145,13 +141,7 @@ final class RestartSupervisor {
       service.draft().desire(task, service.goal(), causeOfPromotion(slot, task));
       return;
     }
-    Instant latest = waitsFrom(task, blocker).plus(LONGEST_WAIT);
-    if (blocker.isWanted()) {
-      return;
-    }
-    if (service.now().isBefore(latest)) {
-      service.draft().wakeAt(latest);
-    } else {
+    if (!blocker.isWanted() && service.hasCome(waitsFrom(task, blocker).plus(LONGEST_WAIT))) {
       service.draft().desire(task, service.goal(), blocker.entry().index());
     }
   }

@@ -144,15 +144,10 @@ final class RollingUpdate {
    */
   private boolean runsWell(SlotTask task) {
     Instant since = task.task().runningAt();
-    if (since == null || !task.task().isServing() || isOver(task)) {
-      return false;
-    }
-    Instant until = since.plus(config.monitorOrDefault());
-    if (service.now().isBefore(until)) {
-      service.draft().wakeAt(until);
-      return false;
-    }
-    return true;
+    return since != null
+        && task.task().isServing()
+        && !isOver(task)
+        && service.hasCome(since.plus(config.monitorOrDefault()));
   }
 
   /**
@@ -391,8 +386,7 @@ final class RollingUpdate {
       Instant settled = up.plusNanos(config.delay()).plus(config.monitorOrDefault());
       until = settled.isAfter(until) ? settled : until;
     }
-    if (service.now().isBefore(until)) {
-      service.draft().wakeAt(until);
+    if (!service.hasCome(until)) {
       return;
     }
     boolean back = isState(UpdateState.ROLLBACK_STARTED);

@@ -72,6 +72,15 @@ record ServiceContext(
         : Math.min(missing, STEP);
   }
 
+  /** Whether the time has come; true if there is none. If not, requests to plan again then. */
+  boolean hasCome(@Nullable Instant time) {
+    if (time != null && now.isBefore(time)) {
+      draft.wakeAt(time);
+      return false;
+    }
+    return true;
+  }
+
   /** Returns the index of the last event that changed the desired state of the service. */
   long desiredIndex() {
     return entry.desiredIndex();

@@ -76,15 +76,7 @@ final class UpdateParallelism {
   /** Whether the task is not up yet, or has been up for less than the delay. */
   private boolean isBusy(SlotTask task) {
     Instant up = upAt(task);
-    if (up == null) {
-      return true;
-    }
-    Instant until = up.plusNanos(delayNanos);
-    if (service.now().isBefore(until)) {
-      service.draft().wakeAt(until);
-      return true;
-    }
-    return false;
+    return up == null || !service.hasCome(up.plusNanos(delayNanos));
   }
 
   /**

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how long an update waits for each of its tasks to run. A task that exceeds the limit
@@ -31,7 +30,7 @@ final class UpdateTimeout {
 
   /** Whether the task has exceeded its deadline. If not, requests to plan again at that time. */
   boolean isOver(SlotTask task) {
-    return hasCome(end(task).orElse(null));
+    return end(task).filter(service::hasCome).isPresent();
   }
 
   /**
@@ -45,7 +44,7 @@ final class UpdateTimeout {
         made.isEmpty()
             ? clean.stream().findFirst().map(task -> waitsSince(task.task()))
             : Optional.of(made.getLast().task().createdAt());
-    return hasCome(start.flatMap(since -> deadline.map(since::plus)).orElse(null));
+    return start.flatMap(since -> deadline.map(since::plus)).filter(service::hasCome).isPresent();
   }
 
   /**
@@ -60,17 +59,6 @@ final class UpdateTimeout {
         task.replaces() != null
             && service.view().task(task.replaces()).map(old -> old.value().runningAt()).isEmpty();
     return isRetry || start.isAfter(task.createdAt()) ? start : task.createdAt();
-  }
-
-  private boolean hasCome(@Nullable Instant end) {
-    if (end == null) {
-      return false;
-    }
-    if (service.now().isBefore(end)) {
-      service.draft().wakeAt(end);
-      return false;
-    }
-    return true;
   }
 
   /** Returns the message for a task that has missed the deadline. */

@@ -60,8 +60,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "the updater waits without limit for RUNNING",
             "orchestrator/UpdateTimeout",
-            "if (end == null) {",
-            "if (end == null || true) {"),
+            "this.deadline = UpdateDeadline.of(service.service().spec());",
+            "this.deadline = Optional.empty();"),
         of(
                 "restart history is lost on failover",
                 "orchestrator/RestartSupervisor",
@@ -146,8 +146,8 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a replacement does not wait for its delay",
             "orchestrator/RestartSupervisor",
-            "if (earliest != null && service.now().isBefore(earliest)) {",
-            "if (earliest != null && service.now().isBefore(Instant.EPOCH)) {"),
+            "if (!service.hasCome(task.task().notBefore())) {",
+            "if (!service.hasCome(Instant.EPOCH)) {"),
         of(
             "a replacement does not wait for the old task to stop",
             "orchestrator/ServiceContext",
