@@ -309,7 +309,7 @@ public final class Daemon implements AutoCloseable {
         new Doctor(
             options.settings().warnings(), options.dataDir(), options.engine().toString(), readers);
     new DoctorRoute(
-            doctor, health, host, host::membership, engineProxy, options.settings()::changed, sight)
+            doctor, health, host, host::examined, engineProxy, options.settings()::changed, sight)
         .addTo(routes);
     clients.addTo(routes, readers);
     new BackupRoute(host, () -> manager(host).map(SwarmManager::backups), readers).addTo(routes);
@@ -327,7 +327,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   private Map<String, String> components(SwarmHost host, ClientAccess clients) {
-    Map<String, String> parts = new TreeMap<>(ComponentHealth.of(host.membership(), Instant.now()));
+    Map<String, String> parts = new TreeMap<>(ComponentHealth.of(host.examined(), Instant.now()));
     clients.records().trouble().ifPresent(words -> parts.put("records", words));
     cleanup.flatMap(ImageCleanup::trouble).ifPresent(words -> parts.put("images", words));
     return parts;

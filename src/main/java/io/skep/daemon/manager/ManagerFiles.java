@@ -3,8 +3,10 @@ package io.skep.daemon.manager;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.journal.SwarmJournal;
+import io.skep.node.JournalPlace;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmSecretBox;
+import io.skep.state.checkpoint.ViewCheckpoints;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -17,6 +19,21 @@ final class ManagerFiles {
       return context.keys().box();
     } catch (IOException e) {
       throw new StartupException("the keys of secrets and configs cannot be read: " + e, e);
+    }
+  }
+
+  static ViewCheckpoints checkpoints(
+      NodeContext context, SwarmJournal journal, SwarmSecretBox box) {
+    Path views = JournalPlace.folder(context.folder()).resolve("views");
+    try {
+      return ViewCheckpoints.open(
+          views,
+          journal.log(),
+          journal.cipher(),
+          ViewCheckpoints.Limits.of(context.settings().all().getConfig("skep.checkpoints")),
+          box::isSettled);
+    } catch (IOException e) {
+      throw new StartupException("the directory " + views + " cannot be used: " + e, e);
     }
   }
 

@@ -1,17 +1,6 @@
 package io.skep.daemon.manager;
 
-import io.skep.access.Access;
-import io.skep.agent.engine.ContainerLogs;
-import io.skep.api.control.ContainerAttachmentRoute;
-import io.skep.api.control.ManagerPromotion;
-import io.skep.api.control.NeededImagesRoute;
-import io.skep.api.control.NetworkCheckRoute;
-import io.skep.api.control.OutputExchange;
-import io.skep.api.control.RecordsRoute;
-import io.skep.api.control.SessionRoutes;
-import io.skep.api.control.SwarmJoinService;
 import io.skep.api.control.ViewDigests;
-import io.skep.api.forwarding.AbandonedRequests;
 import io.skep.api.forwarding.ForwardedRequest;
 import io.skep.api.forwarding.LeaderRoute;
 import io.skep.api.forwarding.ReadIndexWait;
@@ -20,45 +9,26 @@ import io.skep.api.gate.Questions;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.audit.history.EventHistory;
-import io.skep.audit.output.LastOutput;
-import io.skep.audit.output.OutputFiles;
-import io.skep.audit.output.OutputSettings;
 import io.skep.audit.replay.ReplayCheck;
-import io.skep.audit.retention.RetentionSettings;
-import io.skep.audit.trail.TrailConfig;
 import io.skep.audit.webhook.Webhooks;
 import io.skep.backup.LiveBackup;
-import io.skep.backup.StoredSwarm;
 import io.skep.ca.ExternalAuthorities;
-import io.skep.command.RefusalLimit;
 import io.skep.command.SwarmClock;
 import io.skep.daemon.peers.EngineTunnels;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeContext;
 import io.skep.daemon.peers.NodeGossip;
 import io.skep.daemon.peers.NodeSystem;
-import io.skep.daemon.settings.Settings;
 import io.skep.diagnosis.health.ExaminedManager;
-import io.skep.diagnosis.network.NetworkCheck;
-import io.skep.dispatcher.LogBroker;
 import io.skep.dispatcher.NodeClocks;
-import io.skep.dispatcher.NodeMonitoring;
-import io.skep.dispatcher.SessionQuestions;
 import io.skep.dispatcher.SessionServer;
-import io.skep.entity.CommandResult;
-import io.skep.entity.refusal.CommandRefused;
 import io.skep.journal.SwarmJournal;
-import io.skep.leader.Agents;
 import io.skep.leader.Duties;
-import io.skep.leader.TermActors;
-import io.skep.membership.admission.CertificateIssuer;
 import io.skep.membership.admission.NodeAuthorizer;
 import io.skep.model.IdSource;
-import io.skep.model.Meta;
 import io.skep.model.NodeId;
 import io.skep.model.limit.Limits;
 import io.skep.node.Autolock;
-import io.skep.node.JournalPlace;
 import io.skep.node.StartupException;
 import io.skep.node.SwarmSecretBox;
 import io.skep.protocol.AgentQuestions;
@@ -67,66 +37,48 @@ import io.skep.state.LoggedEvent;
 import io.skep.state.checkpoint.ViewCheckpoints;
 import io.skep.transport.ControlRoutes;
 import io.skep.transport.ControlServer;
-import io.skep.transport.JoinRoutes;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The manager part of this node: its journal, its view and its control port. */
+/** Starts and stops the manager part of this node: its journal, its view and its control port. */
 public final class SwarmManager implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmManager.class);
 
   private static final Duration POLL = Duration.ofMillis(5);
 
-  /** How long a node may take to start sending a log. */
-  private static final Duration LOGS_BEGIN = Duration.ofSeconds(5);
-
   /** How long a response waits for the view to catch up with the leader. */
   private static final Duration CATCH_UP = Duration.ofMillis(500);
 
   private final SwarmSecretBox box;
-  private final ActorRef<SessionServer.Message> gate;
   private final LeaderAnnouncer leaderAnnouncer;
   private final Autolock autolock;
-  private final LogBroker logs;
   private final EngineTunnels tunnels;
-  private final NetworkCheck networkCheck;
-  private final CompletableFuture<AgentQuestions> questions = new CompletableFuture<>();
   private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
   private final ViewCheckpoints checkpoints;
   private final ReplayCheck replayCheck;
   private final ManagerSystem system;
-  private final RefusalLimit refusals = new RefusalLimit(this::refused);
-  private final CompletableFuture<Agents> announcer = new CompletableFuture<>();
-  private final Agents agents;
-  private final CompletableFuture<LastOutput> output = new CompletableFuture<>();
   private final ControlRoutes routes;
   private final ControlServer server;
   private final ActiveSwarm active;
-  private final EventHistory eventHistory;
-  private final EventTree tree;
-  private final LiveBackup backups;
+  private final ManagerHistory history;
   private final Webhooks.Context webhooks;
   private final LeaderRoute route;
   private final NodeAuthorizer nodeAuthorizer;
   private final NodeDisconnector nodeDisconnector;
-  private final NodeClocks clocks = new NodeClocks();
+  private final LeaderParts leader;
   private final SwarmClock clock;
   private final IdSource ids = new IdSource(new SecureRandom());
 
@@ -145,7 +97,7 @@ public final class SwarmManager implements AutoCloseable {
       GroupConfig.Start start) {
     this.box = ManagerFiles.box(context);
     this.clock = ClockFile.open(context.folder(), context.clock());
-    this.agents = new LateAgents(announcer.thenCombine(context.founded(), (ready, _) -> ready));
+    this.leader = new LeaderParts(context, outside, ids, this::system);
     this.nodeAuthorizer = new NodeAuthorizer(context.credentials());
     this.nodeDisconnector = new NodeDisconnector(context.credentials(), gossip, this::hasManager);
     SwarmJournal journal =
@@ -157,7 +109,7 @@ public final class SwarmManager implements AutoCloseable {
             context.credentials(),
             nodeAuthorizer,
             start);
-    this.checkpoints = checkpoints(context, journal);
+    this.checkpoints = ManagerFiles.checkpoints(context, journal, box);
     this.system =
         new ManagerSystem(
             node.actors(),
@@ -165,9 +117,9 @@ public final class SwarmManager implements AutoCloseable {
             journal,
             checkpoints,
             this::follow,
-            view -> leading(context, journal, () -> gossip.missing(view.current()), outside));
+            view -> leader.forTerms(journal, clock, box, () -> gossip.missing(view.current())));
     nodeDisconnector.begin(system.view().current().removedNodes());
-    this.gate =
+    ActorRef<SessionServer.Message> gate =
         node.actors()
             .systemActorOf(
                 SessionServer.create(
@@ -177,35 +129,15 @@ public final class SwarmManager implements AutoCloseable {
                     gossip.cells()),
                 "gate",
                 Props.empty());
-    this.leaderAnnouncer = new LeaderAnnouncer(node.actors(), system, gossip, links, gate, clocks);
+    this.leaderAnnouncer =
+        new LeaderAnnouncer(node.actors(), system, gossip, links, gate, leader.clocks);
     this.tunnels = new EngineTunnels(context, node.actors(), gate);
     this.autolock = new Autolock(context.keys(), system.view());
-    this.logs =
-        new LogBroker(
-            context.state().nodeId(),
-            new ContainerLogs(context.engine(), context.calls()),
-            system.view(),
-            node.actors(),
-            gate,
-            ids,
-            readers,
-            LOGS_BEGIN);
-    questions.complete(
-        new SessionQuestions(context.state().nodeId(), context.agent(), gate, node.actors()));
-    this.networkCheck = new NetworkCheck(system.view(), questions(), clocks::apart, readers);
-    output.complete(output(context));
-    this.eventHistory = new EventHistory(journal.log());
-    this.tree = ManagerFiles.tree(context, journal);
-    this.backups =
-        new LiveBackup(
-            new StoredSwarm(context.folder(), context.state(), context.keys()),
-            context.settings().all(),
-            system.view(),
-            journal,
-            output.join().store());
+    AgentRequests requests = AgentRequests.open(context, node, system, gate, leader, ids, readers);
+    this.history = ManagerHistory.open(context, system, leader);
     this.webhooks =
         new Webhooks.Context(
-            system.view(), eventHistory, system.commands(), box, context.clock(), ids);
+            system.view(), history.events(), system.commands(), box, context.clock(), ids);
     ReadIndexWait readIndexWait = new ReadIndexWait(system.view(), CATCH_UP);
     this.route =
         new LeaderRoute(
@@ -216,7 +148,7 @@ public final class SwarmManager implements AutoCloseable {
                 context.client(),
                 readIndexWait,
                 SystemMaterializer.get(node.actors()).materializer()),
-            SwarmHistory.of(eventHistory),
+            SwarmHistory.of(history.events()),
             readIndexWait,
             system,
             context.settings().leaderWait());
@@ -231,74 +163,23 @@ public final class SwarmManager implements AutoCloseable {
         new ActiveSwarm(
             system.view(),
             system.commands(),
-            logs,
-            networkCheck,
-            SwarmHistory.of(eventHistory),
+            requests.logs(),
+            requests.networkCheck(),
+            SwarmHistory.of(history.events()),
             box,
             ExternalAuthorities.of(context.credentials()),
-            refusals,
+            leader.refusals,
             route,
             ids,
             outside.secretDrivers(),
             new Questions(Limits.of(context.settings().all())),
-            Optional.of(output.join()));
-    this.routes = routes(context, node, journal, links);
+            Optional.of(history.output()));
+    this.routes =
+        new ManagerRoutes(context, node, system, ids, readers)
+            .all(links, route, gate, tunnels, requests, history.output());
     this.server = ControlOpening.open(node.actors(), context, nodeAuthorizer, routes);
     nodeDisconnector.at(server);
-    announcer.complete(leaderAnnouncer);
-  }
-
-  private TermActors.Dependencies leading(
-      NodeContext context,
-      SwarmJournal journal,
-      Supplier<Set<NodeId>> unreachable,
-      Duties.Outside outside) {
-    Settings settings = context.settings();
-    Duties.Manager manager =
-        new Duties.Manager(
-            journal,
-            NodeMonitoring.gossip(unreachable, settings.membership().failureDetector(), clocks),
-            agents,
-            clocks,
-            refusals,
-            RetentionSettings.of(settings.all().getConfig("skep")),
-            TrailConfig.of(settings.all()),
-            settings.discovery(),
-            output,
-            questions());
-    return new TermActors.Dependencies(
-        settings.leader(), journal, clock, ids, box, term -> Duties.all(term, manager, outside));
-  }
-
-  private LastOutput output(NodeContext context) {
-    return new LastOutput(
-        new LastOutput.Context(
-            context.state().nodeId(),
-            system.view(),
-            questions(),
-            new OutputExchange(context.client()),
-            OutputSettings.of(context.settings().all().getConfig("skep")),
-            context.clock()),
-        new OutputFiles(context.folder(), context.keys().vault()));
-  }
-
-  private ViewCheckpoints checkpoints(NodeContext context, SwarmJournal journal) {
-    Path views = JournalPlace.folder(context.folder()).resolve("views");
-    try {
-      return ViewCheckpoints.open(
-          views,
-          journal.log(),
-          journal.cipher(),
-          ViewCheckpoints.Limits.of(context.settings().all().getConfig("skep.checkpoints")),
-          box::isSettled);
-    } catch (IOException e) {
-      throw new StartupException("the directory " + views + " cannot be used: " + e, e);
-    }
-  }
-
-  /** Whether this manager's view is up to date. */
-  private boolean knowsAll() {
-    return route.stale().isEmpty();
+    leader.announcer.complete(leaderAnnouncer);
   }
 
   /** Handles new events before the view does: keys are destroyed and connections closed first. */
@@ -308,75 +189,13 @@ public final class SwarmManager implements AutoCloseable {
     nodeDisconnector.follow(events);
   }
 
-  private ControlRoutes routes(
-      NodeContext context, NodeSystem node, SwarmJournal journal, ManagerConnections links) {
-    SwarmJoinService joinService =
-        new SwarmJoinService(
-            system,
-            route::leader,
-            this::knowsAll,
-            new CertificateIssuer(
-                context.keys().vault(),
-                ExternalAuthorities.of(context.credentials()),
-                context.clock()),
-            context.clock(),
-            ids);
-    links.issueBy(
-        ask ->
-            system
-                .view()
-                .reached(system.length())
-                .thenComposeAsync(
-                    _ -> joinService.renewOwn(context.state().nodeId(), ask), readers));
-    AbandonedRequests abandoned = new AbandonedRequests();
-    return JoinRoutes.of(joinService, context.client())
-        .and(SessionRoutes.of(node.actors(), gate, logs))
-        .and(tunnels.routes())
-        .and(OutputExchange.routes(output.join().store(), readers))
-        .and(new NetworkCheckRoute(system, networkCheck).routes())
-        .and(new ViewDigests(system.view(), journal.log(), readers).routes())
-        .and(
-            new ManagerPromotion(
-                    system,
-                    context.keys(),
-                    JournalPlace.place(context.settings().all()),
-                    context.clock(),
-                    ids)
-                .routes())
-        .and(AddressControl.routes(context, system, links, node.actors(), gate, ids))
-        .and(new ContainerAttachmentRoute(system, context.clock(), ids).routes())
-        .and(new RecordsRoute(system, context.clock()).routes())
-        .and(new NeededImagesRoute(system.view(), journal, readers).routes())
-        .and(abandoned.routes())
-        .with(
-            "*",
-            ForwardedRequest.PATH + "/{rest...}",
-            Access.MANAGER,
-            request -> ForwardedRequest.receive(request, context.api(), journal, abandoned));
-  }
-
-  private void refused(CommandRefused refused, Meta meta) {
-    system
-        .commands()
-        .refusal(ids.next(), refused, meta)
-        .thenAccept(
-            commandResult -> {
-              if (!(commandResult instanceof CommandResult.Done)) {
-                LOG.warn(
-                    "could not record a refused command of {}: {}",
-                    meta.principal(),
-                    commandResult);
-              }
-            });
-  }
-
   /** The state of this manager, for the health checks. */
   public ExaminedManager examined() {
     return new ExaminedManager(
         system.view().current(),
         system.journal(),
         system.stuck(),
-        tree.trouble(),
+        history.tree().trouble(),
         replay().difference(),
         system.elections(),
         active.limits(),
@@ -399,7 +218,7 @@ public final class SwarmManager implements AutoCloseable {
 
   /** The clocks of all nodes; only up to date on the leader. */
   public NodeClocks clocks() {
-    return clocks;
+    return leader.clocks;
   }
 
   /** The routes of the control port. */
@@ -439,7 +258,7 @@ public final class SwarmManager implements AutoCloseable {
 
   /** Asks the agents, while this manager leads. */
   public AgentQuestions questions() {
-    return (node, question, limit) -> questions.thenCompose(it -> it.ask(node, question, limit));
+    return leader.agentQuestions();
   }
 
   public ManagerSystem system() {
@@ -451,16 +270,16 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   public EventHistory history() {
-    return eventHistory;
+    return history.events();
   }
 
   public LiveBackup backups() {
-    return backups;
+    return history.backups();
   }
 
   /** The Merkle tree over the log. */
   public EventTree tree() {
-    return tree;
+    return history.tree();
   }
 
   /**
@@ -471,11 +290,11 @@ public final class SwarmManager implements AutoCloseable {
   public void close() {
     leaderAnnouncer.close();
     autolock.close();
-    tree.close();
+    history.tree().close();
     CompletableFuture<?> stopped = server.stop().toCompletableFuture();
     replayCheck.close();
     system.close();
-    output.join().close();
+    history.output().close();
     checkpoints.close();
     route.close();
     box.close();

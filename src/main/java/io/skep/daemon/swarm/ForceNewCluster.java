@@ -35,7 +35,7 @@ final class ForceNewCluster {
   private ForceNewCluster() {}
 
   /** Returns how to start a manager, which still runs, as the only one, with all data it has. */
-  static SwarmNode.Opening of(SwarmNode manager, SwarmNode.Surroundings around, Meta meta) {
+  static NodeStart.Opening of(SwarmNode manager, NodeDependencies around, Meta meta) {
     SwarmState state = manager.state();
     // Forcing also commits entries in whose place the other managers may have committed others.
     long committed = manager.requireManager().system().journal().log().lastIndex();
@@ -43,18 +43,14 @@ final class ForceNewCluster {
   }
 
   private static SwarmNode open(
-      SwarmState state,
-      NodeKeys nodeKeys,
-      SwarmNode.Surroundings around,
-      long committed,
-      Meta meta) {
-    SwarmNode alone = SwarmNode.opened(state, nodeKeys, around, GroupConfig.Start.FORCE_NEW_GROUP);
+      SwarmState state, NodeKeys nodeKeys, NodeDependencies around, long committed, Meta meta) {
+    SwarmNode alone = new SwarmNode(state, nodeKeys, around, GroupConfig.Start.FORCE_NEW_GROUP);
     try {
       ManagerSystem system = alone.requireManager().system();
-      system.awaitLed(SwarmNode.FOUNDING);
+      system.awaitLed(NodeStart.FOUNDING);
       startBranch(system, committed, meta);
       doubtVolumes(system, meta);
-      ManagerSystem.await(demoteOthers(state, system, meta), SwarmNode.FOUNDING);
+      ManagerSystem.await(demoteOthers(state, system, meta), NodeStart.FOUNDING);
       alone.begin();
       return alone;
     } catch (RuntimeException e) {
@@ -70,7 +66,7 @@ final class ForceNewCluster {
             .commands()
             .cluster(new StartBranch(branch), meta)
             .thenAccept(ErrorResponses::requireDone),
-        SwarmNode.FOUNDING);
+        NodeStart.FOUNDING);
   }
 
   /** The other managers may have moved a cluster volume without this one. */
@@ -88,7 +84,7 @@ final class ForceNewCluster {
                             id,
                             new VolumeCommand.DoubtVolume(Volumes.suspects(view, entry.value())),
                             meta),
-                    SwarmNode.FOUNDING));
+                    NodeStart.FOUNDING));
   }
 
   private static CompletableFuture<?> demoteOthers(

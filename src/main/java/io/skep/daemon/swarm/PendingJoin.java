@@ -106,7 +106,7 @@ final class PendingJoin {
         .start(
             () -> {
               while (!made.isReady() && !made.isClosed() && !done.isDone()) {
-                Optional<String> unreached = made.unreached();
+                Optional<String> unreached = made.roles().unreached();
                 if (unreached.isPresent() && System.nanoTime() < deadline) {
                   leave.accept(() -> done.completeExceptionally(refusal(unreached.get())));
                   return;
@@ -145,7 +145,7 @@ final class PendingJoin {
   }
 
   /** Stores the new credentials and starts the node. */
-  SwarmNode settle(JoinedNode joinedNode, SwarmNode.Surroundings around) throws IOException {
+  SwarmNode settle(JoinedNode joinedNode, NodeDependencies around) throws IOException {
     SwarmState state = nodeEnrollment.keep(joinedNode, around.folder());
     NodeKeys nodeKeys = NodeKeys.open(around.folder());
     if (state.role() == NodeRole.MANAGER) {
@@ -161,6 +161,6 @@ final class PendingJoin {
         throw new IOException("interrupted while fetching the managers' keys", e);
       }
     }
-    return SwarmNode.inRole(state, nodeKeys, around);
+    return NodeStart.inRole(state, nodeKeys, around);
   }
 }

@@ -16,6 +16,7 @@ import io.skep.api.http.ForwardedApi;
 import io.skep.ca.UnlockKey;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.settings.DaemonOptions;
+import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.leader.Duties;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -121,8 +122,8 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return images;
   }
 
-  private SwarmNode.Surroundings around() {
-    return new SwarmNode.Surroundings(
+  private NodeDependencies around() {
+    return new NodeDependencies(
         options,
         data.swarm(),
         clock,
@@ -163,7 +164,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   private void bringBack(SwarmState state, NodeKeys nodeKeys) {
-    enter(SwarmNode.restore(state, nodeKeys, around()));
+    enter(NodeStart.restore(state, nodeKeys, around()));
     LOG.info("node {} is back in swarm {}", state.nodeId(), state.clusterId());
     later(this::takeRole);
   }
@@ -184,6 +185,11 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   /** The swarm this node is in. */
   public Optional<SwarmNode> membership() {
     return Optional.ofNullable(swarmNode);
+  }
+
+  /** This node as the health checks see it; empty outside a swarm. */
+  public Optional<ExaminedNode> examined() {
+    return membership().map(SwarmNode::examined);
   }
 
   /** The id of this node while it is in a swarm, even if that is locked. */
@@ -255,7 +261,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     place().requireOutside();
     try {
       data.dropUnfinishedSwarm();
-      SwarmNode made = SwarmNode.make(request, meta, around());
+      SwarmNode made = NodeStart.createSwarm(request, meta, around());
       enter(made);
       SwarmState state = made.state();
       LOG.info("node {} began swarm {}", state.nodeId(), state.clusterId());
@@ -289,7 +295,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
    * Closes the running node and starts it again in another way. Meanwhile the node still counts as
    * a member of the swarm.
    */
-  private void replace(SwarmNode old, SwarmNode.Opening next) throws IOException {
+  private void replace(SwarmNode old, NodeStart.Opening next) throws IOException {
     changing = old.state();
     swarmNode = null;
     try {
@@ -333,7 +339,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   private void restart(SwarmNode in) throws IOException {
-    replace(in, () -> SwarmNode.restore(in.state(), in.context().keys(), around()));
+    replace(in, () -> NodeStart.restore(in.state(), in.context().keys(), around()));
   }
 
   @Override
@@ -385,12 +391,12 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   /** Changes the node's role to that in its certificate. */
   private void takeRole() {
     SwarmNode in = swarmNode;
-    if (in == null || !in.hasOtherRole()) {
+    if (in == null || !in.roles().needsRestart()) {
       return;
     }
     try {
-      SwarmState next = in.prepareRole();
-      replace(in, () -> SwarmNode.inRole(next, in.context().keys(), around()));
+      SwarmState next = in.roles().prepare();
+      replace(in, () -> NodeStart.inRole(next, in.context().keys(), around()));
       LOG.info("node {} is a {} now", next.nodeId(), next.role());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -46,7 +46,7 @@ final class SwarmJoiner {
       Runnable requireOutside,
       Consumer<SwarmNode> enter,
       Consumer<SwarmNode> leave,
-      Supplier<SwarmNode.Surroundings> around,
+      Supplier<NodeDependencies> around,
       Consumer<Runnable> later) {}
 
   SwarmJoiner(

@@ -75,7 +75,7 @@ final class SwarmLeave {
    * @param in the running node; null if the swarm is locked
    */
   static void leave(
-      SwarmState state, @Nullable SwarmNode in, DataDirectory data, SwarmNode.Surroundings around) {
+      SwarmState state, @Nullable SwarmNode in, DataDirectory data, NodeDependencies around) {
     try {
       state.markLeft(data.swarm());
       if (in != null) {
@@ -91,7 +91,7 @@ final class SwarmLeave {
   }
 
   /** Completes a leave that was interrupted; returns whether there was one. */
-  static boolean resume(DataDirectory data, SwarmNode.Surroundings around) throws IOException {
+  static boolean resume(DataDirectory data, NodeDependencies around) throws IOException {
     Optional<SwarmState> left = SwarmState.readLeft(data.swarm());
     if (left.isPresent()) {
       finish(left.get(), around);
@@ -101,7 +101,7 @@ final class SwarmLeave {
   }
 
   /** Removes the containers when the node is not running. Only starts its agent. */
-  private static void finish(SwarmState state, SwarmNode.Surroundings around) {
+  private static void finish(SwarmState state, NodeDependencies around) {
     Settings settings = around.options().settings();
     try (ContainerNetworks networks =
             NodeNetworks.start(state.nodeId(), around.options().containers());

@@ -1,0 +1,44 @@
+package io.skep.daemon.manager;
+
+import io.skep.agent.engine.ContainerLogs;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.daemon.peers.NodeSystem;
+import io.skep.diagnosis.network.NetworkCheck;
+import io.skep.dispatcher.LogBroker;
+import io.skep.dispatcher.SessionQuestions;
+import io.skep.dispatcher.SessionServer;
+import io.skep.model.IdSource;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** What a manager requests from agents over their sessions: logs, and checks of the network. */
+record AgentRequests(LogBroker logs, NetworkCheck networkCheck) {
+  /** How long a node may take to start sending a log. */
+  private static final Duration LOGS_BEGIN = Duration.ofSeconds(5);
+
+  static AgentRequests open(
+      NodeContext context,
+      NodeSystem node,
+      ManagerSystem system,
+      ActorRef<SessionServer.Message> gate,
+      LeaderParts leader,
+      IdSource ids,
+      ExecutorService readers) {
+    LogBroker logs =
+        new LogBroker(
+            context.state().nodeId(),
+            new ContainerLogs(context.engine(), context.calls()),
+            system.view(),
+            node.actors(),
+            gate,
+            ids,
+            readers,
+            LOGS_BEGIN);
+    leader.questions.complete(
+        new SessionQuestions(context.state().nodeId(), context.agent(), gate, node.actors()));
+    return new AgentRequests(
+        logs,
+        new NetworkCheck(system.view(), leader.agentQuestions(), leader.clocks::apart, readers));
+  }
+}

@@ -1,0 +1,99 @@
+package io.skep.daemon.manager;
+
+import io.skep.audit.output.LastOutput;
+import io.skep.audit.retention.RetentionSettings;
+import io.skep.audit.trail.TrailConfig;
+import io.skep.command.RefusalLimit;
+import io.skep.command.SwarmClock;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.daemon.settings.Settings;
+import io.skep.dispatcher.NodeClocks;
+import io.skep.dispatcher.NodeMonitoring;
+import io.skep.entity.CommandResult;
+import io.skep.entity.refusal.CommandRefused;
+import io.skep.journal.SwarmJournal;
+import io.skep.leader.Agents;
+import io.skep.leader.Duties;
+import io.skep.leader.TermActors;
+import io.skep.model.IdSource;
+import io.skep.model.Meta;
+import io.skep.model.NodeId;
+import io.skep.node.SwarmSecretBox;
+import io.skep.protocol.AgentQuestions;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the leader's duties use of this manager. A manager may be elected as soon as its journal is
+ * open, so the parts that start later are futures, which it completes.
+ */
+final class LeaderParts {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderParts.class);
+
+  final CompletableFuture<AgentQuestions> questions = new CompletableFuture<>();
+  final CompletableFuture<LastOutput> output = new CompletableFuture<>();
+  final CompletableFuture<Agents> announcer = new CompletableFuture<>();
+  final NodeClocks clocks = new NodeClocks();
+  final RefusalLimit refusals = new RefusalLimit(this::recordRefusal);
+
+  private final Settings settings;
+  private final Duties.Outside outside;
+  private final Agents agents;
+  private final IdSource ids;
+  private final Supplier<ManagerSystem> system;
+
+  LeaderParts(
+      NodeContext context, Duties.Outside outside, IdSource ids, Supplier<ManagerSystem> system) {
+    this.settings = context.settings();
+    this.outside = outside;
+    this.agents = new LateAgents(announcer.thenCombine(context.founded(), (ready, _) -> ready));
+    this.ids = ids;
+    this.system = system;
+  }
+
+  /** What the actors of each term get. */
+  TermActors.Dependencies forTerms(
+      SwarmJournal journal,
+      SwarmClock clock,
+      SwarmSecretBox box,
+      Supplier<Set<NodeId>> unreachable) {
+    Duties.Manager manager =
+        new Duties.Manager(
+            journal,
+            NodeMonitoring.gossip(unreachable, settings.membership().failureDetector(), clocks),
+            agents,
+            clocks,
+            refusals,
+            RetentionSettings.of(settings.all().getConfig("skep")),
+            TrailConfig.of(settings.all()),
+            settings.discovery(),
+            output,
+            agentQuestions());
+    return new TermActors.Dependencies(
+        settings.leader(), journal, clock, ids, box, term -> Duties.all(term, manager, outside));
+  }
+
+  /** Asks the agents; a question waits until their sessions can be served. */
+  AgentQuestions agentQuestions() {
+    return (node, question, limit) -> questions.thenCompose(it -> it.ask(node, question, limit));
+  }
+
+  private void recordRefusal(CommandRefused refused, Meta meta) {
+    system
+        .get()
+        .commands()
+        .refusal(ids.next(), refused, meta)
+        .thenAccept(
+            commandResult -> {
+              if (!(commandResult instanceof CommandResult.Done)) {
+                LOG.warn(
+                    "could not record a refused command of {}: {}",
+                    meta.principal(),
+                    commandResult);
+              }
+            });
+  }
+}

@@ -1,0 +1,40 @@
+package io.skep.daemon.manager;
+
+import io.skep.api.control.OutputExchange;
+import io.skep.audit.eventtree.EventTree;
+import io.skep.audit.history.EventHistory;
+import io.skep.audit.output.LastOutput;
+import io.skep.audit.output.OutputFiles;
+import io.skep.audit.output.OutputSettings;
+import io.skep.backup.LiveBackup;
+import io.skep.backup.StoredSwarm;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.journal.SwarmJournal;
+
+/** What a manager derives from its log besides the view, and the backups of it. */
+record ManagerHistory(LastOutput output, EventHistory events, EventTree tree, LiveBackup backups) {
+  static ManagerHistory open(NodeContext context, ManagerSystem system, LeaderParts leader) {
+    SwarmJournal journal = system.journal();
+    LastOutput output =
+        new LastOutput(
+            new LastOutput.Context(
+                context.state().nodeId(),
+                system.view(),
+                leader.agentQuestions(),
+                new OutputExchange(context.client()),
+                OutputSettings.of(context.settings().all().getConfig("skep")),
+                context.clock()),
+            new OutputFiles(context.folder(), context.keys().vault()));
+    leader.output.complete(output);
+    return new ManagerHistory(
+        output,
+        new EventHistory(journal.log()),
+        ManagerFiles.tree(context, journal),
+        new LiveBackup(
+            new StoredSwarm(context.folder(), context.state(), context.keys()),
+            context.settings().all(),
+            system.view(),
+            journal,
+            output.store()));
+  }
+}

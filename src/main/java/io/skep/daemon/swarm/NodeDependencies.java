@@ -1,0 +1,28 @@
+package io.skep.daemon.swarm;
+
+import io.skep.agent.ApiSockets;
+import io.skep.agent.image.NodeImages;
+import io.skep.api.http.ForwardedApi;
+import io.skep.daemon.settings.DaemonOptions;
+import io.skep.leader.Duties;
+import io.skep.model.spec.node.NodeRole;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of the daemon that a {@link SwarmNode} uses, and that outlast it.
+ *
+ * @param folder the swarm's data directory
+ * @param renewed gets the role in this node's certificate after each renewal
+ */
+record NodeDependencies(
+    DaemonOptions options,
+    Path folder,
+    InstantSource clock,
+    ForwardedApi api,
+    Duties.Outside outside,
+    @Nullable ApiSockets sockets,
+    NodeImages images,
+    Consumer<NodeRole> renewed) {}

@@ -1,0 +1,95 @@
+package io.skep.daemon.swarm;
+
+import io.skep.agent.ContainerNetworks;
+import io.skep.agent.csi.DriverPlace;
+import io.skep.agent.volume.NodeVolumes;
+import io.skep.ca.Credentials;
+import io.skep.daemon.manager.SwarmManager;
+import io.skep.daemon.peers.ManagerConnections;
+import io.skep.diagnosis.health.ExaminedManager;
+import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.model.NodeId;
+import io.skep.node.SwarmState;
+import io.skep.protocol.AgentAnswer;
+import io.skep.protocol.AgentQuestion;
+import io.skep.protocol.Frame;
+import io.skep.state.SwarmView;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Answers what {@code skep health} and {@code skep doctor} ask about a running node. */
+record NodeHealth(
+    SwarmNode node,
+    NodeDependencies daemon,
+    CertifiedEngine engine,
+    NodeVolumes volumes,
+    ContainerNetworks networks,
+    ManagerConnections links)
+    implements ExaminedNode {
+  @Override
+  public SwarmState state() {
+    return node.state();
+  }
+
+  @Override
+  public Credentials credentials() {
+    return node.credentials();
+  }
+
+  @Override
+  public Optional<ExaminedManager> asManager() {
+    return node.manager().map(SwarmManager::examined);
+  }
+
+  @Override
+  public Optional<String> networkTrouble() {
+    return networks.trouble();
+  }
+
+  @Override
+  public Optional<String> networkFailure() {
+    return networks.failure();
+  }
+
+  @Override
+  public Optional<String> addressTrouble() {
+    return node.address().trouble();
+  }
+
+  @Override
+  public Path dataDirectory() {
+    return daemon.folder();
+  }
+
+  @Override
+  public Optional<Path> engineRoot() {
+    return engine.knownRoot().filter(_ -> daemon.options().engineIsLocal());
+  }
+
+  @Override
+  public List<String> driverTroubles() {
+    return volumes.troubles();
+  }
+
+  @Override
+  public List<DriverPlace> driverPlugins() {
+    return daemon.options().drivers().pluginPlaces();
+  }
+
+  @Override
+  public AgentAnswer examineHost() throws InterruptedException {
+    return networks.answer(new AgentQuestion.ReadHost("", List.of()));
+  }
+
+  @Override
+  public Set<NodeId> withoutGossip(SwarmView view) {
+    return node.gossip().apart(view);
+  }
+
+  @Override
+  public List<Frame.Clock> clocks() {
+    return links.clocks();
+  }
+}

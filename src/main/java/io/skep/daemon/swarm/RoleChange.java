@@ -1,0 +1,132 @@
+package io.skep.daemon.swarm;
+
+import io.skep.api.control.ManagerPromotion;
+import io.skep.api.control.SwarmJoinService;
+import io.skep.daemon.manager.JournalOpening;
+import io.skep.daemon.manager.SwarmManager;
+import io.skep.daemon.peers.NodeContext;
+import io.skep.model.spec.node.NodeRole;
+import io.skep.node.JournalPlace;
+import io.skep.node.NodeKeys;
+import io.skep.node.SwarmState;
+import io.skep.node.SwarmStateFile;
+import io.skep.transport.ControlException;
+import io.skep.transport.ManagerAddress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows promotions and demotions of this node: adds a new manager to the Raft group, and says
+ * when and with which state the node must start again.
+ */
+final class RoleChange implements AutoCloseable {
+  private final NodeContext context;
+  private final SwarmStateFile stateFile;
+  private final Supplier<Optional<SwarmManager>> manager;
+  private final RaftGroupJoin group;
+  private volatile boolean mustRejoin;
+  private volatile @Nullable ControlException refusal;
+  private final List<Thread> threads = new ArrayList<>();
+  private boolean closed;
+
+  RoleChange(
+      NodeContext context, SwarmStateFile stateFile, Supplier<Optional<SwarmManager>> manager) {
+    this.context = context;
+    this.stateFile = stateFile;
+    this.manager = manager;
+    this.group = new RaftGroupJoin(context.client());
+  }
+
+  /**
+   * Joins the Raft group if this manager is no member yet, and watches for its removal.
+   *
+   * @param rejoin is called when the node has left the group but should be a manager
+   */
+  synchronized void begin(SwarmManager self, Runnable rejoin) {
+    if (!stateFile.now().member()) {
+      threads.add(
+          group.enterInTime(
+              stateFile::now,
+              () -> JournalOpening.unfit(self.system(), context.settings().all()),
+              refused -> refusal = refused,
+              () -> {
+                stateFile.update(now -> now.as(NodeRole.MANAGER, true));
+                refusal = null;
+              }));
+    }
+    var _ = self.removed().thenRun(() -> awaitPromotion(rejoin));
+  }
+
+  /**
+   * A manager that is promoted again before it has got a worker's certificate must rejoin the group
+   * by itself, because its certificate never changes.
+   */
+  private synchronized void awaitPromotion(Runnable rejoin) {
+    if (!closed) {
+      threads.add(
+          group.awaitRole(
+              stateFile::now,
+              NodeRole.MANAGER,
+              () -> {
+                mustRejoin = true;
+                rejoin.run();
+              }));
+    }
+  }
+
+  /**
+   * Whether the node must be restarted, because its role has changed or it must join the Raft group
+   * again.
+   */
+  boolean needsRestart() {
+    return mustRejoin || context.credentials().identity().role() != stateFile.now().role();
+  }
+
+  /**
+   * The state for the node's new role. A new manager fetches the shared keys first.
+   *
+   * @throws ControlException if no manager sends them
+   */
+  SwarmState prepare() throws InterruptedException, IOException {
+    NodeRole role = context.credentials().identity().role();
+    if (role == NodeRole.MANAGER) {
+      NodeKeys.Shared shared = group.keys(stateFile.now().managers());
+      JournalPlace.requireSame(shared.at(), context.settings().all());
+      context.keys().share(shared);
+    }
+    return stateFile.now().as(role, false).knowing(stateFile.now().managersWith(seenManagers()));
+  }
+
+  /** The managers in this manager's view, which may be outdated or empty. */
+  private List<String> seenManagers() {
+    return manager.get().stream()
+        .flatMap(self -> SwarmJoinService.managers(self.system().view()).stream())
+        .map(ManagerAddress::address)
+        .toList();
+  }
+
+  /**
+   * Why the other managers cannot reach this new manager at its advertised address; empty if they
+   * can.
+   */
+  Optional<String> unreached() {
+    return Optional.ofNullable(refusal)
+        .filter(last -> last.status() == ManagerPromotion.NOT_REACHED)
+        .map(Throwable::getMessage);
+  }
+
+  /** The last refusal to add this new manager to the Raft group. */
+  @Nullable ControlException refusal() {
+    return refusal;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    threads.reversed().forEach(Thread::interrupt);
+  }
+}
