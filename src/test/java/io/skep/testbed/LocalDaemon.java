@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ListenAddress;
 import io.skep.cli.Main;
 import io.skep.daemon.Daemon;
@@ -16,10 +18,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -70,6 +74,23 @@ public final class LocalDaemon implements AutoCloseable {
 
   public List<String> routeNames() {
     return daemon.routeNames();
+  }
+
+  /** The swarm as the routes of this manager see it. The daemon does not hand it out. */
+  public ActiveSwarm swarm() {
+    try {
+      Field started = Daemon.class.getDeclaredField("started");
+      started.setAccessible(true);
+      return ((Collection<?>) started.get(daemon))
+          .stream()
+              .flatMap(
+                  part ->
+                      part instanceof SwarmLifecycle it ? it.manager().stream() : Stream.empty())
+              .findFirst()
+              .orElseThrow();
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Daemon has no list of its parts", e);
+    }
   }
 
   /** The engine that has its containers. */
