@@ -4,8 +4,6 @@ import io.skep.access.Kind;
 import io.skep.access.Sight;
 import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
-import io.skep.api.http.ApiRequest;
-import io.skep.api.http.ApiVersion;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.resource.ObjectLookup;
@@ -13,10 +11,9 @@ import io.skep.audit.history.DisplayNames;
 import io.skep.model.TaskId;
 import io.skep.state.ReadableViews;
 import io.skep.state.SwarmView;
-import java.time.Instant;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
-import org.apache.pekko.util.ByteString;
 
 /** Finds the object in the path of a request as its handler would. */
 final class AskedObjects {
@@ -58,22 +55,9 @@ final class AskedObjects {
    * the request to that object and that moment.
    */
   static Labelled pinInPast(
-      Gate gate, IncomingRequest request, RouteRule rule, AsOf moment, Sight sight) {
-    ApiRequest question =
-        new ApiRequest(
-            "",
-            request.principal(),
-            Instant.now(),
-            ApiVersion.MAXIMUM,
-            false,
-            "GET",
-            request.target().path(),
-            Map.of(),
-            request.target().rawQuery(),
-            request.query(),
-            request.head().headers(),
-            ByteString.emptyByteString());
-    SwarmView past = ApiException.await(gate.view(moment, question));
+      Gate gate, IncomingRequest request, RouteRule rule, AsOf moment, Sight sight)
+      throws IOException {
+    SwarmView past = ApiException.await(gate.view(moment, request.toApiRequest()));
     Labelled found = find(ReadableViews.of(past, sight), rule, rule.asked(request.target()));
     request.pin(rule.position(), found.id());
     // The first value of a parameter counts.

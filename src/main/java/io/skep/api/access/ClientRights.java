@@ -105,7 +105,7 @@ record ClientRights(
     };
   }
 
-  private RequestActions inPast(Gate gate, ActiveSwarm swarm, AsOf moment) {
+  private RequestActions inPast(Gate gate, ActiveSwarm swarm, AsOf moment) throws IOException {
     Rights rights = now.get();
     if (!rule.verbs().stream().allMatch(verb -> rights.allow(new Action(verb, rule.kind())))) {
       Sight sight = new Sight(request.principal().subject(), rights);

@@ -9,6 +9,7 @@ import io.skep.access.Verb;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Json;
@@ -17,8 +18,10 @@ import io.skep.api.network.NetworkRoutes;
 import io.skep.api.record.Recording;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
-import io.skep.api.resource.Versions;
+import io.skep.api.revision.RevisionRoutes;
 import io.skep.api.service.ServiceChanges;
+import io.skep.api.service.ServiceNetworks;
+import io.skep.api.service.ServiceWrite;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.model.Immutable;
@@ -40,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +64,7 @@ final class RequestActions {
   private final Map<Action, ViewReferences.Named> names = new HashMap<>();
   private boolean isHarmless;
   private boolean isOfEngine;
-  private @Nullable ApiResponse unchanged;
+  private @Nullable Supplier<ApiResponse> unchanged;
   private @Nullable ApiException missing;
   private @Nullable String judgedId;
   private @Nullable ServiceSpec judgedBody;
@@ -181,13 +185,7 @@ final class RequestActions {
    * all the same, which might undo a change that comes in between.
    */
   Optional<ApiResponse> answerIfUnchanged() {
-    if (unchanged != null && judgedId != null) {
-      String version = request.query().text("version");
-      Versions.require(
-          ObjectLookup.service(view, judgedId).entry(),
-          version.isEmpty() ? 0 : Long.parseLong(version));
-    }
-    return Optional.ofNullable(unchanged);
+    return Optional.ofNullable(unchanged).map(Supplier::get);
   }
 
   private void compare(JsonNode before, JsonNode after) {
@@ -247,7 +245,7 @@ final class RequestActions {
 
   private void policy(AccessEvent change) {
     if (PolicyRequests.isInForce(change, view.policy())) {
-      unchanged = ApiResponse.json(200, Json.object());
+      unchanged = () -> ApiResponse.json(200, Json.object());
     } else {
       isHarmless = view.policy().isOnlyTightenedBy(change);
     }
@@ -403,30 +401,52 @@ final class RequestActions {
       return;
     }
     sentBody = request.body().utf8String();
-    ServiceRequest wanted = ServiceRequest.read(request, rule, swarm, view, id);
-    judgedBody = wanted.body();
-    if (id == null) {
-      object = Objects.requireNonNullElse(wanted.spec().name(), "");
+    ApiRequest parsed = request.toApiRequest();
+    if (id != null && rule.operation().equals("rollback")) {
+      long number = RevisionRoutes.number(parsed.query().text("revision"));
+      var revision = RevisionRoutes.revision(swarm, id, number);
+      service(ServiceWrite.ofRollback(parsed, view, ObjectLookup.service(view, id), revision));
+      detail = "a rollback: " + detail;
+      return;
     }
-    need(Kind.SERVICE, wanted.spec().labels());
-    actions.addAll(Needs.toKeepCredentials(wanted.credentialOwners(), wanted.spec()));
-    actions.addAll(Needs.toDeploy(wanted.old(), wanted.spec(), new ViewReferences(view, names)));
+    ServiceSpec sent = ServiceWrite.sentSpec(parsed);
+    ServiceWrite write =
+        id == null
+            ? ServiceWrite.ofCreate(parsed, swarm, view, sent, "")
+            : ServiceWrite.ofUpdate(parsed, swarm, view, ObjectLookup.service(view, id), sent);
+    if (id == null) {
+      object = Objects.requireNonNullElse(write.asked().name(), "");
+    }
+    service(write);
+    if (id != null && ServiceWrite.isRollback(parsed)) {
+      detail = "a rollback: " + detail;
+      return;
+    }
+    ServiceSpec body = ServiceNetworks.resolved(view, sent);
+    judgedBody = body;
+    if (write.changesNothing()) {
+      unchanged =
+          () -> {
+            ServiceChanges.checkUpdate(parsed, view, write.id().value(), body);
+            return ServiceChanges.updated();
+          };
+    }
+  }
+
+  private void service(ServiceWrite write) {
+    need(Kind.SERVICE, write.asked().labels());
+    actions.addAll(write.needs(new ViewReferences(view, names)));
     compare(
-        wanted.old() == null ? Json.object() : DockerMapper.tree(wanted.old()),
-        DockerMapper.tree(wanted.spec()));
-    if (wanted.changesNothing()) {
-      unchanged = ServiceChanges.updated();
-    } else if (changes.isEmpty()) {
+        write.old() == null ? Json.object() : DockerMapper.tree(write.old().spec()),
+        DockerMapper.tree(write.result(view)));
+    if (changes.isEmpty() && !write.changesNothing()) {
       detail =
-          wanted.spec().runsToCompletion()
+          write.asked().runsToCompletion()
               ? "the same spec, which runs the job again"
               : "the same spec, to store registry credentials or to resume its update";
       changes = List.of(detail);
     }
-    if (id != null && wanted.body() == null) {
-      detail = "a rollback: " + detail;
-    }
-    outcome = DockerMapper.tree(wanted.asked()).toString();
+    outcome = DockerMapper.tree(write.asked()).toString();
   }
 
   /** All that decides what the request does, but not the version of the object that it has seen. */

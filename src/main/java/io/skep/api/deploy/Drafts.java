@@ -3,7 +3,6 @@ package io.skep.api.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
-import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.service.ServiceChanges;
 import io.skep.api.service.ServiceWarnings;
@@ -19,7 +18,6 @@ import io.skep.model.Meta;
 import io.skep.model.ServiceId;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.FormerObjects;
 import io.skep.orchestrator.deploy.draft.StackDraft;
@@ -97,7 +95,6 @@ public final class Drafts {
   private static Optional<ServiceSpec> checked(
       SwarmView view, ServiceSpec sent, @Nullable ServiceId existing, Consumer<String> problem) {
     try {
-      ErrorResponses.require(ServiceSpecs.unreadable(sent));
       ServiceSpec spec =
           ServiceChanges.checked(
               view, sent, existing == null ? null : ObjectLookup.service(view, existing.value()));

@@ -11,8 +11,10 @@ import io.skep.model.Principal;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -102,6 +104,23 @@ public final class IncomingRequest {
   /** Returns the body as JSON; throws {@link ApiException} if it is none. */
   public JsonNode json() throws IOException {
     return JsonBody.read(body());
+  }
+
+  /** Returns it as a handler would get it now, but without an id and the variables of its path. */
+  public ApiRequest toApiRequest() throws IOException {
+    return new ApiRequest(
+        "",
+        principal,
+        Instant.now(),
+        target.version().orElse(ApiVersion.MAXIMUM),
+        target.version().isPresent(),
+        head.method(),
+        target.path(),
+        Map.of(),
+        target.rawQuery(),
+        query(),
+        head.headers(),
+        body());
   }
 
   /** Replaces the body, which has been read. */

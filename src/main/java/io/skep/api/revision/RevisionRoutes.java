@@ -18,7 +18,7 @@ import io.skep.api.idempotency.Idempotency;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup;
-import io.skep.api.service.ServiceRollback;
+import io.skep.api.service.ServiceChanges;
 import io.skep.audit.difference.Differences;
 import io.skep.audit.history.EventSight;
 import io.skep.audit.history.LoggedEvents;
@@ -172,7 +172,7 @@ public final class RevisionRoutes {
         asked,
         () ->
             CompletableFuture.supplyAsync(() -> revision(swarm, asked, number), reader)
-                .thenCompose(revision -> ServiceRollback.to(swarm, request, asked, revision)));
+                .thenCompose(revision -> ServiceChanges.rollBack(swarm, request, asked, revision)));
   }
 
   /** Reads a revision of a service from disk; throws {@link ApiException} if there is none. */

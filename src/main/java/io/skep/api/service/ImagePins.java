@@ -32,8 +32,6 @@ public final class ImagePins {
   /** An image name with a digest, or an image id. */
   private static final Pattern IMMUTABLE = Pattern.compile(".*@.*|(?:sha256:)?[0-9a-f]{64}");
 
-  private static final String AUTH = "X-Registry-Auth";
-
   private final RegistryLookup registryLookup;
   private final Gate gate;
 
@@ -51,7 +49,7 @@ public final class ImagePins {
     return !request.version().atLeast(1, 30)
         && request.path().startsWith("/services/")
         && !request.body().isEmpty()
-        && !request.query().text("rollback").equals("previous");
+        && !ServiceWrite.isRollback(request);
   }
 
   private CompletionStage<ApiResponse> pinned(ApiRequest request, Handler handler) {
@@ -86,7 +84,7 @@ public final class ImagePins {
    * The registry credentials that the client sent; for an update without any, those of the service.
    */
   private String auth(ApiRequest request) {
-    String sent = request.headers().value(AUTH).orElse("");
+    String sent = ServiceWrite.sentAuth(request).orElse("");
     if (!sent.isEmpty() || !request.variables().containsKey("id")) {
       return sent;
     }

@@ -1,6 +1,7 @@
 package io.skep.api.service;
 
 import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
 import io.skep.api.resource.Versions;
 import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
@@ -10,18 +11,27 @@ import io.skep.state.Versioned;
 final class ServiceVersions {
   private ServiceVersions() {}
 
-  /** Returns the revision; throws {@link ApiException} if the version is too old or too new. */
-  static long revision(Versioned<Service> entry, long version) {
-    Service service = entry.value();
-    Automatic last = service.automation().automatic();
-    long before = service.revision() - 1;
-    if (last != null
-        && last.spares(before)
-        && version >= last.version()
-        && version < entry.desiredIndex()) {
-      return before;
+  /**
+   * Returns the revision that the client has seen: the one before the last if only automation has
+   * changed the service since, and else the present one.
+   */
+  static long seenRevision(ApiRequest request, Versioned<Service> entry) {
+    String text = request.query().text("version");
+    long version = text.matches("\\d{1,18}") ? Long.parseLong(text) : entry.index();
+    Automatic last = entry.value().automation().automatic();
+    long before = entry.value().revision() - 1;
+    return last != null
+            && last.spares(before)
+            && version >= last.version()
+            && version < entry.desiredIndex()
+        ? before
+        : entry.value().revision();
+  }
+
+  /** Throws {@link ApiException} if the version is malformed, too old or too new. */
+  static void require(ApiRequest request, Versioned<Service> entry) {
+    if (seenRevision(request, entry) == entry.value().revision()) {
+      Versions.require(entry, Versions.parse(request, "service"));
     }
-    Versions.require(entry, version);
-    return service.revision();
   }
 }

@@ -1,0 +1,218 @@
+package io.skep.api.service;
+
+import io.skep.access.Action;
+import io.skep.access.Needs;
+import io.skep.access.References;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.ApiRequest;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ErrorResponses;
+import io.skep.api.resource.ObjectLookup.Found;
+import io.skep.audit.history.Revision;
+import io.skep.command.admission.ServiceRules;
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.Service;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.service.ServiceCommand.CreateService;
+import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.RollBackService;
+import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceCommand.UpdateService.Source;
+import io.skep.entity.service.ServiceDecider;
+import io.skep.entity.service.ServiceEvent;
+import io.skep.entity.service.ServiceEvent.ServiceUpdated;
+import io.skep.model.Decision.Accepted;
+import io.skep.model.Sealed;
+import io.skep.model.ServiceId;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.ServiceMode;
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.model.spec.validation.ServiceSpecs;
+import io.skep.state.RollbackLogin;
+import io.skep.state.SwarmView;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a create, an update or a rollback asks of a service. Access control and the handler both get
+ * it from here, so the command that runs is the one that was allowed and approved. Validation is
+ * left to {@link ServiceChanges}, because its errors are only for clients that have the rights.
+ *
+ * @param old null for a new service
+ * @param asked the spec that rights and approvals are about. It has no replicas if it leaves them
+ *     to the autoscaler, so that a scaling does not end an approval.
+ * @param credentialOwners the specs whose stored registry credentials may go with the new one
+ */
+public record ServiceWrite(
+    ServiceId id,
+    @Nullable Service old,
+    ServiceCommand command,
+    ServiceSpec asked,
+    List<ServiceSpec> credentialOwners) {
+  /** Parses the body; throws {@link ApiException} 400 if it is no spec. */
+  public static ServiceSpec sentSpec(ApiRequest request) {
+    return DockerMapper.serviceSpec(request.json(), request.version());
+  }
+
+  /** Reads a create. The name is for a spec that has none. */
+  public static ServiceWrite ofCreate(
+      ApiRequest request, ActiveSwarm swarm, SwarmView view, ServiceSpec sent, String name) {
+    ServiceSpec stored = stored(view, sent, name);
+    Sealed auth = sentAuth(request).map(swarm.secrets()::seal).orElse(null);
+    var create = new CreateService(ServiceSpecs.asked(sent, stored), auth);
+    return new ServiceWrite(new ServiceId(swarm.ids().next()), null, create, stored, List.of());
+  }
+
+  /** Reads an update. With {@code rollback=previous}, the spec that was sent does not count. */
+  public static ServiceWrite ofUpdate(
+      ApiRequest request,
+      ActiveSwarm swarm,
+      SwarmView view,
+      Found<ServiceId, Service> found,
+      ServiceSpec sent) {
+    Service old = found.value();
+    long seen = ServiceVersions.seenRevision(request, found.entry());
+    if (isRollback(request)) {
+      boolean keepsLogin = RollbackLogin.stays(view, found.id());
+      return rollback(
+          found,
+          new RollBackService(seen, manualRollback(request), keepsLogin),
+          Objects.requireNonNullElse(old.previousSpec(), old.spec()));
+    }
+    ServiceSpec stored = stored(view, sent, "");
+    var update =
+        new UpdateService(
+            ServiceSpecs.asked(sent, stored), seen, auth(request, swarm, old), source(sent));
+    boolean keepsReplicas =
+        AutomatedSpecs.staysAutoscaled(old, stored)
+            && AutomatedSpecs.askedReplicas(old, update) == null;
+    ServiceSpec asked = keepsReplicas ? withoutReplicas(stored) : stored;
+    return new ServiceWrite(found.id(), old, update, asked, credentialOwners(request, old));
+  }
+
+  /** Reads a rollback to any revision. */
+  public static ServiceWrite ofRollback(
+      ApiRequest request, SwarmView view, Found<ServiceId, Service> found, Revision revision) {
+    boolean keepsLogin = RollbackLogin.stays(view, found.id(), revision.spec());
+    var revert =
+        new RevertService(
+            revision.spec(),
+            revision.number(),
+            ServiceVersions.seenRevision(request, found.entry()),
+            manualRollback(request),
+            keepsLogin ? found.value().registryAuth() : revision.registryAuth());
+    return rollback(found, revert, revision.spec());
+  }
+
+  /** Returns the spec that takes effect, with what automation makes of its replicas and image. */
+  public ServiceSpec result(SwarmView view) {
+    return Objects.requireNonNullElse(ServiceRules.specAfter(view, id, command), asked);
+  }
+
+  /** Returns the rights that it needs besides {@code create} or {@code update}. */
+  public List<Action> needs(References references) {
+    return Stream.concat(
+            Needs.toKeepCredentials(credentialOwners, asked).stream(),
+            Needs.toDeploy(old == null ? null : old.spec(), asked, references).stream())
+        .toList();
+  }
+
+  /**
+   * Whether the service would run and be stored as it is. The same spec still runs a job again, and
+   * resumes an update that was paused.
+   */
+  public boolean changesNothing() {
+    if (old == null
+        || !(command instanceof UpdateService update)
+        || !Objects.equals(update.registryAuth(), old.registryAuth())) {
+      return false;
+    }
+    boolean runsAgain = old.hasPaused() || old.spec().runsToCompletion();
+    return new ServiceDecider(id.value()).decide(old, update)
+            instanceof Accepted<ServiceEvent>(var events)
+        && events.stream()
+            .allMatch(
+                event ->
+                    !runsAgain
+                        && event instanceof ServiceUpdated updated
+                        && updated.minor() != ServiceUpdated.Minor.NOTE
+                        && updated.spec().equals(old.spec()));
+  }
+
+  /** Whether an update asks for the previous spec. */
+  public static boolean isRollback(ApiRequest request) {
+    return request.query().text("rollback").equals("previous");
+  }
+
+  /** Returns where the client has a spec from. */
+  static Source source(ServiceSpec sent) {
+    return ServiceSpecs.wasRead(sent) ? Source.EDITED : Source.DECLARED;
+  }
+
+  /** Returns the stored form; throws {@link ApiException} if the spec has none. */
+  static ServiceSpec stored(SwarmView view, ServiceSpec sent, String name) {
+    ErrorResponses.require(ServiceSpecs.unreadable(sent));
+    return ServiceSpecs.stored(ServiceNetworks.resolved(view, sent), name);
+  }
+
+  private static ServiceWrite rollback(
+      Found<ServiceId, Service> found, ServiceCommand command, ServiceSpec earlier) {
+    Service old = found.value();
+    ServiceSpec asked =
+        AutomatedSpecs.staysAutoscaled(old, earlier)
+            ? withoutReplicas(earlier)
+            : AutomatedSpecs.restored(old, earlier);
+    return new ServiceWrite(found.id(), old, command, asked, List.of());
+  }
+
+  private static ServiceSpec withoutReplicas(ServiceSpec spec) {
+    return spec.withMode(new ServiceMode(new Replicated(null), null, null, null));
+  }
+
+  private static UpdateStatus manualRollback(ApiRequest request) {
+    return new UpdateStatus(
+        UpdateState.ROLLBACK_STARTED, request.receivedAt(), null, "manually requested rollback");
+  }
+
+  /** Returns the registry credentials in the request. */
+  static Optional<String> sentAuth(ApiRequest request) {
+    return request.headers().value("X-Registry-Auth").filter(text -> !text.isEmpty());
+  }
+
+  /** Whether a request without registry credentials asks for those of the previous spec. */
+  static boolean takesPreviousAuth(ApiRequest request) {
+    return request.query().text("registryAuthFrom").equals("previous-spec");
+  }
+
+  private static @Nullable Sealed auth(ApiRequest request, ActiveSwarm swarm, Service old) {
+    String sent = sentAuth(request).orElse(null);
+    Sealed kept = old.registryAuth();
+    if (sent == null) {
+      return takesPreviousAuth(request) ? old.previousRegistryAuth() : kept;
+    }
+    // Each encryption has another result, which would pass for new credentials.
+    return kept != null && swarm.secrets().open(kept).equals(sent)
+        ? kept
+        : swarm.secrets().seal(sent);
+  }
+
+  /**
+   * The present credentials count in any case, as {@link ImagePins} looks the image up with them.
+   */
+  private static List<ServiceSpec> credentialOwners(ApiRequest request, Service old) {
+    if (sentAuth(request).isPresent()) {
+      return List.of();
+    }
+    boolean fromPrevious = takesPreviousAuth(request) && old.previousRegistryAuth() != null;
+    return Stream.concat(
+            Stream.ofNullable(fromPrevious ? old.previousSpec() : null),
+            Stream.ofNullable(old.registryAuth() == null ? null : old.spec()))
+        .toList();
+  }
+}
