@@ -181,7 +181,8 @@ final class RoomsTest {
         .as("these render, compare or merge")
         .containsOnly(
             "api.access.AskedChanges",
-            "api.access.RequestActions",
+            "api.access.ServiceRequests",
+            "api.access.VolumeRequests",
             "api.exec.TaskProxy",
             "api.revision.RevisionJson",
             "api.service.DryRun",

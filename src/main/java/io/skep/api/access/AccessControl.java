@@ -95,7 +95,7 @@ public final class AccessControl implements RequestFilter {
         ApiException.await(Gate.upToDate(lifecycle));
       }
       approvals.require(
-          request, rule, swarm, RequestActions.pinned(request, rule, swarm, container, Rights.ALL));
+          request, rule, swarm, RequestReaders.read(request, rule, swarm, container, Rights.ALL));
     }
     if (rule.scope() == Scope.APPROVAL) {
       ApprovalFilter.putInLine(request, rule);

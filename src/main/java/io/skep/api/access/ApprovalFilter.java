@@ -2,10 +2,10 @@ package io.skep.api.access;
 
 import io.skep.access.Action;
 import io.skep.access.Kind;
+import io.skep.api.access.RequestActions.Effect;
 import io.skep.api.access.RouteRule.Scope;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiException;
-import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.ApprovalHeader.Use;
 import io.skep.api.http.IncomingRequest;
@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,21 +56,20 @@ record ApprovalFilter(ApprovalLog log) {
     List<Action> needed =
         policy.approvalsFor(
             storable(wanted.actions(), swarm), () -> Labelled.all(swarm.view().current()));
-    if (needed.isEmpty() || wanted.isHarmless()) {
+    if (needed.isEmpty() || wanted.effect() == Effect.HARMLESS) {
       return;
     }
     if (isDry(request, rule)) {
-      if (!wanted.changesNothing() && !isApproved(request, swarm, ca, wanted)) {
+      if (wanted.unchanged() == null && !isApproved(request, swarm, ca, wanted)) {
         request.setHeader(ApprovalHeader.LACKING, "true");
       }
       return;
     }
-    Optional<ApiResponse> unchanged = wanted.answerIfUnchanged();
-    if (unchanged.isPresent()) {
-      request.answerWith(unchanged.get());
+    if (wanted.unchanged() != null) {
+      request.answerWith(wanted.unchanged().get());
       return;
     }
-    String id = id(swarm, ca, wanted.identity(request.target().rawQuery()));
+    String id = id(swarm, ca, wanted.identity(request, request.target().rawQuery()));
     Approval known = policy.approval(id, Instant.now()).orElse(null);
     boolean ends = swarm.view().current().allows(Feature.APPROVAL_ENDS);
     if (known == null || known.state() != Approval.State.APPROVED) {
@@ -81,7 +79,7 @@ record ApprovalFilter(ApprovalLog log) {
               new ApprovalRequested(
                   id,
                   request.principal().subject(),
-                  wanted.words().replaceAll("\\p{Cc}", " "),
+                  wanted.words(request).replaceAll("\\p{Cc}", " "),
                   needed,
                   Instant.now(),
                   ends ? wanted.changes() : null)));
@@ -94,7 +92,7 @@ record ApprovalFilter(ApprovalLog log) {
       Approved approved = new Approved(id, Objects.requireNonNull(known.approver()));
       boolean isLogged =
           (rule.recording() == Recording.EVENTS || rule.recording() == Recording.EITHER)
-              && !wanted.isOfEngine();
+              && wanted.effect() != Effect.OF_ENGINE;
       if (!isLogged) {
         useInAdvance(request, id, swarm);
       }
@@ -127,7 +125,7 @@ record ApprovalFilter(ApprovalLog log) {
           .view()
           .current()
           .policy()
-          .approval(id(swarm, ca, wanted.identity(real)), Instant.now())
+          .approval(id(swarm, ca, wanted.identity(request, real)), Instant.now())
           .filter(known -> known.state() == Approval.State.APPROVED)
           .isPresent()) {
         return true;

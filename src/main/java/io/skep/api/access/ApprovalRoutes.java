@@ -59,7 +59,7 @@ record ApprovalRoutes(Gate gate) {
   }
 
   private static String reason(ApiRequest request) {
-    JsonNode reason = (request.body().isEmpty() ? Json.object() : request.json()).path("reason");
+    JsonNode reason = request.jsonOrEmpty().path("reason");
     if (!reason.isTextual() && !reason.isMissingNode() && !reason.isNull()) {
       throw new ApiException(400, "reason: " + reason + " (expected: a text)");
     }

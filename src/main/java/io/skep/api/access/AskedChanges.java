@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.exec.ExecConfig;
 import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
-import io.skep.entity.service.Service;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.state.SwarmView;
@@ -15,14 +15,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Says what a request would do, for the person who approves it. Masks credentials. */
 final class AskedChanges {
   private AskedChanges() {}
 
-  /** Returns the entries in which two specs differ. */
-  static List<String> between(SwarmView view, JsonNode before, JsonNode after) {
-    return Differences.in(Masking.ON, view).between(before, after).stream()
+  /** Returns the entries in which two specs differ; the first is null for a new object. */
+  static List<String> between(SwarmView view, @Nullable Object before, Object after) {
+    JsonNode old = before == null ? Json.object() : DockerMapper.tree(before);
+    return Differences.in(Masking.ON, view).between(old, DockerMapper.tree(after)).stream()
         .map(Difference::text)
         .toList();
   }
@@ -31,7 +33,7 @@ final class AskedChanges {
   static List<String> ofSwarm(SwarmView view, IncomingRequest request) throws IOException {
     JsonNode spec = DockerMapper.tree(DockerMapper.read(request.json(), SwarmSpec.class));
     boolean hasKey = spec.withObjectProperty("CAConfig").remove("SigningCAKey") != null;
-    JsonNode old = DockerMapper.tree(Objects.requireNonNull(view.cluster()).value().spec());
+    SwarmSpec old = Objects.requireNonNull(view.cluster()).value().spec();
     return Stream.of(
             between(view, old, spec),
             hasKey ? List.of("a new key of the CA") : List.<String>of(),
@@ -55,11 +57,5 @@ final class AskedChanges {
     return Masking.ON.commandLine(Objects.requireNonNullElse(exec.cmd(), List.of()))
         + (variables.isEmpty() ? "" : " with the variables " + String.join(", ", variables))
         + (told.isEmpty() ? "" : " " + told);
-  }
-
-  /** What the canaries of a service have that its old tasks lack. */
-  static List<String> ofPromotion(SwarmView view, Service service) {
-    return between(
-        view, DockerMapper.tree(service.stable().spec()), DockerMapper.tree(service.spec()));
   }
 }

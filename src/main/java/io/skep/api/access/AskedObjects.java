@@ -6,6 +6,7 @@ import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.IncomingRequest;
+import io.skep.api.network.NetworkRoutes;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.DisplayNames;
 import io.skep.model.TaskId;
@@ -21,8 +22,20 @@ final class AskedObjects {
 
   private AskedObjects() {}
 
-  /** Throws {@link ApiException} if there is not exactly one. */
-  static Labelled find(SwarmView view, RouteRule rule, String asked) {
+  /**
+   * Finds it and puts its id into the path; throws {@link ApiException} if there is not exactly
+   * one. A predefined network keeps its name, by which the engine knows it.
+   */
+  static Labelled pin(SwarmView view, IncomingRequest request, RouteRule rule) {
+    Labelled found = find(view, rule, rule.asked(request.target()));
+    if (rule.kind() != Kind.NETWORK
+        || !NetworkRoutes.find(view, found.id()).value().spec().predefined()) {
+      request.pin(rule.position(), found.id());
+    }
+    return found;
+  }
+
+  private static Labelled find(SwarmView view, RouteRule rule, String asked) {
     if (rule.path().segments().contains("{task}")) {
       var task =
           ObjectLookup.task(view, rule.operation().equals("explain") ? slot(view, asked) : asked);

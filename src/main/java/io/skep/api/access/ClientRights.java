@@ -39,10 +39,7 @@ record ClientRights(
   RequestActions authorize(
       Gate gate, ActiveSwarm swarm, @Nullable TaskContainer container, Predicate<NodeId> isLocal)
       throws IOException {
-    List<Action> roughly =
-        rule.verbs().stream()
-            .map(verb -> new Action(verb, container == null ? rule.kind() : Kind.SERVICE))
-            .toList();
+    List<Action> roughly = rule.actions(container == null ? rule.kind() : Kind.SERVICE, null);
     OwnObjects own = new OwnObjects(swarm.view().current(), now.get());
     if (!mayTry(roughly)) {
       own.passInspectOn(request);
@@ -56,19 +53,16 @@ record ClientRights(
     }
     Optional<AsOf> moment = AsOf.of(request.query(), request.head().headers());
     if (moment.isPresent() && rule.scope() == Scope.OBJECT && rule.method().equals("GET")) {
-      return inPast(gate, swarm, moment.get());
+      return inPast(gate, moment.get());
     }
-    RequestActions exactly = RequestActions.pinned(request, rule, swarm, container, now.get());
+    RequestActions exactly = RequestReaders.read(request, rule, swarm, container, now.get());
     Rights rights = now.get();
-    if (exactly.missing().isPresent() && !roughly.stream().allMatch(rights::allow)) {
-      throw exactly.missing().get();
-    }
     for (Action action : exactly.actions()) {
       if (!rights.allow(action)) {
         if (!action.kind().isShared()) {
           own.passInspectOn(request);
         }
-        throw denial(action, exactly.nameOf(action, rights));
+        throw denial(action, exactly.nameOf(action, rule));
       }
     }
     if (rule.scope() == Scope.TASKS && !roughly.stream().allMatch(rights::allow)) {
@@ -105,21 +99,19 @@ record ClientRights(
     };
   }
 
-  private RequestActions inPast(Gate gate, ActiveSwarm swarm, AsOf moment) throws IOException {
+  private RequestActions inPast(Gate gate, AsOf moment) throws IOException {
     Rights rights = now.get();
-    if (!rule.verbs().stream().allMatch(verb -> rights.allow(new Action(verb, rule.kind())))) {
+    if (!rule.actions(rule.kind(), null).stream().allMatch(rights::allow)) {
       Sight sight = new Sight(request.principal().subject(), rights);
       Labelled found = AskedObjects.pinInPast(gate, request, rule, moment, sight);
-      rule.verbs().stream()
-          .map(verb -> new Action(verb, rule.kind(), found.labels()))
-          .forEach(this::require);
+      rule.actions(rule.kind(), found.labels()).forEach(this::require);
     }
-    return RequestActions.none(request, rule, swarm);
+    return RequestActions.NONE;
   }
 
   /** A worker knows no objects of the swarm, so a right must hold for all of their kind. */
   void authorizeOnWorker() throws IOException {
-    rule.verbs().forEach(verb -> require(new Action(verb, rule.kind())));
+    rule.actions(rule.kind(), null).forEach(this::require);
     requireUnambiguous();
   }
 

@@ -1,17 +1,18 @@
 package io.skep.api.access;
 
 import io.skep.access.Kind;
+import io.skep.api.http.ApiException;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
+import io.skep.api.secret.ConfigKind;
+import io.skep.api.secret.SecretKind;
 import io.skep.api.volume.VolumeLookup;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.task.Task;
-import io.skep.model.EntityKind;
 import io.skep.model.Immutable;
 import io.skep.state.SharedObjects;
 import io.skep.state.SwarmView;
-import io.skep.state.Versioned;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +36,8 @@ record Labelled(String id, String name, Map<String, String> labels) {
         var found = NetworkRoutes.find(view, asked);
         yield of(found.id(), found.value().name(), found.value().spec().labels());
       }
-      case SECRET -> of(payload(EntityKind.SECRET, view.shared().secrets(), asked));
-      case CONFIG -> of(payload(EntityKind.CONFIG, view.shared().configs(), asked));
+      case SECRET -> of(new SecretKind().find(view, asked));
+      case CONFIG -> of(new ConfigKind().find(view, asked));
       case CLUSTER_VOLUME -> {
         var found = VolumeLookup.evenIfRemoved(view, asked);
         yield of(found.id(), found.value().name(), found.value().spec().labels());
@@ -63,13 +64,6 @@ record Labelled(String id, String name, Map<String, String> labels) {
   /** A task has the present labels of its service. */
   static Labelled task(SwarmView view, String id, Task task) {
     return of(id, task.serviceName(), ObjectLookup.labels(view, task));
-  }
-
-  /** Finds a secret or a config. */
-  static <K> Found<K, SealedPayload> payload(
-      EntityKind kind, Map<K, Versioned<SealedPayload>> all, String asked) {
-    return ObjectLookup.find(
-        kind, asked, all, Object::toString, (id, each) -> each.name().equals(asked));
   }
 
   private static <K> Labelled of(Found<K, SealedPayload> found) {

@@ -3,18 +3,21 @@ package io.skep.api.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Rule;
 import io.skep.api.http.ApiException;
-import io.skep.api.http.IncomingRequest;
+import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Json;
 import io.skep.entity.access.AccessEvent;
+import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.AccessEvent.CredentialRevoked;
 import io.skep.entity.access.AccessEvent.ProtectionChanged;
 import io.skep.entity.access.AccessEvent.RoleDefined;
 import io.skep.entity.access.AccessEvent.RolesGranted;
 import io.skep.entity.access.Policy;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Function;
 
-/** Reads the requests that change the policy, for the filter and the handlers alike. */
+/** Reads the requests about the policy and approvals, for the filter and the handlers alike. */
 final class PolicyRequests {
   private PolicyRequests() {}
 
@@ -30,21 +33,49 @@ final class PolicyRequests {
     return new ProtectionChanged(texts(body, "rules"));
   }
 
-  /** Returns the change that a request asks for; empty if only its handler can tell. */
-  static Optional<AccessEvent> of(IncomingRequest request, RouteRule rule) throws IOException {
-    if (rule.method().equals("DELETE") && rule.path().segments().contains("credentials")) {
-      return Optional.of(new CredentialRevoked(rule.asked(request.target())));
-    }
-    return switch (rule.operation()) {
-      case "roles" -> Optional.of(role(request.json()));
-      case "grants" -> Optional.of(grant(request.json()));
-      case "protection" -> Optional.of(protection(request.json()));
-      default -> Optional.empty();
-    };
+  /** For a change that only its handler can make. */
+  static RequestActions any(RequestContext it) throws IOException {
+    return it.onAll().describedAs(it.request().body().utf8String());
+  }
+
+  static RequestActions ofBody(RequestContext it, Function<JsonNode, AccessEvent> change)
+      throws IOException {
+    return it.request().body().isEmpty() ? any(it) : of(it, change.apply(it.request().json()));
+  }
+
+  static RequestActions revoke(RequestContext it) throws IOException {
+    return of(it, new CredentialRevoked(it.asked()));
+  }
+
+  /** To approve or reject a request takes the rights that were noted with it. */
+  static RequestActions decide(RequestContext it) {
+    return RequestActions.NONE.needing(approval(it).actions());
+  }
+
+  /** Who has asked may take the request back. */
+  static RequestActions withdraw(RequestContext it) {
+    boolean isOwn = approval(it).subject().equals(it.request().principal().subject());
+    return isOwn ? RequestActions.NONE : decide(it);
+  }
+
+  private static ApprovalRequested approval(RequestContext it) {
+    String missing = "request not found, or expired (expected: all 32 digits of its ID)";
+    return it.view()
+        .policy()
+        .approval(it.asked(), Instant.now())
+        .orElseThrow(() -> new ApiException(404, missing))
+        .asked();
+  }
+
+  private static RequestActions of(RequestContext it, AccessEvent change) throws IOException {
+    Policy policy = it.view().policy();
+    return isInForce(change, policy)
+        ? any(it).answeredBy(() -> ApiResponse.json(200, Json.object()))
+        : any(it).harmlessIf(policy.isOnlyTightenedBy(change));
   }
 
   /** Whether the policy says so already. */
-  static boolean isInForce(AccessEvent change, Policy policy) {
+  private static boolean isInForce(AccessEvent change, Policy policy) {
     return switch (change) {
       case RoleDefined it ->
           texts(policy.roles().getOrDefault(it.role(), List.of())).equals(it.rules());

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Action;
 import io.skep.access.Kind;
-import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.IncomingRequest;
@@ -14,7 +13,7 @@ import io.skep.api.service.RebalanceRoutes;
 import io.skep.model.Feature;
 import io.skep.state.SwarmView;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -24,16 +23,15 @@ final class RebalanceRequest {
 
   private RebalanceRequest() {}
 
-  /** Returns the actions that the request needs, and puts the services' ids into its body. */
-  static List<Action> judge(
-      IncomingRequest request,
-      SwarmView view,
-      Rights rights,
-      Map<Action, ViewReferences.Named> names)
-      throws IOException {
-    if (rights.allow(OF_ALL)) {
-      return List.of(OF_ALL);
-    }
+  /** Puts the ids of the services into the body, unless the client may update all. */
+  static RequestActions read(RequestContext it) throws IOException {
+    RequestActions wanted = it.rights().allow(OF_ALL) ? it.onAll() : limited(it);
+    return wanted.describedAs(it.request().body().utf8String());
+  }
+
+  private static RequestActions limited(RequestContext it) throws IOException {
+    IncomingRequest request = it.request();
+    SwarmView view = it.view();
     List<String> asked =
         request.json().path("services").valueStream().map(JsonNode::asText).toList();
     if (asked.isEmpty() && !view.allows(Feature.LIMITED_REBALANCE)) {
@@ -42,22 +40,22 @@ final class RebalanceRequest {
     }
     ObjectNode body = Json.object();
     ArrayNode ids = body.putArray(asked.isEmpty() ? RebalanceRoutes.AMONG : "services");
-    List<Action> actions = new ArrayList<>();
+    Map<Action, String> needs = new LinkedHashMap<>();
     for (String name :
         asked.isEmpty() ? view.serviceNames().keySet().stream().sorted().toList() : asked) {
       Labelled service = Labelled.find(view, Kind.SERVICE, name);
       Action update = new Action(Verb.UPDATE, Kind.SERVICE, service.labels());
-      boolean isAllowed = rights.allow(update);
+      boolean isAllowed = it.rights().allow(update);
       if (isAllowed || !asked.isEmpty()) {
         ids.add(service.id());
-        names.putIfAbsent(update, new ViewReferences.Named(name, name));
         // A service that its label protects is skipped, so nobody need approve that.
         if (!isAllowed || !view.policy().protectsServiceBy(service.labels())) {
-          actions.add(update);
+          needs.putIfAbsent(update, name);
         }
       }
     }
     request.replaceBody(body);
-    return actions;
+    return RequestActions.NONE.needing(
+        List.copyOf(needs.keySet()), action -> needs.getOrDefault(action, ""));
   }
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What a route needs: a row of {@code routes.txt}. */
 record RouteRule(
@@ -30,11 +31,12 @@ record RouteRule(
     Scope scope,
     List<Verb> verbs,
     Kind kind,
-    Recording recording) {
+    Recording recording,
+    RequestReaders.Reader reader) {
   static final List<RouteRule> ALL = read();
 
   /** For all paths without a row. */
-  static final RouteRule OTHERWISE = parse("* /{path*} all privileged:host request");
+  static final RouteRule OTHERWISE = parse("* /{path*} all privileged:host request plain");
 
   /** To which objects the verbs must apply. */
   enum Scope {
@@ -127,6 +129,11 @@ record RouteRule(
         : operation().equals("swarm") && !rights.allow(Needs.TO_SEE_JOIN_TOKENS);
   }
 
+  /** Returns the verbs as actions on the objects with these labels; null stands for all objects. */
+  List<Action> actions(Kind of, @Nullable Map<String, String> labels) {
+    return verbs.stream().map(verb -> new Action(verb, of, labels)).toList();
+  }
+
   /** The position of the object in the path; -1 if the path names none. */
   int position() {
     return Math.max(path.segments().indexOf("{id}"), path.segments().indexOf("{task}"));
@@ -155,18 +162,26 @@ record RouteRule(
     }
   }
 
-  private static RouteRule parse(String line) {
-    String[] cells = line.split(" +");
+  /** A write that names no reader needs all rights, as nothing has looked at what it asks for. */
+  static RouteRule parse(String line) {
+    List<String> cells = List.of(line.split(" +"));
+    RequestReaders.Reader reader = RequestReaders.BY_NAME.get(cells.getLast());
+    if (reader == null) {
+      return Set.of("GET", "HEAD").contains(cells.getFirst())
+          ? parse(line + " plain")
+          : parse(cells.get(0) + " " + cells.get(1) + " all privileged:host request plain");
+    }
     Rule needs =
-        cells.length > 4
-            ? Rule.parse(cells[3])
+        cells.size() > 5
+            ? Rule.parse(cells.get(3))
             : new Rule("", Set.of(), Set.of(Kind.ACCESS), Map.of());
     return new RouteRule(
-        cells[0],
-        RoutePattern.of(cells[1]),
-        Scope.valueOf(cells[2].toUpperCase(Locale.ROOT)),
+        cells.get(0),
+        RoutePattern.of(cells.get(1)),
+        Scope.valueOf(cells.get(2).toUpperCase(Locale.ROOT)),
         needs.verbs().stream().sorted().toList(),
         needs.kinds().iterator().next(),
-        Recording.parse(cells[cells.length - 1]));
+        Recording.parse(cells.get(cells.size() - 2)),
+        reader);
   }
 }

@@ -5,7 +5,8 @@ import io.skep.access.Kind;
 import io.skep.access.References;
 import io.skep.access.Verb;
 import io.skep.api.network.NetworkRoutes;
-import io.skep.model.EntityKind;
+import io.skep.api.secret.ConfigKind;
+import io.skep.api.secret.SecretKind;
 import io.skep.model.Immutable;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
@@ -13,9 +14,11 @@ import io.skep.model.volume.ClusterMount;
 import io.skep.model.volume.VolumeSpec;
 import io.skep.state.SwarmView;
 import io.skep.state.Volumes;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,16 +43,14 @@ record ViewReferences(SwarmView view, Map<Action, Named> used) implements Refere
 
   @Override
   public PayloadSpec secret(String id) {
-    PayloadSpec spec =
-        Labelled.payload(EntityKind.SECRET, view.shared().secrets(), id).value().spec();
+    PayloadSpec spec = new SecretKind().find(view, id).value().spec();
     note(Kind.SECRET, spec.labels(), spec.name(), id);
     return spec;
   }
 
   @Override
   public PayloadSpec config(String id) {
-    PayloadSpec spec =
-        Labelled.payload(EntityKind.CONFIG, view.shared().configs(), id).value().spec();
+    PayloadSpec spec = new ConfigKind().find(view, id).value().spec();
     note(Kind.CONFIG, spec.labels(), spec.name(), id);
     return spec;
   }
@@ -62,6 +63,21 @@ record ViewReferences(SwarmView view, Map<Action, Named> used) implements Refere
     // Not by their own names: a client may not know the members of a group.
     found.forEach(spec -> note(Kind.CLUSTER_VOLUME, spec.labels(), null, mount.source()));
     return found;
+  }
+
+  /**
+   * Returns the names for denials of the objects that were found. That of an object which the
+   * client may not read is given only if the client has sent it.
+   */
+  Function<Action, String> names(RequestContext it) throws IOException {
+    String body = it.request().body().utf8String();
+    return action -> {
+      Named named = used.getOrDefault(action, new Named("", ""));
+      boolean isKnown =
+          it.rights().allow(new Action(Verb.READ, action.kind(), action.labels()))
+              || body.contains('"' + named.name() + '"');
+      return isKnown ? named.name() : named.asked();
+    };
   }
 
   private void note(

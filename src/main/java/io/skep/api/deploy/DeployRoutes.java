@@ -108,7 +108,7 @@ public final class DeployRoutes {
             request,
             () -> {
               SwarmView view = swarm.view().current();
-              JsonNode body = request.body().isEmpty() ? Json.object() : request.json();
+              JsonNode body = request.jsonOrEmpty();
               Draft draft = drafter.draft(swarm, view, request, body);
               DeploymentRules.againstStart(view, draft.spec().stack())
                   .ifPresent(

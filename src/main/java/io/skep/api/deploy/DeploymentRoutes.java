@@ -7,7 +7,6 @@ import io.skep.api.gate.Sights;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
-import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.output.OutputRoutes;
 import io.skep.api.resource.ErrorResponses;
@@ -97,9 +96,7 @@ public final class DeploymentRoutes {
   private CompletionStage<ApiResponse> cancel(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     SwarmView view = swarm.view().current();
-    DeployBody body =
-        DeployBody.of(
-            request.body().isEmpty() ? Json.object() : request.json(), DeployBody.OF_CANCEL);
+    DeployBody body = DeployBody.of(request.jsonOrEmpty(), DeployBody.OF_CANCEL);
     String message = body.text("message");
     CancelDeployment command =
         new CancelDeployment(

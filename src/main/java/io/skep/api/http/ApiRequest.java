@@ -150,6 +150,11 @@ public record ApiRequest(
     return JsonBody.read(body);
   }
 
+  /** Parses a body that is optional; an empty one counts as an object without fields. */
+  public JsonNode jsonOrEmpty() {
+    return body.isEmpty() ? Json.object() : json();
+  }
+
   /**
    * Parses the {@code filters} parameter, in either of the forms that clients send, to names and
    * values.

@@ -1,5 +1,6 @@
 package io.skep.api.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Kind;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
@@ -83,8 +84,9 @@ public final class NodeRoutes {
     return CompletableFuture.completedFuture(ByteLists.array(nodes));
   }
 
-  /** Converts role and availability to lower case, as clients may send them in any case. */
-  private static NodeSpec lowered(NodeSpec sent) {
+  /** Parses the body of an update. Clients may send role and availability in any case. */
+  public static NodeSpec sentSpec(JsonNode body) {
+    NodeSpec sent = DockerMapper.read(body, NodeSpec.class);
     return new NodeSpec(
         sent.name(), sent.labels(), lowered(sent.role()), lowered(sent.availability()));
   }
@@ -130,7 +132,7 @@ public final class NodeRoutes {
   }
 
   private CompletionStage<ApiResponse> update(ApiRequest request) {
-    NodeSpec sent = lowered(DockerMapper.read(request.json(), NodeSpec.class));
+    NodeSpec sent = sentSpec(request.json());
     long version = Versions.parse(request, "node");
     ActiveSwarm swarm = gate.manager();
     String asked = request.variable("id");

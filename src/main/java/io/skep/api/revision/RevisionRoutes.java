@@ -164,7 +164,7 @@ public final class RevisionRoutes {
   private CompletionStage<ApiResponse> rollBack(ApiRequest request) {
     ActiveSwarm swarm = gate.manager();
     String asked = request.variable("id");
-    long number = number(request.query().text("revision"));
+    long number = number(request);
     return Mutations.run(
         swarm,
         request,
@@ -194,8 +194,9 @@ public final class RevisionRoutes {
                         .formatted(number, service.value().name())));
   }
 
-  /** Parses the number of a revision; throws {@link ApiException} 400. */
-  public static long number(String text) {
+  /** Parses the revision that a rollback names; throws {@link ApiException} 400. */
+  public static long number(ApiRequest request) {
+    String text = request.query().text("revision");
     if (text.matches("[0-9]{1,18}")) {
       return Long.parseLong(text);
     }

@@ -1,5 +1,9 @@
 package io.skep.api.secret;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.api.http.ApiException;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.payload.PayloadCommand;
@@ -20,7 +24,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param <K> ids
  */
-interface PayloadKind<K extends Comparable<K>> {
+public interface PayloadKind<K extends Comparable<K>> {
   /** Secret or config. */
   EntityKind entity();
 
@@ -44,4 +48,28 @@ interface PayloadKind<K extends Comparable<K>> {
   Optional<SpecFault> fault(PayloadSpec spec, int size);
 
   CompletionStage<CommandResult> ask(Commands commands, K id, PayloadCommand command, Meta meta);
+
+  /** Parses the spec in a body; throws {@link ApiException} 400 if it is none. */
+  default PayloadSpec sentSpec(JsonNode body) {
+    return kept(PayloadRequest.read(body, this).spec());
+  }
+
+  /** Finds an object; throws {@link ApiException} if there is not exactly one. */
+  default Found<K, SealedPayload> find(SwarmView view, String asked) {
+    return ObjectLookup.exact(all(view), this::id, asked)
+        .or(
+            () ->
+                view.shared()
+                    .named(entity(), asked)
+                    .flatMap(id -> ObjectLookup.exact(all(view), this::id, id))
+                    .filter(found -> found.value().name().equals(asked)))
+        .orElseGet(
+            () ->
+                ObjectLookup.find(
+                    entity(),
+                    asked,
+                    all(view),
+                    Object::toString,
+                    (id, object) -> object.name().equals(asked)));
+  }
 }

@@ -1,6 +1,8 @@
 package io.skep.api.secret;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
+import io.skep.api.json.DockerMapper;
 import io.skep.model.json.DockerJson;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.container.LogDriver;
@@ -18,6 +20,18 @@ record PayloadRequest(
     @Nullable LogDriver driver,
     @Nullable LogDriver templating) {
   private static final int GROUP = 4;
+
+  /**
+   * Parses a body. Both kinds use this record, so errors get the name of Go's type for the kind.
+   */
+  static PayloadRequest read(JsonNode body, PayloadKind<?> kind) {
+    try {
+      return DockerMapper.read(body, PayloadRequest.class);
+    } catch (ApiException wrong) {
+      String ours = PayloadRequest.class.getSimpleName();
+      throw new ApiException(wrong.status(), wrong.words().replace(ours, kind.goName()));
+    }
+  }
 
   PayloadSpec spec() {
     return new PayloadSpec(name, labels, driver, templating);

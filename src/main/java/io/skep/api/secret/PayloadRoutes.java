@@ -13,7 +13,6 @@ import io.skep.api.json.MetaJson;
 import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.FilterSet;
 import io.skep.api.resource.Mutations;
-import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.api.resource.Versions;
 import io.skep.entity.CommandResult;
@@ -117,46 +116,14 @@ public final class PayloadRoutes<K extends Comparable<K>> {
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     ActiveSwarm swarm = gate.manager();
-    Found<K, SealedPayload> found = find(source.get(), request.variable("id"));
+    Found<K, SealedPayload> found = kind.find(source.get(), request.variable("id"));
     return CompletableFuture.completedFuture(ByteLists.one(json(swarm, found.id(), found.entry())));
-  }
-
-  private Found<K, SealedPayload> find(SwarmView view, String asked) {
-    return ObjectLookup.exact(kind.all(view), kind::id, asked)
-        .or(
-            () ->
-                view.shared()
-                    .named(kind.entity(), asked)
-                    .flatMap(id -> ObjectLookup.exact(kind.all(view), kind::id, id))
-                    .filter(found -> found.value().name().equals(asked)))
-        .orElseGet(
-            () ->
-                ObjectLookup.find(
-                    kind.entity(),
-                    asked,
-                    kind.all(view),
-                    Object::toString,
-                    (id, object) -> object.name().equals(asked)));
   }
 
   private record Created(@com.fasterxml.jackson.annotation.JsonProperty("ID") String id) {}
 
-  /**
-   * Parses the request. Both kinds use the same record, so the type name in error messages is
-   * adapted.
-   */
-  private PayloadRequest read(ApiRequest request) {
-    try {
-      return DockerMapper.read(request.json(), PayloadRequest.class);
-    } catch (ApiException wrong) {
-      String ours = PayloadRequest.class.getSimpleName();
-      throw new ApiException(
-          wrong.status(), String.valueOf(wrong.getMessage()).replace(ours, kind.goName()));
-    }
-  }
-
   private CompletionStage<ApiResponse> create(ApiRequest request) {
-    PayloadRequest sent = read(request);
+    PayloadRequest sent = PayloadRequest.read(request.json(), kind);
     byte[] payload = sent.payload();
     ActiveSwarm swarm = gate.manager();
     PayloadSpec spec = kind.kept(sent.spec());
@@ -203,7 +170,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   }
 
   private CompletionStage<ApiResponse> update(ApiRequest request) {
-    PayloadRequest sent = read(request);
+    PayloadRequest sent = PayloadRequest.read(request.json(), kind);
     byte[] payload = sent.payload();
     String version = request.query().text("version");
     if (!VERSION.matcher(version).matches()) {
@@ -217,7 +184,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
         kind.entity(),
         asked,
         () -> {
-          Found<K, SealedPayload> found = find(swarm.view().current(), asked);
+          Found<K, SealedPayload> found = kind.find(swarm.view().current(), asked);
           SealedPayload held = found.value();
           requireLabelsOnly(swarm, found.id(), held, sent, payload);
           Versions.require(found.entry(), Long.parseLong(version));
@@ -255,7 +222,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
         kind.entity(),
         asked,
         () -> {
-          K id = find(swarm.view().current(), asked).id();
+          K id = kind.find(swarm.view().current(), asked).id();
           return kind.ask(swarm.commands(), id, new RemovePayload(), ErrorResponses.meta(request))
               .thenApply(
                   commandResult -> {

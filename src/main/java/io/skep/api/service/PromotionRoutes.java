@@ -111,7 +111,7 @@ public final class PromotionRoutes {
   }
 
   private static JsonNode judged(ApiRequest request) {
-    return (request.body().isEmpty() ? Json.object() : request.json()).path(JUDGED);
+    return request.jsonOrEmpty().path(JUDGED);
   }
 
   /** Promotes none if one would be refused. */

@@ -81,7 +81,7 @@ public record ReleaseRoute(Gate gate, Idempotency keyed) {
 
   /** A misspelt node would mean all that are down, so nothing unknown is taken. */
   private static JsonNode read(ApiRequest request) {
-    JsonNode body = request.body().isEmpty() ? Json.object() : request.json();
+    JsonNode body = request.jsonOrEmpty();
     if (!body.isObject() || !body.propertyStream().allMatch(ReleaseRoute::isKnown)) {
       throw new ApiException(
           400,

@@ -1,8 +1,8 @@
 package io.skep.api.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.Gate;
+import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
@@ -42,10 +42,18 @@ public record VolumeChanges(Gate gate, Idempotency keyed) {
   }
 
   /** Reads the body of an update; empty if it asks for no availability. */
-  public static Optional<String> availability(JsonNode body) {
-    return Optional.ofNullable(DockerMapper.read(body, Update.class).spec())
+  public static Optional<String> availability(ApiRequest request) {
+    return Optional.ofNullable(DockerMapper.read(request.jsonOrEmpty(), Update.class).spec())
         .map(Update.Spec::availability)
         .filter(word -> !word.isEmpty());
+  }
+
+  /**
+   * Returns a new volume with the ids of its secrets; throws {@link ApiException} if it is invalid.
+   */
+  public static VolumeSpec checked(SwarmView view, VolumeSpec sent) {
+    ErrorResponses.require(VolumeSpecs.check(sent));
+    return VolumeRules.resolved(view, sent);
   }
 
   /** Adds them for requests that other managers forward. */
@@ -77,9 +85,8 @@ public record VolumeChanges(Gate gate, Idempotency keyed) {
         EntityKind.VOLUME,
         sent.name(),
         () -> {
-          ErrorResponses.require(VolumeSpecs.check(sent));
+          VolumeSpec spec = checked(swarm.view().current(), sent);
           VolumeId id = new VolumeId(swarm.ids().next());
-          VolumeSpec spec = VolumeRules.resolved(swarm.view().current(), sent);
           return send(swarm, request, id, new VolumeCommand.CreateVolume(spec))
               .thenApply(
                   _ -> {
@@ -101,8 +108,7 @@ public record VolumeChanges(Gate gate, Idempotency keyed) {
         () -> {
           long version = Versions.parse(request, "swarm object");
           VolumeId id = VolumeLookup.find(swarm.view().current(), asked);
-          String availability =
-              request.body().isEmpty() ? null : availability(request.json()).orElse(null);
+          String availability = availability(request).orElse(null);
           if (availability == null) {
             return CompletableFuture.completedFuture(ApiResponse.empty(200));
           }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Action;
 import io.skep.access.Rights;
+import io.skep.api.access.RequestActions.Effect;
 import io.skep.api.access.RouteRule.Scope;
 import io.skep.api.access.TeamSwarm.Answer;
 import io.skep.api.deploy.Drafts;
@@ -292,15 +293,15 @@ final class RequestActionsTest {
           Set.of(Scope.CONTAINER, Scope.EXEC).contains(rule.scope())
               && sent.target().contains(container.name());
       RequestActions read =
-          RequestActions.pinned(request, rule, active, isOfTask ? container : null, Rights.ALL);
+          RequestReaders.read(request, rule, active, isOfTask ? container : null, Rights.ALL);
       read.actions().stream()
           .distinct()
-          .forEach(each -> lines.add("needs " + text(each) + " " + read.nameOf(each, Rights.ALL)));
+          .forEach(each -> lines.add("needs " + text(each) + " " + read.nameOf(each, rule)));
       if (ApprovalFilter.concerns(rule)) {
-        String identity = read.identity(request.target().rawQuery());
+        String identity = read.identity(request, request.target().rawQuery());
         String key = ClientCaKey.of(active, active.view().current().policy().ca());
         approvalId = Tokens.fingerprint(key + identity).substring(0, 32);
-        String words = read.words();
+        String words = read.words(request);
         lines.add("words " + words);
         assertThat(words).endsWith(String.join(", ", read.changes()).strip());
         String plan = request.head().headers().value(Drafts.JUDGED).orElse("<plan>");
@@ -324,9 +325,9 @@ final class RequestActionsTest {
   private static String marks(RequestActions read) {
     return ", changes: "
         + read.changes().size()
-        + (read.isHarmless() ? ", harmless" : "")
-        + (read.changesNothing() ? ", unchanged" : "")
-        + (read.isOfEngine() ? ", of the engine" : "");
+        + (read.effect() == Effect.HARMLESS ? ", harmless" : "")
+        + (read.unchanged() != null ? ", unchanged" : "")
+        + (read.effect() == Effect.OF_ENGINE ? ", of the engine" : "");
   }
 
   /** Withdraws a request that is held, as only a limited number may wait. */

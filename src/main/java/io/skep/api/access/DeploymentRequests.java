@@ -1,0 +1,123 @@
+package io.skep.api.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.access.Action;
+import io.skep.access.Kind;
+import io.skep.access.Sight;
+import io.skep.access.Verb;
+import io.skep.api.deploy.DraftJson;
+import io.skep.api.deploy.Drafts;
+import io.skep.api.deploy.FoundDeployment;
+import io.skep.audit.history.DeploymentSummary;
+import io.skep.entity.deployment.Deployment;
+import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
+import io.skep.entity.deployment.ServiceStep;
+import io.skep.model.Cause;
+import io.skep.model.Decrypter;
+import io.skep.model.Meta;
+import io.skep.model.display.Masking;
+import io.skep.orchestrator.deploy.draft.Draft;
+import io.skep.orchestrator.deploy.draft.DraftNeeds;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Reads the requests about deployments, and pins the deployment and the plan that were judged. */
+final class DeploymentRequests {
+  private DeploymentRequests() {}
+
+  static RequestActions deploy(RequestContext it) throws IOException {
+    return of(it, Drafts.ofStack(it.swarm(), it.view(), it.asked(), body(it), meta(it)));
+  }
+
+  static RequestActions undo(RequestContext it) throws IOException {
+    JsonNode body = body(it);
+    return of(it, Drafts.ofUndo(it.swarm(), it.view(), pin(it), body, meta(it)));
+  }
+
+  /** The rollback is part of what its author was allowed. To stop half way is not. */
+  static RequestActions cancel(RequestContext it) throws IOException {
+    boolean rollsBack = body(it).path("rollback").asBoolean(true);
+    Deployment deployment = pin(it).value();
+    boolean isAuthor =
+        deployment.origin().principal().subject().equals(it.request().principal().subject());
+    List<Action> actions =
+        deployment.changes().services().stream()
+            .flatMap(ServiceStep::specs)
+            .map(spec -> new Action(Verb.UPDATE, Kind.SERVICE, spec.labels()))
+            .toList();
+    return RequestActions.about(deployment.spec().stack())
+        .needing(actions.isEmpty() ? it.rule().actions(Kind.SERVICE, deployment.labels()) : actions)
+        .changing(
+            List.of(rollsBack ? "take the deployment back" : "stop the deployment where it is"))
+        .harmlessIf(isAuthor && rollsBack);
+  }
+
+  /** The output is that of the service which has failed. */
+  static RequestActions output(RequestContext it) {
+    Deployment deployment = pin(it).value();
+    Map<String, String> labels =
+        Optional.ofNullable(deployment.failure())
+            .map(DeploymentFailed::service)
+            .flatMap(it.view()::service)
+            .map(each -> each.value().spec().labels())
+            .orElse(deployment.labels());
+    return RequestActions.about(deployment.spec().stack())
+        .needing(it.rule().actions(Kind.SERVICE, labels));
+  }
+
+  private static JsonNode body(RequestContext it) throws IOException {
+    return it.request().toApiRequest().jsonOrEmpty();
+  }
+
+  private static Meta meta(RequestContext it) {
+    return new Meta(Instant.now(), it.request().principal(), Cause.event(it.view().index()));
+  }
+
+  private static FoundDeployment pin(RequestContext it) {
+    Sight sight = new Sight(it.request().principal().subject(), it.rights());
+    FoundDeployment found =
+        FoundDeployment.named(it.swarm().history(), it.view(), sight, it.asked());
+    it.request().pin(it.rule().position(), found.id().value());
+    return found;
+  }
+
+  private static RequestActions of(RequestContext it, Draft draft) {
+    ViewReferences references = new ViewReferences(draft.view());
+    Map<Action, String> needs = DraftNeeds.of(draft, references);
+    Function<Action, String> name =
+        action -> {
+          // The words of a denial must not depend on which version has the content that was sent.
+          String sake = needs.getOrDefault(action, "");
+          ViewReferences.Named used = references.used().get(action);
+          return used == null
+                  || draft.compared().stream().anyMatch(each -> each.name().equals(sake))
+              ? sake
+              : used.name();
+        };
+    it.request().setHeader(Drafts.JUDGED, draft.fingerprint());
+    // The files may be in another directory, and the credentials newer, when a pipeline runs again.
+    String contents = contents(draft, it.swarm().secrets());
+    return RequestActions.about(DeploymentSummary.purpose(draft.spec()))
+        .needing(List.copyOf(needs.keySet()), name)
+        .changing(new DraftJson(draft, Masking.ON).lines())
+        .identifiedBy(String.join("\n", draft.fingerprint(), draft.spec().toString(), contents))
+        .harmlessIf(!draft.problems().isEmpty() || !draft.changes().any());
+  }
+
+  private static String contents(Draft draft, Decrypter box) {
+    return draft.changes().payloads().stream()
+        .flatMap(
+            step ->
+                Optional.ofNullable(step.content())
+                    .flatMap(content -> box.payload(step.object().persistenceId(), content))
+                    .stream())
+        .map(Base64.getEncoder()::encodeToString)
+        .collect(Collectors.joining(" "));
+  }
+}

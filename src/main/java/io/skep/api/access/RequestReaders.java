@@ -1,0 +1,105 @@
+package io.skep.api.access;
+
+import static java.util.Map.entry;
+
+import io.skep.access.Kind;
+import io.skep.access.Needs;
+import io.skep.access.Rights;
+import io.skep.api.access.RouteRule.Scope;
+import io.skep.api.exec.TaskContainer;
+import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.http.ApiException;
+import io.skep.api.http.IncomingRequest;
+import io.skep.api.secret.ConfigKind;
+import io.skep.api.secret.SecretKind;
+import io.skep.state.SwarmView;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The readers that the rows of {@code routes.txt} name. A reader finds the actions that a request
+ * needs, by the rules in {@link Needs}. It parses the request with the same function as the handler
+ * does, and replaces names by the ids of the objects that it has judged.
+ */
+final class RequestReaders {
+  /** Reads the requests of some routes. */
+  @FunctionalInterface
+  interface Reader {
+    RequestActions read(RequestContext context) throws IOException;
+  }
+
+  static final Map<String, Reader> BY_NAME =
+      Map.ofEntries(
+          entry("plain", RequestReaders::plain),
+          entry("create-service", ServiceRequests::create),
+          entry("update-service", ServiceRequests::update),
+          entry("roll-back", ServiceRequests::rollBack),
+          entry("promote-service", PromotionRequests::service),
+          entry("promote-stack", PromotionRequests::stack),
+          entry("rebalance", RebalanceRequest::read),
+          entry("run-command", EntryRequests::run),
+          entry("exec-command", EntryRequests::exec),
+          entry("update-node", ObjectRequests::updateNode),
+          entry("update-swarm", ObjectRequests::updateSwarm),
+          entry("create-network", ObjectRequests::createNetwork),
+          entry("remove-network", ObjectRequests::removeNetwork),
+          entry("create-secret", it -> ObjectRequests.createPayload(it, new SecretKind())),
+          entry("update-secret", it -> ObjectRequests.updatePayload(it, new SecretKind())),
+          entry("create-config", it -> ObjectRequests.createPayload(it, new ConfigKind())),
+          entry("update-config", it -> ObjectRequests.updatePayload(it, new ConfigKind())),
+          entry("create-volume", VolumeRequests::create),
+          entry("update-volume", VolumeRequests::update),
+          entry("remove-volume", VolumeRequests::remove),
+          entry("release-volume", VolumeRequests::release),
+          entry("deploy", DeploymentRequests::deploy),
+          entry("undo", DeploymentRequests::undo),
+          entry("cancel", DeploymentRequests::cancel),
+          entry("change-policy", PolicyRequests::any),
+          entry("define-role", it -> PolicyRequests.ofBody(it, PolicyRequests::role)),
+          entry("grant", it -> PolicyRequests.ofBody(it, PolicyRequests::grant)),
+          entry("protect", it -> PolicyRequests.ofBody(it, PolicyRequests::protection)),
+          entry("revoke", PolicyRequests::revoke),
+          entry("withdraw", PolicyRequests::withdraw));
+
+  private RequestReaders() {}
+
+  /** Throws {@link ApiException} if the request is malformed, or changes a missing object. */
+  static RequestActions read(
+      IncomingRequest request,
+      RouteRule rule,
+      ActiveSwarm swarm,
+      @Nullable TaskContainer container,
+      Rights rights)
+      throws IOException {
+    if (rule.scope() == Scope.OBJECT
+        || rule.scope() == Scope.DEPLOYMENT
+        || rule.kind() == Kind.ACCESS) {
+      request.body(); // before the view, as a client can delay it
+    }
+    SwarmView view = swarm.view().current();
+    String asked = rule.asked(request.target());
+    return rule.reader()
+        .read(new RequestContext(request, rule, swarm, view, rights, container, asked));
+  }
+
+  /** For a request whose body does not affect its rights: the scope and the verbs say it all. */
+  static RequestActions plain(RequestContext it) throws IOException {
+    return switch (it.rule().scope()) {
+      case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS -> RequestActions.NONE;
+      case ALL -> it.onAll().describedAs(it.request().target().rawQuery());
+      case OBJECT -> it.rule().method().equals("GET") ? inspect(it) : it.on(it.pinObject());
+      case CONTAINER, EXEC -> EntryRequests.container(it);
+      case DEPLOYMENT -> DeploymentRequests.output(it);
+      case APPROVAL -> PolicyRequests.decide(it);
+    };
+  }
+
+  private static RequestActions inspect(RequestContext it) {
+    try {
+      return it.on(it.pinObject());
+    } catch (ApiException missing) {
+      return it.onMissing(missing);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.skep.api.access;
+
+import io.skep.api.http.ApiRequest;
+import io.skep.api.json.DockerMapper;
+import io.skep.api.resource.ObjectLookup;
+import io.skep.api.revision.RevisionRoutes;
+import io.skep.api.service.ServiceChanges;
+import io.skep.api.service.ServiceNetworks;
+import io.skep.api.service.ServiceWrite;
+import io.skep.audit.history.Revision;
+import io.skep.entity.service.Service;
+import io.skep.model.spec.ServiceSpec;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+
+/** Reads creates, updates and rollbacks of services through {@link ServiceWrite}. */
+final class ServiceRequests {
+  private ServiceRequests() {}
+
+  static RequestActions create(RequestContext it) throws IOException {
+    ApiRequest request = it.request().toApiRequest();
+    ServiceSpec sent = ServiceWrite.sentSpec(request);
+    ServiceWrite write = ServiceWrite.ofCreate(request, it.swarm(), it.view(), sent, "");
+    String name = Objects.requireNonNullElse(write.asked().name(), "");
+    RequestActions wanted = of(it, write, it.onNew(name, write.asked().labels()));
+    pinNetworks(it, sent);
+    return wanted;
+  }
+
+  static RequestActions update(RequestContext it) throws IOException {
+    Labelled service = it.pinObjectToUpdate();
+    ApiRequest request = it.request().toApiRequest();
+    ServiceSpec sent = ServiceWrite.sentSpec(request);
+    var found = ObjectLookup.service(it.view(), service.id());
+    ServiceWrite write = ServiceWrite.ofUpdate(request, it.swarm(), it.view(), found, sent);
+    RequestActions wanted = of(it, write, it.onUpdated(service, write.asked().labels()));
+    if (ServiceWrite.isRollback(request)) {
+      return asRollback(wanted);
+    }
+    ServiceSpec pinned = pinNetworks(it, sent);
+    if (!write.changesNothing()) {
+      return wanted;
+    }
+    return wanted
+        .changing(List.of())
+        .answeredBy(
+            () -> {
+              ServiceChanges.checkUpdate(request, it.view(), service.id(), pinned);
+              return ServiceChanges.updated();
+            });
+  }
+
+  static RequestActions rollBack(RequestContext it) throws IOException {
+    Labelled service = it.pinObjectToUpdate();
+    ApiRequest request = it.request().toApiRequest();
+    Revision revision =
+        RevisionRoutes.revision(it.swarm(), service.id(), RevisionRoutes.number(request));
+    var found = ObjectLookup.service(it.view(), service.id());
+    ServiceWrite write = ServiceWrite.ofRollback(request, it.view(), found, revision);
+    return asRollback(of(it, write, it.onUpdated(service, write.asked().labels())));
+  }
+
+  private static RequestActions of(RequestContext it, ServiceWrite write, RequestActions verbs)
+      throws IOException {
+    Service old = write.old();
+    List<String> changes =
+        AskedChanges.between(it.view(), old == null ? null : old.spec(), write.result(it.view()));
+    String same =
+        write.asked().runsToCompletion()
+            ? "the same spec, which runs the job again"
+            : "the same spec, to store registry credentials or to resume its update";
+    ViewReferences references = new ViewReferences(it.view());
+    return verbs
+        .needing(write.needs(references), references.names(it))
+        .changing(changes.isEmpty() ? List.of(same) : changes)
+        .identifiedBy(DockerMapper.tree(write.asked()).toString());
+  }
+
+  private static RequestActions asRollback(RequestActions wanted) {
+    return wanted.describedAs("a rollback: " + wanted.detail());
+  }
+
+  /** Gives the handler the spec with the ids of the networks that were judged, and returns it. */
+  private static ServiceSpec pinNetworks(RequestContext it, ServiceSpec sent) {
+    ServiceSpec pinned = ServiceNetworks.resolved(it.view(), sent);
+    it.request().replaceBody(DockerMapper.tree(pinned));
+    return pinned;
+  }
+}
