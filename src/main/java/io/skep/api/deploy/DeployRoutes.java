@@ -160,10 +160,7 @@ public final class DeployRoutes {
         .commands()
         .deployment(
             id, new StartDeployment(planned.draft().started()), ErrorResponses.meta(request))
-        .thenApply(
-            result -> {
-              ErrorResponses.requireDone(result);
-              return ApiResponse.json(202, answer.put("id", id.value()));
-            });
+        .thenAccept(ErrorResponses::requireDone)
+        .thenApply(_ -> ApiResponse.json(202, answer.put("id", id.value())));
   }
 }

@@ -116,10 +116,7 @@ public final class DeploymentRoutes {
                         swarm
                             .commands()
                             .deployment(id, command, ErrorResponses.meta(request))
-                            .thenApply(
-                                result -> {
-                                  ErrorResponses.requireDone(result);
-                                  return ApiResponse.json(202, Map.of("id", id.value()));
-                                })));
+                            .thenAccept(ErrorResponses::requireDone)
+                            .thenApply(_ -> ApiResponse.json(202, Map.of("id", id.value())))));
   }
 }

@@ -21,6 +21,6 @@ public final class ForwardedNetworks {
                 request ->
                     networks.create(
                         request, DockerMapper.read(request.json(), NetworkRequest.class))))
-        .delete("/networks/{id}", gate.leading(networks::removeHere));
+        .delete("/networks/{id}", networks.removal());
   }
 }

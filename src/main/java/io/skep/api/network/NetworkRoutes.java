@@ -322,7 +322,7 @@ public final class NetworkRoutes {
                 return local.answer(request);
               });
     }
-    Handler ours = gate.leading(this::removeHere);
+    Handler ours = removal();
     Optional<Found<NetworkId, Network>> exact = exact(view.get(), asked, false);
     if (exact.isPresent()) {
       String words = "network " + asked + " is ambiguous (2 matches found based on name)";
@@ -343,25 +343,22 @@ public final class NetworkRoutes {
         .anyMatch(each -> each.getKey().value().startsWith(asked));
   }
 
-  CompletionStage<ApiResponse> removeHere(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.NETWORK,
-        asked,
-        () -> {
-          NetworkId id = find(swarm.view().current(), asked).id();
-          return new NetworkRemoval(swarm, id)
-              .run(ErrorResponses.meta(request))
-              .thenApply(
-                  commandResult -> {
-                    ErrorResponses.requireRemoved(
-                        commandResult, new NotFound(EntityKind.NETWORK, id.value()));
-                    return ApiResponse.empty(204);
-                  });
-        });
+  /** Has the leader remove a network of the swarm. */
+  Handler removal() {
+    return gate.leading(Mutations.ofObject(gate, EntityKind.NETWORK, NetworkRoutes::removeHere));
+  }
+
+  private static CompletionStage<ApiResponse> removeHere(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
+    NetworkId id = find(swarm.view().current(), asked).id();
+    return new NetworkRemoval(swarm, id)
+        .run(ErrorResponses.meta(request))
+        .thenApply(
+            commandResult -> {
+              ErrorResponses.requireRemoved(
+                  commandResult, new NotFound(EntityKind.NETWORK, id.value()));
+              return ApiResponse.empty(204);
+            });
   }
 
   /**

@@ -65,7 +65,7 @@ public final class NodeRoutes {
         .get("/nodes", gate.ofView(this::list))
         .get("/nodes/{id}", gate.ofView(this::inspect))
         .post("/nodes/{id}/update", this::update)
-        .delete("/nodes/{id}", this::remove);
+        .delete("/nodes/{id}", Mutations.ofObject(gate, EntityKind.NODE, NodeRoutes::remove));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
@@ -152,11 +152,8 @@ public final class NodeRoutes {
     return swarm
         .commands()
         .node(found.id(), command, ErrorResponses.meta(request))
-        .thenApply(
-            commandResult -> {
-              ErrorResponses.requireDone(commandResult);
-              return ApiResponse.empty(200);
-            });
+        .thenAccept(ErrorResponses::requireDone)
+        .thenApply(_ -> ApiResponse.empty(200));
   }
 
   private static void requireWord(String field, @Nullable String word, Set<String> words) {
@@ -165,28 +162,14 @@ public final class NodeRoutes {
     }
   }
 
-  private CompletionStage<ApiResponse> remove(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
+  private static CompletionStage<ApiResponse> remove(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
     boolean force = request.query().flag("force");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.NODE,
-        asked,
-        () -> {
-          NodeId id = ObjectLookup.node(swarm.view().current(), asked).id();
-          return Demotion.ended(swarm.view(), id)
-              .thenCompose(
-                  ended ->
-                      swarm
-                          .commands()
-                          .node(id, new RemoveNode(force), ErrorResponses.meta(request)))
-              .thenApply(
-                  commandResult -> {
-                    ErrorResponses.requireDone(commandResult);
-                    return ApiResponse.empty(200);
-                  });
-        });
+    NodeId id = ObjectLookup.node(swarm.view().current(), asked).id();
+    return Demotion.ended(swarm.view(), id)
+        .thenCompose(
+            ended -> swarm.commands().node(id, new RemoveNode(force), ErrorResponses.meta(request)))
+        .thenAccept(ErrorResponses::requireDone)
+        .thenApply(_ -> ApiResponse.empty(200));
   }
 }

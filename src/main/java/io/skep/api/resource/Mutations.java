@@ -1,11 +1,14 @@
 package io.skep.api.resource;
 
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -14,6 +17,21 @@ import java.util.function.Supplier;
 /** Runs requests that change the swarm, and records refusals in the audit trail. */
 public final class Mutations {
   private Mutations() {}
+
+  /** Changes one object, given as the client has named it. */
+  @FunctionalInterface
+  public interface OfObject {
+    CompletionStage<ApiResponse> run(ActiveSwarm swarm, ApiRequest request, String asked);
+  }
+
+  /** Returns the handler that runs a mutation of the object in the only variable of its path. */
+  public static Handler ofObject(Gate gate, EntityKind kind, OfObject mutation) {
+    return request -> {
+      ActiveSwarm swarm = gate.manager();
+      String asked = List.copyOf(request.variables().values()).getFirst();
+      return run(swarm, request, kind, asked, () -> mutation.run(swarm, request, asked));
+    };
+  }
 
   /**
    * Runs a mutation. If it is refused, with an exception or a failed stage, records that and passes

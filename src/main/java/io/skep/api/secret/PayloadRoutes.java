@@ -15,7 +15,6 @@ import io.skep.api.resource.FilterSet;
 import io.skep.api.resource.Mutations;
 import io.skep.api.resource.ObjectLookup.Found;
 import io.skep.api.resource.Versions;
-import io.skep.entity.CommandResult;
 import io.skep.entity.payload.PayloadCommand.CreatePayload;
 import io.skep.entity.payload.PayloadCommand.RemovePayload;
 import io.skep.entity.payload.PayloadCommand.UpdatePayload;
@@ -58,7 +57,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
         .get(path, gate.ofView(this::list))
         .post(path + "/create", this::create)
         .get(path + "/{id}", gate.ofView(this::inspect))
-        .delete(path + "/{id}", this::remove)
+        .delete(path + "/{id}", Mutations.ofObject(gate, kind.entity(), this::remove))
         .post(path + "/{id}/update", this::update);
   }
 
@@ -164,9 +163,8 @@ public final class PayloadRoutes<K extends Comparable<K>> {
     SealedBytes sealed = swarm.secrets().sealPayload(object(id), payload);
     return kind.ask(
             swarm.commands(), id, new CreatePayload(spec, sealed), ErrorResponses.meta(request))
-        .thenApply(
-            commandResult ->
-                done(commandResult, ApiResponse.json(201, new Created(id.toString()))));
+        .thenAccept(ErrorResponses::requireDone)
+        .thenApply(_ -> ApiResponse.json(201, new Created(id.toString())));
   }
 
   private CompletionStage<ApiResponse> update(ApiRequest request) {
@@ -194,7 +192,8 @@ public final class PayloadRoutes<K extends Comparable<K>> {
                   found.id(),
                   new UpdatePayload(wanted, held.revision()),
                   ErrorResponses.meta(request))
-              .thenApply(commandResult -> done(commandResult, ApiResponse.empty(200)));
+              .thenAccept(ErrorResponses::requireDone)
+              .thenApply(_ -> ApiResponse.empty(200));
         });
   }
 
@@ -213,28 +212,14 @@ public final class PayloadRoutes<K extends Comparable<K>> {
     }
   }
 
-  private CompletionStage<ApiResponse> remove(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
-    return Mutations.run(
-        swarm,
-        request,
-        kind.entity(),
-        asked,
-        () -> {
-          K id = kind.find(swarm.view().current(), asked).id();
-          return kind.ask(swarm.commands(), id, new RemovePayload(), ErrorResponses.meta(request))
-              .thenApply(
-                  commandResult -> {
-                    ErrorResponses.requireRemoved(
-                        commandResult, new NotFound(kind.entity(), id.toString()));
-                    return ApiResponse.empty(204);
-                  });
-        });
-  }
-
-  private static ApiResponse done(CommandResult commandResult, ApiResponse answer) {
-    ErrorResponses.requireDone(commandResult);
-    return answer;
+  private CompletionStage<ApiResponse> remove(ActiveSwarm swarm, ApiRequest request, String asked) {
+    K id = kind.find(swarm.view().current(), asked).id();
+    return kind.ask(swarm.commands(), id, new RemovePayload(), ErrorResponses.meta(request))
+        .thenApply(
+            commandResult -> {
+              ErrorResponses.requireRemoved(
+                  commandResult, new NotFound(kind.entity(), id.toString()));
+              return ApiResponse.empty(204);
+            });
   }
 }

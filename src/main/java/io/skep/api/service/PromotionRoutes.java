@@ -45,8 +45,12 @@ public final class PromotionRoutes {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.post("/skep/v1/services/{id}/promote", gate.leading(this::service));
-    routes.post("/skep/v1/stacks/{name}/promote", gate.leading(this::stack));
+    routes.post(
+        "/skep/v1/services/{id}/promote",
+        gate.leading(Mutations.ofObject(gate, EntityKind.SERVICE, PromotionRoutes::service)));
+    routes.post(
+        "/skep/v1/stacks/{name}/promote",
+        gate.leading(Mutations.ofObject(gate, EntityKind.SERVICE, PromotionRoutes::stack)));
   }
 
   /** Returns the services of a stack whose canaries wait, by name. */
@@ -65,49 +69,33 @@ public final class PromotionRoutes {
         .toList();
   }
 
-  private CompletionStage<ApiResponse> service(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.SERVICE,
-        asked,
-        () -> {
-          String named = request.query().text("revision");
-          if (!named.matches("\\d{0,18}")) {
-            throw new ApiException(
-                400, "revision: " + SpecFaults.quoted(named) + " (expected: a number)");
-          }
-          SwarmView view = swarm.view().current();
-          ServiceId id = ObjectLookup.service(view, asked).id();
-          if (!named.isEmpty()) {
-            require(view, id, new PromoteCanaries(Long.parseLong(named)));
-          }
-          return promote(swarm, view, request, List.of(id));
-        });
+  private static CompletionStage<ApiResponse> service(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
+    String named = request.query().text("revision");
+    if (!named.matches("\\d{0,18}")) {
+      throw new ApiException(
+          400, "revision: " + SpecFaults.quoted(named) + " (expected: a number)");
+    }
+    SwarmView view = swarm.view().current();
+    ServiceId id = ObjectLookup.service(view, asked).id();
+    if (!named.isEmpty()) {
+      require(view, id, new PromoteCanaries(Long.parseLong(named)));
+    }
+    return promote(swarm, view, request, List.of(id));
   }
 
-  private CompletionStage<ApiResponse> stack(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String stack = request.variable("name");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.SERVICE,
-        stack,
-        () -> {
-          SwarmView view = swarm.view().current();
-          JsonNode judged = judged(request);
-          List<ServiceId> ids =
-              waitingIn(view, stack).stream()
-                  .filter(id -> judged.isMissingNode() || judged.has(id.value()))
-                  .toList();
-          if (ids.isEmpty()) {
-            throw new ApiException(404, "no canaries wait in stack " + SpecFaults.quoted(stack));
-          }
-          return promote(swarm, view, request, ids);
-        });
+  private static CompletionStage<ApiResponse> stack(
+      ActiveSwarm swarm, ApiRequest request, String stack) {
+    SwarmView view = swarm.view().current();
+    JsonNode judged = judged(request);
+    List<ServiceId> ids =
+        waitingIn(view, stack).stream()
+            .filter(id -> judged.isMissingNode() || judged.has(id.value()))
+            .toList();
+    if (ids.isEmpty()) {
+      throw new ApiException(404, "no canaries wait in stack " + SpecFaults.quoted(stack));
+    }
+    return promote(swarm, view, request, ids);
   }
 
   private static JsonNode judged(ApiRequest request) {

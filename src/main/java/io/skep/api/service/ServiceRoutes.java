@@ -47,7 +47,8 @@ public final class ServiceRoutes {
         .get("/services", gate.ofView(this::list))
         .post("/services/create", changes::create)
         .get("/services/{id}", gate.ofView(this::inspect))
-        .delete("/services/{id}", this::remove)
+        .delete(
+            "/services/{id}", Mutations.ofObject(gate, EntityKind.SERVICE, ServiceRoutes::remove))
         .post("/services/{id}/update", changes::update);
   }
 
@@ -127,25 +128,17 @@ public final class ServiceRoutes {
     };
   }
 
-  private CompletionStage<ApiResponse> remove(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.SERVICE,
-        asked,
-        () -> {
-          ServiceId id = ObjectLookup.service(swarm.view().current(), asked).id();
-          return swarm
-              .commands()
-              .service(id, new RemoveService(), ErrorResponses.meta(request))
-              .thenApply(
-                  commandResult -> {
-                    ErrorResponses.requireRemoved(
-                        commandResult, new NotFound(EntityKind.SERVICE, id.value()));
-                    return ApiResponse.empty(200);
-                  });
-        });
+  private static CompletionStage<ApiResponse> remove(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
+    ServiceId id = ObjectLookup.service(swarm.view().current(), asked).id();
+    return swarm
+        .commands()
+        .service(id, new RemoveService(), ErrorResponses.meta(request))
+        .thenApply(
+            commandResult -> {
+              ErrorResponses.requireRemoved(
+                  commandResult, new NotFound(EntityKind.SERVICE, id.value()));
+              return ApiResponse.empty(200);
+            });
   }
 }

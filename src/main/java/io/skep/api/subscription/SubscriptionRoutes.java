@@ -58,9 +58,15 @@ public final class SubscriptionRoutes {
         .get(PATH, gate.leading(this::list))
         .post(PATH, gate.leading(this::create))
         .get(PATH + "/{id}", gate.leading(this::inspect))
-        .delete(PATH + "/{id}", gate.leading(this::remove))
+        .delete(
+            PATH + "/{id}",
+            gate.leading(
+                Mutations.ofObject(gate, EntityKind.SUBSCRIPTION, SubscriptionRoutes::remove)))
         .post(PATH + "/{id}/ack", gate.leading(this::acknowledge))
-        .post(PATH + "/{id}/redeliver", gate.leading(this::redeliver));
+        .post(
+            PATH + "/{id}/redeliver",
+            gate.leading(
+                Mutations.ofObject(gate, EntityKind.SUBSCRIPTION, SubscriptionRoutes::redeliver)));
   }
 
   /** Returns a subscription by its name or id; throws {@link ApiException} 404 if there is none. */
@@ -136,42 +142,26 @@ public final class SubscriptionRoutes {
             key.text().getBytes(StandardCharsets.US_ASCII));
   }
 
-  private CompletionStage<ApiResponse> remove(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.SUBSCRIPTION,
-        asked,
-        () -> {
-          SubscriptionId id = find(swarm.view().current(), asked).id();
-          return swarm
-              .commands()
-              .subscription(id, new RemoveSubscription(), ErrorResponses.meta(request))
-              .thenApply(
-                  result -> {
-                    ErrorResponses.requireRemoved(
-                        result, new NotFound(EntityKind.SUBSCRIPTION, id.value()));
-                    return ApiResponse.empty(204);
-                  });
-        });
+  private static CompletionStage<ApiResponse> remove(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
+    SubscriptionId id = find(swarm.view().current(), asked).id();
+    return swarm
+        .commands()
+        .subscription(id, new RemoveSubscription(), ErrorResponses.meta(request))
+        .thenApply(
+            result -> {
+              ErrorResponses.requireRemoved(
+                  result, new NotFound(EntityKind.SUBSCRIPTION, id.value()));
+              return ApiResponse.empty(204);
+            });
   }
 
-  private CompletionStage<ApiResponse> redeliver(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("id");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.SUBSCRIPTION,
-        asked,
-        () -> {
-          Found<SubscriptionId, Subscription> found = find(swarm.view().current(), asked);
-          ErrorResponses.require(found.value().lostSecret(found.id(), swarm.secrets()));
-          return carryOut(swarm, found.id(), new Redeliver(), request)
-              .thenApply(done -> ApiResponse.empty(204));
-        });
+  private static CompletionStage<ApiResponse> redeliver(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
+    Found<SubscriptionId, Subscription> found = find(swarm.view().current(), asked);
+    ErrorResponses.require(found.value().lostSecret(found.id(), swarm.secrets()));
+    return carryOut(swarm, found.id(), new Redeliver(), request)
+        .thenApply(done -> ApiResponse.empty(204));
   }
 
   /**

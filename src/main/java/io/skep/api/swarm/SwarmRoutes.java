@@ -95,11 +95,8 @@ public final class SwarmRoutes {
             () -> command(swarm, sent, cluster, rotation, meta),
             task -> Thread.ofVirtual().name("next-root").start(task))
         .thenCompose(command -> swarm.commands().cluster(command, meta))
-        .thenApply(
-            commandResult -> {
-              ErrorResponses.requireDone(commandResult);
-              return ApiResponse.empty(200);
-            });
+        .thenAccept(ErrorResponses::requireDone)
+        .thenApply(_ -> ApiResponse.empty(200));
   }
 
   private UpdateSwarm command(

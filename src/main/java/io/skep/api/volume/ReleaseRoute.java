@@ -8,6 +8,7 @@ import io.skep.api.gate.Gate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
+import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.http.Router;
 import io.skep.api.idempotency.Idempotency;
@@ -33,21 +34,16 @@ import java.util.concurrent.CompletionStage;
 public record ReleaseRoute(Gate gate, Idempotency keyed) {
   /** Adds the route to the table. */
   public void addTo(Router.Builder routes) {
-    routes.post("/skep/v1/volumes/{id}/release", gate.leading(keyed.once(this::handle)));
+    Handler release = Mutations.ofObject(gate, EntityKind.VOLUME, ReleaseRoute::release);
+    routes.post("/skep/v1/volumes/{id}/release", gate.leading(keyed.once(release)));
   }
 
-  private CompletionStage<ApiResponse> handle(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    return Mutations.run(
-        swarm, request, EntityKind.VOLUME, request.variable("id"), () -> release(swarm, request));
-  }
-
-  private static CompletionStage<ApiResponse> release(ActiveSwarm swarm, ApiRequest request) {
+  private static CompletionStage<ApiResponse> release(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
     JsonNode body = read(request);
     boolean withoutDriver = body.path("withoutDriver").asBoolean();
     SwarmView view = swarm.view().current();
-    ObjectLookup.Found<VolumeId, Volume> volume =
-        VolumeLookup.evenIfRemoved(view, request.variable("id"));
+    ObjectLookup.Found<VolumeId, Volume> volume = VolumeLookup.evenIfRemoved(view, asked);
     List<Attachment> attachments =
         switch (VolumeRelease.of(
             view, volume.value(), body.path("node").asText(""), withoutDriver)) {

@@ -69,11 +69,12 @@ public record VolumeChanges(Gate gate, Idempotency keyed) {
   }
 
   Handler updating() {
-    return gate.leading(keyed.once(this::update));
+    return gate.leading(
+        keyed.once(Mutations.ofObject(gate, EntityKind.VOLUME, VolumeChanges::update)));
   }
 
   Handler removing() {
-    return gate.leading(this::remove);
+    return gate.leading(Mutations.ofObject(gate, EntityKind.VOLUME, VolumeChanges::remove));
   }
 
   private CompletionStage<ApiResponse> create(ApiRequest request) {
@@ -97,47 +98,31 @@ public record VolumeChanges(Gate gate, Idempotency keyed) {
         });
   }
 
-  private CompletionStage<ApiResponse> update(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("name");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.VOLUME,
-        asked,
-        () -> {
-          long version = Versions.parse(request, "swarm object");
-          VolumeId id = VolumeLookup.find(swarm.view().current(), asked);
-          String availability = availability(request).orElse(null);
-          if (availability == null) {
-            return CompletableFuture.completedFuture(ApiResponse.empty(200));
-          }
-          ErrorResponses.require(VolumeSpecs.availability(availability));
-          return send(swarm, request, id, new VolumeCommand.UpdateVolume(availability, version))
-              .thenApply(_ -> ApiResponse.empty(200));
-        });
+  private static CompletionStage<ApiResponse> update(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
+    long version = Versions.parse(request, "swarm object");
+    VolumeId id = VolumeLookup.find(swarm.view().current(), asked);
+    String availability = availability(request).orElse(null);
+    if (availability == null) {
+      return CompletableFuture.completedFuture(ApiResponse.empty(200));
+    }
+    ErrorResponses.require(VolumeSpecs.availability(availability));
+    return send(swarm, request, id, new VolumeCommand.UpdateVolume(availability, version))
+        .thenApply(_ -> ApiResponse.empty(200));
   }
 
-  private CompletionStage<ApiResponse> remove(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    String asked = request.variable("name");
+  private static CompletionStage<ApiResponse> remove(
+      ActiveSwarm swarm, ApiRequest request, String asked) {
     boolean force = request.query().flag("force");
-    return Mutations.run(
-        swarm,
-        request,
-        EntityKind.VOLUME,
-        asked,
-        () -> {
-          SwarmView view = swarm.view().current();
-          return force && !VolumeLookup.knows(view, asked)
-              ? CompletableFuture.completedFuture(ApiResponse.empty(204))
-              : send(
-                      swarm,
-                      request,
-                      VolumeLookup.find(view, asked),
-                      new VolumeCommand.RemoveVolume(force))
-                  .thenApply(_ -> ApiResponse.empty(204));
-        });
+    SwarmView view = swarm.view().current();
+    return force && !VolumeLookup.knows(view, asked)
+        ? CompletableFuture.completedFuture(ApiResponse.empty(204))
+        : send(
+                swarm,
+                request,
+                VolumeLookup.find(view, asked),
+                new VolumeCommand.RemoveVolume(force))
+            .thenApply(_ -> ApiResponse.empty(204));
   }
 
   private static CompletionStage<Void> send(
