@@ -2,7 +2,7 @@ package io.skep.api.record;
 
 import java.util.Arrays;
 
-/** How the requests of a route get into the log: the last column of {@code routes.txt}. */
+/** How the requests of a route get into the log: a column of {@code routes.txt}. */
 public enum Recording {
   /** The events of the swarm's object that it changes name its principal. */
   EVENTS("events"),

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holds the last column of {@code routes.txt} against a manager and a worker. */
+/** Holds the records in {@code routes.txt} against a manager and a worker. */
 @Tag("integration")
 final class RecordedRoutesTest {
   private static final String SECRET = "hunter2";
