@@ -54,8 +54,13 @@ final class HistoryLength {
   }
 
   private static long asked(@Nullable Versioned<Cluster> cluster, Service service) {
-    long attempts = RestartPolicy.of(service.spec().taskTemplate()).attemptLimit();
-    return attempts > 0 ? unlimitedIfNegative(attempts + 1) : asked(cluster);
+    RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
+    if (policy.attemptLimit() > 0) {
+      return unlimitedIfNegative(policy.attemptLimit() + 1);
+    }
+    // Only its last ended task tells a periodic service from a crash loop.
+    boolean isPeriodic = policy.isPeriodic() && !service.spec().runsToCompletion();
+    return Math.max(asked(cluster), isPeriodic ? 2 : 0);
   }
 
   private static long asked(@Nullable Versioned<Cluster> cluster) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.Main;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.LocalDaemon;
@@ -45,7 +46,12 @@ final class OnCallTest {
   }
 
   private static String text(String path) {
-    return daemon.skep("api", "GET", "/skep/v1/" + path).orThrow();
+    return skep("api GET /skep/v1/" + path);
+  }
+
+  private static String skep(String words) {
+    return LocalDaemon.run(Main.commandLine(), (words + " --host " + daemon.uri()).split(" "))
+        .orThrow();
   }
 
   private static JsonNode get(String path) {
@@ -60,10 +66,7 @@ final class OnCallTest {
   void aCrashLoopFailsAndItsEndedTasksAreInTheChart() {
     daemon.docker().ok("swarm", "update", "--task-history-limit", "0");
     create("loop", "sleep 12; exit 3", "--restart-delay", "1s", "--limit-memory", "32M");
-    eventually(
-        () ->
-            assertThat(get("services/loop/health").at("/health/code").asText())
-                .isEqualTo("crash-loop"));
+    awaitVerdict("loop", "crash-loop");
 
     JsonNode usage = get("services/loop/usage?seconds=300");
     assertThat(usage.path("series").findValuesAsText("name")).containsExactly("loop.1");
@@ -76,6 +79,36 @@ final class OnCallTest {
     assertThat(get("nodes/" + node + "/usage").path("series").findValuesAsText("name"))
         .contains("loop");
     daemon.docker().ok("service", "rm", "loop");
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void periodicAndEvictedTasksHaveNotFailed() {
+    String node = daemon.docker().ok("node", "ls", "-q");
+    daemon.docker().ok("node", "update", "--label-add", "disk=ssd", node);
+    daemon.docker().ok("swarm", "update", "--task-history-limit", "0");
+    create("report", "true", "--restart-delay", "2m");
+    awaitVerdict("report", "periodic");
+    assertThat(skep("health report")).contains("idle");
+    daemon.docker().ok("swarm", "update", "--task-history-limit", "5");
+    create("moved", "exec sleep 600", "--constraint", "node.labels.disk==ssd");
+    awaitVerdict("moved", "running");
+    daemon.docker().ok("node", "update", "--label-rm", "disk", node);
+    awaitVerdict("moved", "unplaceable");
+
+    for (String name : List.of("report", "moved")) {
+      assertThat(get("services/" + name + "/usage").path("marks").findValuesAsText("kind"))
+          .containsExactly("deploy");
+      assertThat(get("stats?service=" + name).findValuesAsText("restarts")).containsOnly("0");
+    }
+    daemon.docker().ok("service", "rm", "report", "moved");
+  }
+
+  private static void awaitVerdict(String service, String code) {
+    eventually(
+        () ->
+            assertThat(get("services/" + service + "/health").at("/health/code").asText())
+                .isEqualTo(code));
   }
 
   @Test
