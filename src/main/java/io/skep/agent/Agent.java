@@ -2,11 +2,9 @@ package io.skep.agent;
 
 import io.skep.agent.AgentEvent.Tick;
 import io.skep.agent.TaskMessage.Word;
-import io.skep.agent.csi.VolumeDrivers;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineCalls;
 import io.skep.agent.usage.UsageSampler;
-import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
@@ -120,30 +118,6 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.monitor = monitor;
     long anywhere = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
     this.managers = new DispatcherSession(node, context.getSelf(), settings.batch(), anywhere);
-  }
-
-  /**
-   * Creates an agent whose tasks get no sockets of the API or cluster volumes, and are not
-   * measured.
-   */
-  public static Behavior<AgentMessage> create(
-      NodeId node,
-      AgentSettings settings,
-      Engine engine,
-      ContainerNetworks networks,
-      Path folder,
-      InstantSource clock) {
-    return create(
-        node,
-        settings,
-        engine,
-        networks,
-        null,
-        new UsageSampler(UsageSettings.OFF, engine::usage, clock),
-        new NodeVolumes(VolumeDrivers.NONE, engine, clock),
-        List::of,
-        folder,
-        clock);
   }
 
   /**

@@ -76,22 +76,4 @@ public record AgentSettings(
               .formatted(batch, calls, longCalls));
     }
   }
-
-  /** The settings that a daemon uses. */
-  public static AgentSettings defaults() {
-    return new AgentSettings(
-        Duration.ofSeconds(1),
-        Duration.ofSeconds(5),
-        200,
-        Duration.ofSeconds(20),
-        Duration.ofSeconds(30),
-        Duration.ofSeconds(30),
-        Duration.ofMillis(100),
-        Duration.ofSeconds(5),
-        Duration.ofMinutes(2),
-        Duration.ofMinutes(30),
-        Duration.ofSeconds(5),
-        16,
-        256);
-  }
 }

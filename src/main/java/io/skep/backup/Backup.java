@@ -58,11 +58,7 @@ final class Backup implements PastSource {
    * @param events how many follow
    * @param output the last output of failed tasks, encrypted; null in backups of earlier releases
    */
-  record Header(int format, long events, NodeKeys.Shared keys, @Nullable List<String> output) {
-    Header(int format, long events, NodeKeys.Shared keys) {
-      this(format, events, keys, null);
-    }
-  }
+  record Header(int format, long events, NodeKeys.Shared keys, @Nullable List<String> output) {}
 
   private final Path file;
   private final List<String> keys;

@@ -88,19 +88,7 @@ public final class SwarmRestore {
       String listen,
       @Nullable String advertise,
       boolean takeOver,
-      boolean drain) {
-    /** With a manager that gets tasks. */
-    public Request(
-        String moment,
-        Path from,
-        Source source,
-        Path to,
-        String listen,
-        @Nullable String advertise,
-        boolean takeOver) {
-      this(moment, from, source, to, listen, advertise, takeOver, false);
-    }
-  }
+      boolean drain) {}
 
   /** What a swarm is restored from. */
   public enum Source {

@@ -5,7 +5,6 @@ import io.skep.model.NodeId;
 import io.skep.model.spec.node.TlsInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -60,16 +59,11 @@ public final class Credentials {
   }
 
   /**
-   * Loads the credentials from the key store in this directory.
+   * Loads the credentials from this key store.
    *
    * @throws PkiException if there are none, the key store is locked, or key and certificate do not
    *     match
    */
-  public static Credentials load(Path folder) {
-    return load(KeyStoreFile.open(folder));
-  }
-
-  /** Loads the credentials from this key store. */
   public static Credentials load(KeyStoreFile keyStore) {
     byte[] stored =
         keyStore

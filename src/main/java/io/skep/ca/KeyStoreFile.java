@@ -143,11 +143,6 @@ public final class KeyStoreFile {
     lock = key;
   }
 
-  /** Whether a restart will require the unlock key. */
-  public synchronized boolean locksOnRestart() {
-    return lock != null;
-  }
-
   private void store(Map<String, byte[]> all, @Nullable UnlockKey key) {
     try {
       Form form =

@@ -127,17 +127,12 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
   }
 
   /**
-   * Cross-signs this root with another one, so that nodes that only trust the other root accept
-   * certificates signed by this one.
+   * Cross-signs a root with another one, so that nodes that only trust the issuer accept
+   * certificates signed by the subject. Does not need the subject's key.
    *
-   * @return PEM of an intermediate certificate, valid as long as this root is, so that a root which
-   *     has expired, or was created under a wrong clock, can still be replaced
+   * @return PEM of an intermediate certificate, valid as long as the subject is, so that a root
+   *     which has expired, or was created under a wrong clock, can still be replaced
    */
-  public String crossSignedBy(String certificatePem, String keyPem, SecureRandom random) {
-    return crossSigned(certificate, certificatePem, keyPem, random);
-  }
-
-  /** Cross-signs a root with this key. Only needs the root's certificate, not its key. */
   public static String crossSigned(
       String subject, String issuer, String issuerKey, SecureRandom random) {
     X509Certificate own = Pem.first(subject);

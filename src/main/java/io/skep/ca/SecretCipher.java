@@ -1,13 +1,8 @@
 package io.skep.ca;
 
-import io.skep.files.AtomicFile;
-import io.skep.files.Directories;
 import io.skep.model.Sealed;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -27,30 +22,6 @@ public final class SecretCipher {
   private SecretCipher(byte[] key, SecureRandom random) {
     this.key = new SecretKeySpec(key, "AES");
     this.random = random;
-  }
-
-  /**
-   * Opens the cipher with the key in this file, or creates the file with mode 0600.
-   *
-   * <p>The caller must hold the lock of the data directory, so that no two keys are created at
-   * once.
-   *
-   * @throws IOException if the file cannot be read or created, or does not contain a key. An
-   *     existing key is never overwritten, since everything encrypted with it would be lost
-   */
-  public static SecretCipher open(Path keyFile) throws IOException {
-    SecureRandom random = new SecureRandom();
-    if (Files.notExists(keyFile)) {
-      byte[] created = new byte[KEY_BYTES];
-      random.nextBytes(created);
-      Files.createDirectories(Directories.parent(keyFile));
-      AtomicFile.replace(keyFile, created, AtomicFile.PRIVATE);
-    }
-    byte[] key = Files.readAllBytes(keyFile);
-    if (key.length != KEY_BYTES) {
-      throw new IOException(keyFile + ": " + key.length + " bytes (expected: " + KEY_BYTES + ")");
-    }
-    return new SecretCipher(key, random);
   }
 
   /**

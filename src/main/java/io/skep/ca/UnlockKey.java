@@ -40,11 +40,6 @@ public final class UnlockKey {
     }
   }
 
-  /** The raw key, 32 bytes. */
-  public byte[] bytes() {
-    return Arrays.copyOf(bytes, bytes.length);
-  }
-
   /** The key as users see it; a secret. */
   public String text() {
     return PREFIX + Base64.getEncoder().withoutPadding().encodeToString(bytes);

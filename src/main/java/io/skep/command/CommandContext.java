@@ -22,9 +22,4 @@ public record CommandContext(
     LongSupplier committed,
     Supplier<Optional<String>> trouble,
     Limits limits,
-    UnaryOperator<Meta> stamp) {
-  /** A context with the default limits and a clock that is never set. */
-  public CommandContext(LiveView view, LongSupplier committed, Supplier<Optional<String>> trouble) {
-    this(view, committed, trouble, Limits.DEFAULT, UnaryOperator.identity());
-  }
-}
+    UnaryOperator<Meta> stamp) {}

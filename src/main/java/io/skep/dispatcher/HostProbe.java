@@ -7,20 +7,6 @@ import java.util.function.Predicate;
 
 /** Probes hosts, to distinguish a failed host from one where only the daemon has failed. */
 public interface HostProbe {
-  /** A probe that gets no answers: every silent node counts as failed together with its host. */
-  HostProbe NONE =
-      new HostProbe() {
-        @Override
-        public void ask(Map<NodeId, String> hosts) {
-          // Sends no probes.
-        }
-
-        @Override
-        public boolean answers(NodeId node) {
-          return false;
-        }
-      };
-
   /**
    * Starts to probe these hosts; does not block.
    *

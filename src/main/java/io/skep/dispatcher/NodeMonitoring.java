@@ -23,17 +23,6 @@ public record NodeMonitoring(
     FailureDetectorSettings settings,
     LongSupplier nanos,
     NodeClocks clocks) {
-  /** Returns a monitoring without gossip and probes, where only missing heartbeats count. */
-  public static NodeMonitoring silence() {
-    return new NodeMonitoring(
-        Set::of,
-        HostProbe.NONE,
-        () -> TaskProber.NONE,
-        FailureDetectorSettings.defaults(),
-        System::nanoTime,
-        new NodeClocks());
-  }
-
   /** Returns a monitoring with gossip, and with probes of the hosts of silent nodes. */
   public static NodeMonitoring gossip(
       Supplier<Set<NodeId>> unreachable, FailureDetectorSettings settings, NodeClocks clocks) {

@@ -17,9 +17,4 @@ public record SessionSettings(Duration heartbeat, Duration silence, int admitted
       throw new IllegalArgumentException("admitted: " + admitted + " (expected: >= 1)");
     }
   }
-
-  /** Returns the defaults, which suit some thousand agents. */
-  public static SessionSettings defaults() {
-    return new SessionSettings(Duration.ofSeconds(1), Duration.ofSeconds(10), 32);
-  }
 }

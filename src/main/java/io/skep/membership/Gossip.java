@@ -119,11 +119,6 @@ public final class Gossip implements AutoCloseable {
         });
   }
 
-  /** Removes a listener; a call in progress is not interrupted. */
-  public void unlisten(GossipListener listener) {
-    listeners.remove(listener);
-  }
-
   /**
    * Makes this node the seed, because it is the leader. Does nothing if it is already connected to
    * others.

@@ -13,10 +13,4 @@ import java.time.Duration;
  *     it is back
  */
 public record GossipSettings(
-    Duration heartbeat, Duration pause, Duration patience, Duration forget) {
-  /** The default settings, which cost an idle node little. */
-  public static GossipSettings defaults() {
-    return new GossipSettings(
-        Duration.ofSeconds(10), Duration.ofSeconds(3), Duration.ofMinutes(1), Duration.ofHours(1));
-  }
-}
+    Duration heartbeat, Duration pause, Duration patience, Duration forget) {}

@@ -123,12 +123,6 @@ public final class Forecast {
     }
   }
 
-  /** Predicts the effect of these events of a service with {@link Effort#FULL}. */
-  public static Outcome of(
-      SwarmView view, ServiceId id, List<ServiceEvent> change, Meta meta, Supplier<TaskId> ids) {
-    return of(view, id, change, meta, ids, Effort.FULL);
-  }
-
   /**
    * Predicts the effect of these events of a service.
    *

@@ -109,11 +109,6 @@ public sealed interface AgentAnswer
       List<Integer> nodes,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean withoutAddress)
       implements AgentAnswer {
-    /** Those of a node that has such an address. */
-    public PortRoutes(List<String> here, List<Integer> nodes) {
-      this(here, nodes, false);
-    }
-
     /** Copies the lists. */
     public PortRoutes {
       here = List.copyOf(here);

@@ -136,11 +136,6 @@ public sealed interface AgentQuestion {
     public ReadPort {
       blocks = blocks == null ? List.of() : List.copyOf(blocks);
     }
-
-    /** A port on all addresses. */
-    public ReadPort(String protocol, long port) {
-      this(protocol, port, List.of());
-    }
   }
 
   /**

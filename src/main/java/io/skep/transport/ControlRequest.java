@@ -41,16 +41,6 @@ public final class ControlRequest {
     this.materializer = materializer;
   }
 
-  /** The HTTP method. */
-  public String method() {
-    return http.method().value();
-  }
-
-  /** The decoded path. */
-  public String path() {
-    return http.getUri().getPathString();
-  }
-
   /** The underlying HTTP request. */
   public HttpRequest http() {
     return http;

@@ -73,7 +73,7 @@ final class DriverValuesTest extends AgentBench {
   private TestDispatcher leader() {
     ContainerNetworks none = ContainerNetworks.none("");
     return new TestDispatcher(
-        KIT, Agent.create(NODE, TestDispatcher.QUICK, engine, none, folder, clock));
+        KIT, PlainAgent.create(NODE, TestDispatcher.QUICK, engine, none, folder, clock));
   }
 
   private static TaskDependencies met(DriverSupply supply, Payload... payloads) {

@@ -72,7 +72,7 @@ public final class TestDispatcher implements AutoCloseable {
       Path folder,
       InstantSource clock,
       AgentSettings settings) {
-    this(kit, Agent.create(Tasks.NODE, settings, engine, networks, folder, clock));
+    this(kit, PlainAgent.create(Tasks.NODE, settings, engine, networks, folder, clock));
   }
 
   /** Starts this agent. */

@@ -3,11 +3,11 @@ package io.skep.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.api.event.SwarmEvents;
 import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.swarm.SwarmInfoSection;
+import io.skep.api.system.NoSwarm;
 import io.skep.api.system.SystemRoutes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,8 +80,8 @@ final class GoldenFleetTest {
           SystemRoutes.add(
               routes,
               local,
-              new SwarmInfoSection(member),
-              SwarmEvents.none(),
+              new SwarmInfoSection(member, List::of),
+              NoSwarm.events(),
               "1",
               Clock.systemUTC());
         });

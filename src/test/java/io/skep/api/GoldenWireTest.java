@@ -2,13 +2,13 @@ package io.skep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.api.event.SwarmEvents;
 import io.skep.api.gate.InterfaceNames;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.network.NetworkRoutes;
 import io.skep.api.swarm.SwarmInfoSection;
+import io.skep.api.system.NoSwarm;
 import io.skep.api.system.SystemRoutes;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
@@ -84,8 +84,8 @@ final class GoldenWireTest {
                   SystemRoutes.add(
                       routes,
                       local,
-                      new SwarmInfoSection(world),
-                      SwarmEvents.none(),
+                      new SwarmInfoSection(world, List::of),
+                      NoSwarm.events(),
                       "1",
                       Clock.systemUTC());
                 })) {

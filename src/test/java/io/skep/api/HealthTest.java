@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.access.Rights;
+import io.skep.api.health.ClientSight;
 import io.skep.api.health.Health;
 import io.skep.api.health.HealthRoutes;
 import io.skep.api.health.Metrics;
@@ -13,6 +15,7 @@ import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -27,7 +30,13 @@ final class HealthTest extends ApiBench {
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
     Health health = new Health(world, local, () -> inside);
-    new HealthRoutes(health, new Metrics(new Nothing())).addTo(routes);
+    new HealthRoutes(
+            health,
+            new Metrics(new Nothing()),
+            List::of,
+            List::of,
+            new ClientSight(Optional::empty, _ -> Rights.ALL))
+        .addTo(routes);
   }
 
   private static final class Nothing implements MetricsSource {

@@ -47,7 +47,7 @@ final class SdkWireTest {
             engine.address(),
             (routes, local) -> {
               NetworkRoutes.add(routes, local, world);
-              DowngradedRoutes.add(routes, local);
+              DowngradedRoutes.add(routes, local, list -> list, create -> create);
               SwarmApi.addTo(routes, local, world, Duration.ofHours(24));
             });
     client = facade.client();

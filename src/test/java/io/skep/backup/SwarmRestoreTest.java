@@ -159,6 +159,7 @@ final class SwarmRestoreTest {
             to,
             "127.0.0.1:" + FreePorts.next(),
             "127.0.0.1",
+            false,
             false),
         settings.all(),
         () -> "",

@@ -9,6 +9,7 @@ import io.skep.journal.EventLog;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.raft.LongLog;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
 import io.skep.state.LiveView;
 import io.skep.state.checkpoint.ViewCheckpoints;
 import java.io.IOException;
@@ -95,7 +96,8 @@ public final class HistoryBench {
             CauseReport.of(
                 view.current(),
                 chains.chain(view.current(), "task", tasks.next().value()),
-                index -> history.before(view, index)));
+                index -> history.before(view, index),
+                Masking.ON));
   }
 
   private static void measure(String what, Supplier<?> question) {

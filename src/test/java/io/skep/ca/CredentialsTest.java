@@ -43,7 +43,7 @@ final class CredentialsTest {
         pki.certified(pki.identity("n1", NodeRole.MANAGER), Instant.now());
     Credentials.create(KeyStoreFile.open(own), nodeCertificate);
 
-    Credentials again = Credentials.load(own);
+    Credentials again = Credentials.load(KeyStoreFile.open(own));
 
     assertThat(again.identity()).isEqualTo(pki.identity("n1", NodeRole.MANAGER));
     assertThat(again.certified()).isEqualTo(nodeCertificate);
@@ -169,7 +169,8 @@ final class CredentialsTest {
   void aRootGivesWayToAnotherWithoutAMomentOfDistrust() throws Exception {
     TestPki pki = new TestPki(folder, "swarm");
     RootCa next = RootCa.create(Instant.now(), RANDOM);
-    String cross = next.crossSignedBy(pki.root().certificate(), pki.root().key(), RANDOM);
+    String cross =
+        RootCa.crossSigned(next.certificate(), pki.root().certificate(), pki.root().key(), RANDOM);
     CertificateAuthority certificateAuthority =
         CertificateAuthority.of(next.certificate(), next.key(), cross);
     Identity identity = pki.identity("w1", NodeRole.WORKER);
@@ -202,7 +203,7 @@ final class CredentialsTest {
         CertificateAuthority.of(
             false1.certificate(),
             false1.key(),
-            false1.crossSignedBy(false2.certificate(), false2.key(), RANDOM));
+            RootCa.crossSigned(false1.certificate(), false2.certificate(), false2.key(), RANDOM));
     NodeCertificate forged =
         TestPki.certified(
             impostor,

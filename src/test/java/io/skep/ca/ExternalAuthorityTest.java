@@ -113,7 +113,7 @@ final class ExternalAuthorityTest {
       assertThatThrownBy(() -> authority.sign(request, who, "", root))
           .isInstanceOf(PkiException.class)
           .hasMessage("x509: certificate signed by unknown authority");
-      String crossed = next.crossSignedBy(root, pki.root().key(), RANDOM);
+      String crossed = RootCa.crossSigned(next.certificate(), root, pki.root().key(), RANDOM);
       assertThat(authority.sign(request, who, crossed, root)).endsWith(crossed);
     }
   }

@@ -29,7 +29,7 @@ final class PayloadKeysTest {
 
   @BeforeEach
   void open() throws IOException {
-    secretCipher = SecretCipher.open(folder.resolve("vault.key"));
+    secretCipher = SecretCipher.of(new byte[32]);
     file = folder.resolve("keys").resolve("payload.keys");
   }
 
@@ -138,7 +138,7 @@ final class PayloadKeysTest {
     try (var all = Files.list(folder.resolve("keys"))) {
       assertThat(all).containsExactly(file);
     }
-    SecretCipher stranger = SecretCipher.open(folder.resolve("stranger.key"));
+    SecretCipher stranger = SecretCipher.of("x".repeat(32).getBytes(StandardCharsets.UTF_8));
     assertThatThrownBy(() -> PayloadKeys.open(file, stranger))
         .isInstanceOf(IllegalStateException.class);
   }

@@ -131,7 +131,8 @@ final class RootCaTest {
     SecureRandom random = new SecureRandom();
     RootCa expired = RootCa.create(Instant.EPOCH, random);
     RootCa next = RootCa.create(Instant.now(), random);
-    String crossSigned = next.crossSignedBy(expired.certificate(), expired.key(), random);
+    String crossSigned =
+        RootCa.crossSigned(next.certificate(), expired.certificate(), expired.key(), random);
     Identity manager = new Identity(new ClusterId("c1"), new NodeId("n1"), NodeRole.MANAGER);
     String chain =
         CertificateAuthority.of(next.certificate(), next.key(), crossSigned)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.skep.audit.eventtree.EventTree;
+import io.skep.audit.eventtree.LogRoot;
 import io.skep.audit.proof.SignerKey;
 import io.skep.journal.raft.TestJournal;
 import io.skep.testbed.SavedAs;
@@ -154,7 +155,7 @@ final class ExportAndVerifyTest {
         .startsWith("301 events, the last of ")
         .endsWith("\nkey   " + tree.key() + "\n");
     assertThat(run("verify", "--json", export.toString()).out())
-        .contains("\"events\" : 301", "\"root\" : \"" + EventTree.rootOf(journal.log()) + "\"");
+        .contains("\"events\" : 301", "\"root\" : \"" + LogRoot.of(journal.log()) + "\"");
   }
 
   /** What somebody does to the lines of a file, and what must be said about it. */

@@ -8,6 +8,7 @@ import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.model.Recorded;
+import io.skep.model.limit.Limits;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.testdata.Life;
@@ -21,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.testkit.JournalOperation;
@@ -138,7 +140,12 @@ final class Stage implements AutoCloseable {
             router,
             first,
             open,
-            new CommandContext(view, () -> committed, () -> Optional.ofNullable(trouble)),
+            new CommandContext(
+                view,
+                () -> committed,
+                () -> Optional.ofNullable(trouble),
+                Limits.DEFAULT,
+                UnaryOperator.identity()),
             managers -> true,
             maximumWaiting)
         .within(timeout);

@@ -22,7 +22,6 @@ import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Again;
 import io.skep.protocol.AgentMessage.Assignments;
 import io.skep.protocol.DispatcherMessage;
-import io.skep.protocol.probe.TaskProber;
 import io.skep.protocol.secret.SecretDrivers;
 import io.skep.simulation.InMemoryCommands;
 import io.skep.simulation.Specs;
@@ -133,7 +132,7 @@ final class DispatcherTest {
             Sealed::base64,
             SecretDrivers.NONE,
             new NodeMonitoring(
-                () -> unreachable, hosts, () -> TaskProber.NONE, settings, nanos::get, clocks)));
+                () -> unreachable, hosts, () -> NoProbes.TASKS, settings, nanos::get, clocks)));
   }
 
   private void pass(Duration all) {

@@ -2,7 +2,7 @@ package io.skep.leader;
 
 import io.skep.command.Commands;
 import io.skep.command.SwarmClock;
-import io.skep.dispatcher.NodeMonitoring;
+import io.skep.dispatcher.NoProbes;
 import io.skep.model.IdSource;
 import io.skep.model.Sealed;
 import io.skep.model.limit.Limits;
@@ -38,7 +38,7 @@ public final class Orchestration {
           CompletableFuture<ActorRef<DispatcherMessage>> dispatcher = new CompletableFuture<>();
           RunningDuties.start(
                   context,
-                  Duties.orchestration(term, NodeMonitoring.silence(), dispatcher::complete),
+                  Duties.orchestration(term, NoProbes.monitoring(), dispatcher::complete),
                   clock)
               .open();
           return Behaviors.receiveMessage(

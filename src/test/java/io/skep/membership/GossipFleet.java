@@ -1,6 +1,7 @@
 package io.skep.membership;
 
 import io.skep.ca.Credentials;
+import io.skep.daemon.settings.DefaultSettings;
 import io.skep.model.NodeId;
 import io.skep.testdata.TestPki;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ final class GossipFleet implements AutoCloseable {
             "127.0.0.1",
             name,
             credentials.context(peer -> true),
-            GossipSettings.defaults());
+            DefaultSettings.gossip());
     names.put(gossip, name);
     return gossip;
   }

@@ -1,6 +1,7 @@
 package io.skep.membership;
 
 import com.typesafe.config.Config;
+import io.skep.daemon.settings.DefaultSettings;
 import io.skep.model.NodeId;
 import java.util.Locale;
 import java.util.Random;
@@ -32,7 +33,7 @@ final class GossipSize {
   /** Returns a table with a row for each number of members. */
   static String table(int... sizes) {
     GossipAddress here = new GossipAddress("127.0.0.1", 0);
-    Config config = GossipSystem.config(here, here, new NodeId("paper"), GossipSettings.defaults());
+    Config config = GossipSystem.config(here, here, new NodeId("paper"), DefaultSettings.gossip());
     long frame = config.getBytes("pekko.remote.artery.advanced.maximum-frame-size");
     StringBuilder table =
         new StringBuilder(

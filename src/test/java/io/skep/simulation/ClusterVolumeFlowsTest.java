@@ -23,6 +23,7 @@ import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
+import io.skep.model.display.Masking;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.ServiceSpec;
@@ -89,7 +90,8 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     NodeId node = running(id).getFirst().nodeId();
     List<ServiceEvent> change =
         List.of(new ServiceEvent.ServiceUpdated(database.withImage("db:2")));
-    Forecast.Outcome outcome = Forecast.of(swarm.view(), id, change, swarm.user(), this::nextTask);
+    Forecast.Outcome outcome =
+        Forecast.of(swarm.view(), id, change, swarm.user(), this::nextTask, Effort.FULL);
     assertThat(outcome.moves())
         .map(Forecast.Move::kind)
         .containsExactly(Forecast.Move.Kind.STOP, Forecast.Move.Kind.START);
@@ -307,6 +309,8 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     return UndoPlan.of(
         Stream.of(events),
         index -> SwarmView.empty().applyAll(log.subList(0, (int) index - 1)),
-        swarm.view());
+        swarm.view(),
+        swarm.view(),
+        Masking.ON);
   }
 }

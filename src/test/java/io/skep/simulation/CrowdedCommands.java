@@ -6,6 +6,7 @@ import io.skep.command.admission.AdmissionRule;
 import io.skep.command.admission.Quorum;
 import io.skep.entity.CommandResult;
 import io.skep.model.NodeId;
+import io.skep.model.limit.Limits;
 import io.skep.state.LiveView;
 import io.skep.whatif.Timeline;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The entities of a leader whose writes take time, so that commands run concurrently. The leader
@@ -45,7 +47,12 @@ final class CrowdedCommands extends InMemoryCommands {
 
   private AdmissionControl decisions() {
     return new AdmissionControl(
-        new CommandContext(view, this::size, () -> Optional.of("no space").filter(why -> outage)),
+        new CommandContext(
+            view,
+            this::size,
+            () -> Optional.of("no space").filter(why -> outage),
+            Limits.DEFAULT,
+            UnaryOperator.identity()),
         LONGEST,
         begin -> time.after(chance.millis(1), begin));
   }

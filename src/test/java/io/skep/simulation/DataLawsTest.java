@@ -388,7 +388,8 @@ final class DataLawsTest extends LawBench {
                     db,
                     List.of(new ServiceEvent.ServiceUpdated(moved)),
                     swarm.user(),
-                    () -> new TaskId(ids.next()))
+                    () -> new TaskId(ids.next()),
+                    Effort.FULL)
                 .moves())
         .flatMap(Forecast.Move::leftBehind)
         .containsExactly(new LeftData("data", home, "n1", "moved by skep rebalance", false));

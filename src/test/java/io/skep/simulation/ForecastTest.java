@@ -16,6 +16,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateStatus;
+import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.Forecast.Move;
 import io.skep.state.SwarmView;
@@ -41,7 +42,12 @@ final class ForecastTest {
         new Meta(
             swarm.clock().instant(), Principal.user("root", 0), Cause.command("1", "a dry run"));
     return Forecast.of(
-        swarm.view(), id, List.of(new ServiceUpdated(spec)), meta, () -> new TaskId(ids.next()));
+        swarm.view(),
+        id,
+        List.of(new ServiceUpdated(spec)),
+        meta,
+        () -> new TaskId(ids.next()),
+        Effort.FULL);
   }
 
   private static Stream<Task> tasks(SwarmView view, ServiceId id) {
@@ -65,7 +71,8 @@ final class ForecastTest {
             id,
             List.of(new ServiceCreated(spec)),
             meta,
-            () -> new TaskId(ids.next()));
+            () -> new TaskId(ids.next()),
+            Effort.FULL);
     assertThat(foretold.whole()).isTrue();
     assertThat(swarm.commands().size()).isEqualTo(written);
     assertThat(swarm.view().services()).isEmpty();

@@ -16,6 +16,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateDeadline;
 import io.skep.orchestrator.CheckedForecast;
+import io.skep.orchestrator.Effort;
 import io.skep.orchestrator.Forecast;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -153,7 +154,8 @@ final class LongForecastTest {
 
   private Forecast.Outcome forecast(
       SwarmView view, ServiceId id, ServiceEvent change, Instant now) {
-    return Forecast.of(view, id, List.of(change), meta(now), () -> new TaskId(ids.next()));
+    return Forecast.of(
+        view, id, List.of(change), meta(now), () -> new TaskId(ids.next()), Effort.FULL);
   }
 
   private static Meta meta(Instant now) {

@@ -10,6 +10,7 @@ import io.skep.entity.service.ServiceEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.Effort;
@@ -174,7 +175,13 @@ final class Operator {
       return;
     }
     Change change = changes.get(changes.size() - 1 - chance.below(Math.min(5, changes.size())));
-    UndoPlan plan = UndoPlan.of(Stream.of(change.event()), index -> change.before(), swarm.view());
+    UndoPlan plan =
+        UndoPlan.of(
+            Stream.of(change.event()),
+            index -> change.before(),
+            swarm.view(),
+            swarm.view(),
+            Masking.ON);
     if (plan.conflicts().isEmpty()) {
       plan.steps().forEach(this::take);
     }

@@ -9,6 +9,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.NodeId;
+import io.skep.model.display.Masking;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.FinishedLog;
@@ -85,7 +86,7 @@ final class RestoreWitness {
     SwarmView now = past.after(index);
     EventHistory history = new FinishedLog(past.events().subList(0, (int) now.index())).history();
     List<LoggedEvent> chain = new CauseChain(history).chain(now, kind, id);
-    return CauseReport.of(now, chain, each -> log.history().before(log.view(), each))
+    return CauseReport.of(now, chain, each -> log.history().before(log.view(), each), Masking.ON)
         .because()
         .stream()
         .map(CauseReport.Line::text)

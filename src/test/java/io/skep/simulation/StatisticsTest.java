@@ -57,7 +57,9 @@ final class StatisticsTest {
         new ServiceStatistics(
             SwarmView.empty().applyAll(log.subList(0, from)),
             new Period(timeOf(log.get(from)), end),
-            Optional.empty());
+            List.of(),
+            Optional.empty(),
+            spec -> true);
     log.subList(from, log.size()).forEach(statistics::next);
     return statistics.end().stream()
         .filter(week -> week.wanted().isPositive())

@@ -243,7 +243,8 @@ final class TaskOutcomesTest {
   private ServiceWeek statistics() {
     Instant start = bench.service("a").createdAt().minusSeconds(1);
     ServiceStatistics statistics =
-        new ServiceStatistics(SwarmView.empty(), new Period(start, now()), Optional.empty());
+        new ServiceStatistics(
+            SwarmView.empty(), new Period(start, now()), List.of(), Optional.empty(), spec -> true);
     bench.swarm.log().log().forEach(statistics::next);
     return statistics.end().getFirst();
   }

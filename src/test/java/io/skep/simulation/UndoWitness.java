@@ -7,6 +7,7 @@ import io.skep.entity.node.Node;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -85,7 +86,9 @@ final class UndoWitness {
     return UndoPlan.of(
         changes.reversed().stream().map(index -> log.history().get(index).orElseThrow()),
         index -> log.history().before(log.view(), index),
-        now);
+        now,
+        now,
+        Masking.ON);
   }
 
   /** After the steps for all changes of a period, all specs are as they were before it. */

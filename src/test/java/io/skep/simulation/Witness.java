@@ -19,6 +19,7 @@ import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
@@ -103,7 +104,8 @@ final class Witness {
     revisions.keySet().forEach(id -> checkService(history, names, log, id));
     nodes.forEach(
         (id, name) ->
-            assertThat(names.find(EntityKind.NODE, name).map(NamedObject::id)).contains(id));
+            assertThat(names.find(List.of(EntityKind.NODE), name).map(NamedObject::id))
+                .contains(id));
     List<TaskId> all = List.copyOf(tasks.keySet());
     List<Long> moments = List.copyOf(views.keySet());
     for (int i = 0; i < SAMPLES; i++) {
@@ -128,13 +130,16 @@ final class Witness {
     EventHistory history = new FinishedLog(left).history();
     ObjectNames names = new ObjectNames(history, now);
     for (ServiceId id : revisions.keySet()) {
-      NamedObject found = names.find(EntityKind.SERVICE, id.value()).orElseThrow();
+      NamedObject found = names.find(List.of(EntityKind.SERVICE), id.value()).orElseThrow();
       boolean isLost = found.isRemoved() && found.lastIndex() <= horizon;
       assertThat(found.isRemoved()).isEqualTo(live.current().service(id).isEmpty());
       assertThat(found.name()).isEqualTo(isLost ? "" : nameOf(id));
       CauseReport why =
           CauseReport.ofService(
-              now, new CauseChain(history).chain(now, found), index -> history.before(live, index));
+              now,
+              new CauseChain(history).chain(now, found),
+              index -> history.before(live, index),
+              Masking.ON);
       assertThat(why.subject())
           .isEqualTo("service " + (isLost ? DisplayNames.brief(id.value()) : nameOf(id)));
       assertThat(why.state()).isEqualTo(found.isRemoved() ? "removed" : "");
@@ -154,7 +159,7 @@ final class Witness {
             .map(ServiceId::value)
             .toList()
             .reversed();
-    assertThat(names.find(EntityKind.SERVICE, nameOf(id)).map(NamedObject::id))
+    assertThat(names.find(List.of(EntityKind.SERVICE), nameOf(id)).map(NamedObject::id))
         .contains(namesakes.getFirst());
     NamedObject found = names.find(ObjectNames.KINDS, DisplayNames.brief(id.value())).orElse(null);
     assertThat(found).isNotNull();
@@ -180,7 +185,10 @@ final class Witness {
 
     CauseReport why =
         CauseReport.ofService(
-            now, new CauseChain(history).chain(now, found), index -> history.before(live, index));
+            now,
+            new CauseChain(history).chain(now, found),
+            index -> history.before(live, index),
+            Masking.ON);
     assertThat(why.subject()).isEqualTo("service " + nameOf(id));
     assertThat(why.state()).isEqualTo(found.isRemoved() ? "removed" : "");
     if (found.isRemoved()) {
@@ -188,7 +196,9 @@ final class Witness {
           UndoPlan.of(
               history.get(found.lastIndex()).stream(),
               index -> history.before(live, index),
-              views.get(found.lastIndex()));
+              views.get(found.lastIndex()),
+              views.get(found.lastIndex()),
+              Masking.ON);
       assertThat(plan.steps())
           .extracting(UndoPlan.Step::action, UndoPlan.Step::name)
           .containsExactly(tuple(UndoPlan.Action.CREATE, nameOf(id)));
@@ -212,7 +222,7 @@ final class Witness {
     assertThat(chain.getLast().recorded().meta().cause().requestId())
         .as("the command behind %s", chain.getLast())
         .isPresent();
-    CauseReport why = CauseReport.of(now, chain, index -> history.before(live, index));
+    CauseReport why = CauseReport.of(now, chain, index -> history.before(live, index), Masking.ON);
     boolean isVanished = now.task(id).isEmpty() && !task.state().isTerminal();
     assertThat(why.state()).isEqualTo(isVanished ? "removed" : task.state().toString());
     List<String> replaced =

@@ -96,7 +96,9 @@ final class LiveRotationTest {
     String oldRoot = pki.root().certificate();
     CertificateAuthority moving =
         CertificateAuthority.of(
-            next.certificate(), next.key(), next.crossSignedBy(oldRoot, pki.root().key(), RANDOM));
+            next.certificate(),
+            next.key(),
+            RootCa.crossSigned(next.certificate(), oldRoot, pki.root().key(), RANDOM));
     Credentials manager = pki.manager("m1");
     Credentials worker = pki.worker("w1");
     try (ControlPort port = new ControlPort(manager, peer -> true, echo())) {

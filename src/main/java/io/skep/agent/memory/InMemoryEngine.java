@@ -36,7 +36,6 @@ public final class InMemoryEngine implements Engine {
   private final InstantSource clock;
   private final Map<String, Program> images = new HashMap<>();
   private final Map<String, MemoryContainer> containers = new LinkedHashMap<>();
-  private final Map<String, EnginePlugin> plugins = new LinkedHashMap<>();
   private final MemoryNetworks networks = new MemoryNetworks();
   private final CallLog log = new CallLog();
   private final EventFeed feed = new EventFeed();
@@ -52,12 +51,6 @@ public final class InMemoryEngine implements Engine {
   /** Adds an image whose containers run this program. */
   public synchronized InMemoryEngine withImage(String image, Program program) {
     images.put(image, program);
-    return this;
-  }
-
-  /** Installs a plugin, in place of one with the same id. */
-  public synchronized InMemoryEngine withPlugin(EnginePlugin plugin) {
-    plugins.put(plugin.id(), plugin);
     return this;
   }
 
@@ -131,7 +124,7 @@ public final class InMemoryEngine implements Engine {
 
   @Override
   public List<EnginePlugin> plugins() {
-    return call(Operation.LIST, "plugins", () -> List.copyOf(plugins.values()));
+    return call(Operation.LIST, "plugins", List::of);
   }
 
   @Override

@@ -340,9 +340,4 @@ final class Alignment {
       differences.add(difference);
     }
   }
-
-  /** Runs commands in a container that has just started. */
-  void correct(TablePlace place, String commands) {
-    script.append(place.in("sh -c '" + commands + "'\n"));
-  }
 }

@@ -3,7 +3,6 @@ package io.skep.agent.network;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.model.spec.NetworkSpec.IpamPool;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
 import io.skep.protocol.NetworkUpdate.TaskEndpoint;
@@ -77,11 +76,6 @@ final class Overlays {
         Set.of(),
         remotes,
         neighbours);
-  }
-
-  /** Whether the network has a subnet, without which it carries nothing. */
-  static boolean isUsable(OverlayNetwork network) {
-    return network.pools().stream().anyMatch(IpamPool::ofIpv4);
   }
 
   /** The ids of a container's overlay networks. */

@@ -9,10 +9,4 @@ import java.time.Duration;
  * @param retryFirst upper bound of the first pause between attempts; the pause is random
  * @param retryMost upper bound of all pauses; the bound doubles up to this
  */
-public record LinkSettings(Duration silence, Duration retryFirst, Duration retryMost) {
-  /** The default settings, which find a new leader within a second. */
-  public static LinkSettings defaults() {
-    return new LinkSettings(
-        Duration.ofMillis(2_500), Duration.ofMillis(100), Duration.ofSeconds(5));
-  }
-}
+public record LinkSettings(Duration silence, Duration retryFirst, Duration retryMost) {}

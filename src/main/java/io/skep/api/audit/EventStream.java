@@ -82,10 +82,6 @@ final class EventStream {
     return this;
   }
 
-  Source<ByteString, NotUsed> from(long after, boolean follow) {
-    return from(after, after, follow);
-  }
-
   /**
    * Returns the events after an index.
    *

@@ -35,12 +35,6 @@ public record SwarmEvent(
     attributes = Map.copyOf(attributes);
   }
 
-  /** An event that is in no log. */
-  public SwarmEvent(
-      String type, String action, String id, Map<String, String> attributes, Instant time) {
-    this(type, action, id, attributes, time, null);
-  }
-
   /** Returns the same with only the object's name. */
   SwarmEvent withoutChanges() {
     return new SwarmEvent(

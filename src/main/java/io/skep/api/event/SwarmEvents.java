@@ -41,19 +41,4 @@ public interface SwarmEvents {
   default EventSight sight(ApiRequest request) {
     return new EventSight(Sights.of(request), id -> EntityEvents.of(List.of()));
   }
-
-  /** An implementation without any events. */
-  static SwarmEvents none() {
-    return new SwarmEvents() {
-      @Override
-      public Source<SwarmEvent, NotUsed> past(Instant since, Instant until) {
-        return Source.empty();
-      }
-
-      @Override
-      public Source<SwarmEvent, NotUsed> following(Optional<Instant> since) {
-        return Source.never();
-      }
-    };
-  }
 }

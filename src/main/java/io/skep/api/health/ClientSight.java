@@ -24,8 +24,6 @@ import java.util.function.Supplier;
  * @param view empty unless this node is a manager
  */
 public record ClientSight(Supplier<Optional<SwarmView>> view, Function<Principal, Rights> rights) {
-  static final ClientSight NO_SWARM = new ClientSight(Optional::empty, _ -> Rights.ALL);
-
   /** The parts of the health check whose words may name any service. */
   private static final Set<String> NAMING = Set.of("duties", "limits");
 

@@ -25,11 +25,6 @@ public final class HealthRoutes {
   private final Supplier<List<DutyStatus>> duties;
   private final Supplier<List<String>> warnings;
 
-  /** Serves the health and the metrics of a daemon that has no warnings. */
-  public HealthRoutes(Health health, Metrics metrics) {
-    this(health, metrics, List::of, List::of, ClientSight.NO_SWARM);
-  }
-
   /**
    * Serves the health and the metrics of this daemon.
    *

@@ -48,10 +48,6 @@ final class Allowances {
     this.sweptAt = nanos.getAsLong();
   }
 
-  Limits limits() {
-    return limits;
-  }
-
   /** Counts a connection until the result is closed, even one that is above a limit. */
   synchronized Connection connect(Principal principal, boolean local) {
     Client client = clients.computeIfAbsent(principal, first -> new Client());

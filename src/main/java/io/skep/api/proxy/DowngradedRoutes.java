@@ -21,14 +21,6 @@ public final class DowngradedRoutes {
   /**
    * Adds the routes. If the engine supports the requested version, requests are passed on
    * unchanged.
-   */
-  public static void add(Router.Builder routes, EngineProxy engineProxy) {
-    add(routes, engineProxy, UnaryOperator.identity(), UnaryOperator.identity());
-  }
-
-  /**
-   * Adds the routes. If the engine supports the requested version, requests are passed on
-   * unchanged.
    *
    * @param listing wraps the handler that lists containers
    * @param creating wraps the handler that creates containers

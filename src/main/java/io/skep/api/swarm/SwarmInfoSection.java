@@ -69,11 +69,6 @@ public final class SwarmInfoSection implements SwarmInfo {
     this.troubles = troubles;
   }
 
-  /** Without warnings about this node. */
-  public SwarmInfoSection(SwarmLifecycle lifecycle) {
-    this(lifecycle, List::of);
-  }
-
   @Override
   public CompletionStage<?> settled() {
     return lifecycle.settled();

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.http.ApiVersion;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The swarm's state for the system endpoints; no method blocks. */
@@ -21,31 +20,6 @@ public interface SwarmInfo {
 
   /** The {@code Swarm} object of {@code GET /info}, in the format of this API version. */
   CompletionStage<JsonNode> block(ApiVersion version);
-
-  /** An implementation for a node that is never in a swarm. */
-  static SwarmInfo none() {
-    return new SwarmInfo() {
-      @Override
-      public CompletionStage<?> settled() {
-        return CompletableFuture.completedFuture(state());
-      }
-
-      @Override
-      public LocalNodeState state() {
-        return LocalNodeState.INACTIVE;
-      }
-
-      @Override
-      public boolean controlAvailable() {
-        return false;
-      }
-
-      @Override
-      public CompletionStage<JsonNode> block(ApiVersion version) {
-        return CompletableFuture.completedFuture(inactive());
-      }
-    };
-  }
 
   /** The {@code Swarm} object of a node that is not in a swarm. */
   static JsonNode inactive() {

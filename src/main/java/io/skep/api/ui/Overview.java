@@ -15,6 +15,7 @@ import io.skep.entity.task.Task;
 import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.stack.StackSpec;
 import io.skep.scheduler.NodeReservations;
 import io.skep.state.CanaryProgress;
 import io.skep.state.SwarmView;
@@ -208,7 +209,7 @@ record Overview(
     for (Judged each : judged.values()) {
       each.service()
           .spec()
-          .label(OverviewRows.STACK)
+          .label(StackSpec.NAMESPACE)
           .filter(_ -> rights.allow(each.row().read()))
           .ifPresent(
               stack ->

@@ -19,6 +19,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Resources;
+import io.skep.model.stack.StackSpec;
 import io.skep.scheduler.NodeReservations;
 import io.skep.state.CanaryProgress;
 import io.skep.state.SwarmView;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The JSON of the rows of an {@link Overview}. */
 final class OverviewRows {
-  static final String STACK = "com.docker.stack.namespace";
-
   private OverviewRows() {}
 
   static ObjectNode node(Node node, NodeReservations reserved) {
@@ -64,7 +63,7 @@ final class OverviewRows {
     if (spec.runsToCompletion()) {
       row.put("completed", health.completed());
     }
-    spec.label(STACK).ifPresent(stack -> row.put("stack", stack));
+    spec.label(StackSpec.NAMESPACE).ifPresent(stack -> row.put("stack", stack));
     spec.replicas().ifPresent(replicas -> row.put("replicas", replicas));
     CronPlanner.nextRun(service, service.updatedAt())
         .ifPresent(due -> row.put("nextRun", due.toEpochMilli()));

@@ -19,6 +19,7 @@ import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.Mount;
 import io.skep.model.spec.container.VolumeOptions;
+import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -211,7 +212,7 @@ final class ResourceUsers {
       String name, @Nullable Map<String, String> labels, Collection<ServiceId> ids) {
     ObjectNode json = Json.object().put("name", name);
     Optional.ofNullable(labels)
-        .map(all -> all.get(OverviewRows.STACK))
+        .map(all -> all.get(StackSpec.NAMESPACE))
         .ifPresent(stack -> json.put("stack", stack));
     ArrayNode services = json.putArray("users");
     ids.forEach(id -> services.addObject().put("id", id.value()).put("name", service(id).name()));

@@ -59,19 +59,6 @@ public final class EventTree implements AutoCloseable {
     return new EventTree(log, TreeFiles.open(folder), signer);
   }
 
-  /**
-   * Computes the root over all events that a log has now, without storing anything. Two logs have
-   * the same root if and only if they have the same events, also if their journals differ.
-   */
-  public static Hash rootOf(EventLog log) {
-    CompactRange tree = CompactRange.empty();
-    for (long last = log.lastIndex(); tree.size() < last; ) {
-      int count = (int) Math.min(TilePath.WIDTH, last - tree.size());
-      new LogPages(log).read(tree.size() + 1, count, event -> tree.append(event.leaf()));
-    }
-    return tree.root();
-  }
-
   private void follow(List<StoredEvent> events) {
     try {
       List<Hash> leaves = events.stream().map(EventTree::leaf).toList();

@@ -64,12 +64,6 @@ public record CauseReport(
    * @param before returns the view before the event with an index
    */
   public static CauseReport of(
-      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
-    return of(now, chain, before, Masking.ON);
-  }
-
-  /** The same, with credentials masked or not. */
-  public static CauseReport of(
       SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before, Masking masking) {
     LoggedEvent last = chain.getFirst();
     if (last.recorded().event() instanceof EmptiedEvent) {
@@ -190,12 +184,6 @@ public record CauseReport(
    * @param chain the result of {@link CauseChain#chain}; not empty
    * @param before returns the view before the event with an index
    */
-  public static CauseReport ofService(
-      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before) {
-    return ofService(now, chain, before, Masking.ON);
-  }
-
-  /** The same, with credentials masked or not. */
   public static CauseReport ofService(
       SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> before, Masking masking) {
     CauseReport report = of(now, chain, before, masking);

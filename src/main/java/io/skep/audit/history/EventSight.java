@@ -37,11 +37,6 @@ public final class EventSight {
     this.topics = new EventTopics(entities);
   }
 
-  /** Returns one that hides nothing. */
-  public static EventSight whole() {
-    return new EventSight(Sight.ALL, id -> EntityEvents.of(List.of()));
-  }
-
   public Sight sight() {
     return sight;
   }

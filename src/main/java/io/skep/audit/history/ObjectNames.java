@@ -74,15 +74,11 @@ public final class ObjectNames {
   }
 
   /**
-   * Returns the object of a kind; empty if there never was one.
+   * Returns the object of one of these kinds, the first being preferred; empty if there never was
+   * one.
    *
    * @throws AmbiguousNameException if several fit equally well
    */
-  public Optional<NamedObject> find(EntityKind kind, String asked) {
-    return find(List.of(kind), asked);
-  }
-
-  /** The same for several kinds, of which the first is preferred. */
   public Optional<NamedObject> find(List<EntityKind> among, String text) {
     Asked asked = Asked.of(among, text);
     String name = asked.text();

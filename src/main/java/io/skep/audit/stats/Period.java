@@ -59,12 +59,8 @@ public record Period(Instant start, Instant end) {
    * longer this takes.
    *
    * @param service the name or id of the only service to look at; empty for all
+   * @param visible a service exists for the client only while its spec passes this
    */
-  public List<ServiceWeek> read(EventHistory history, LiveView view, Optional<String> service) {
-    return read(history, view, service, spec -> true);
-  }
-
-  /** The same for a client to whom a service exists only while its spec is visible. */
   public List<ServiceWeek> read(
       EventHistory history,
       LiveView view,

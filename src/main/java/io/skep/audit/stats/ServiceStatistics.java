@@ -45,19 +45,11 @@ public final class ServiceStatistics {
   private final Map<NodeId, TrackedNode> nodes = new HashMap<>();
 
   /**
-   * Begins a period.
+   * Begins a period. A service exists for the client only while its spec is visible.
    *
    * @param before the view at its start, or somewhat earlier
-   * @param service the name or id of the only service that counts; empty for all
-   */
-  public ServiceStatistics(SwarmView before, Period period, Optional<String> service) {
-    this(before, period, List.of(), service, spec -> true);
-  }
-
-  /**
-   * The same for a client to whom a service exists only while its spec is visible.
-   *
    * @param unknown times of which the log knows nothing, and which do not count
+   * @param service the name or id of the only service that counts; empty for all
    */
   public ServiceStatistics(
       SwarmView before,

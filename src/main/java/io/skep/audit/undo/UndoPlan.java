@@ -62,16 +62,7 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
    * @param events the events to take back, the newest first
    * @param before returns the view before the event with an index
    * @param now the present view
-   */
-  public static UndoPlan of(
-      Stream<LoggedEvent> events, LongFunction<SwarmView> before, SwarmView now) {
-    return of(events, before, now, now, Masking.ON);
-  }
-
-  /**
-   * The same for a client that may not read everything.
-   *
-   * @param readable the part of the present view that it may read
+   * @param readable the part of the present view that the client may read
    */
   public static UndoPlan of(
       Stream<LoggedEvent> events,

@@ -35,11 +35,6 @@ public final class CertificateHealth {
     return message(own.notBefore(), own.notAfter(), rootEnds(own), renewal(node), now);
   }
 
-  /** Whether the certificate is outside its validity by this node's clock. */
-  public static boolean isUnusable(ExaminedNode node, Instant now) {
-    return !node.credentials().isValidAt(now);
-  }
-
   /** The latest expiry of all roots that this node trusts. */
   public static Instant rootEnds(Credentials credentials) {
     return Pem.certificates(credentials.certified().trust()).stream()

@@ -12,10 +12,6 @@ final class ByteReader {
     this.bytes = bytes;
   }
 
-  boolean hasMore() {
-    return at < bytes.length;
-  }
-
   int offset() {
     return at;
   }

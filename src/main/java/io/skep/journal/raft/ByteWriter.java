@@ -62,10 +62,6 @@ final class ByteWriter {
     return this;
   }
 
-  int size() {
-    return size;
-  }
-
   byte[] toBytes() {
     return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
   }

@@ -10,10 +10,6 @@ package io.skep.journal.raft;
 record EntityHead(long highest, long deletedTo, long newestSnapshot) {
   static final EntityHead NONE = new EntityHead(0, 0, 0);
 
-  boolean isNew() {
-    return highest == 0 && newestSnapshot == 0;
-  }
-
   EntityHead withHighest(long sequenceNr) {
     return new EntityHead(sequenceNr, deletedTo, newestSnapshot);
   }

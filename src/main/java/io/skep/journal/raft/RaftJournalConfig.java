@@ -13,8 +13,9 @@ import java.util.Optional;
  * The settings of the Raft journal. Those that can be configured are documented under {@code
  * skep.raft-journal} in {@code reference.conf}.
  *
- * <p>{@link #of} and {@link #in} create the settings of a standalone journal, which opens no port.
- * {@link #listening} turns it into a swarm manager's, {@link #sealedWith} sets the swarm's key.
+ * <p>{@link #of} and {@link #alone} create the settings of a standalone journal, which opens no
+ * port. {@link #listening} turns it into a swarm manager's, {@link #sealedWith} sets the swarm's
+ * key.
  *
  * @param dir the directory of the log, the store and the keys
  * @param node this manager's name in the group and in {@link TermOpened}; must not change for a
@@ -87,11 +88,6 @@ public record RaftJournalConfig(
             raft.getBytes("waiting-bytes"),
             raft.getBytes("checkpoint-bytes"),
             raft.getBytes("min-free-bytes")));
-  }
-
-  /** The settings of a standalone journal with the default limits. */
-  public static RaftJournalConfig in(Path dir, String node) {
-    return alone(dir, node, Limits.DEFAULT);
   }
 
   /** The settings of a standalone journal. */

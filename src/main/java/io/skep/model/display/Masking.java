@@ -54,15 +54,6 @@ public enum Masking {
     return parts;
   }
 
-  /** Masks a {@code NAME=VALUE}. */
-  public String variable(String variable) {
-    int equals = variable.indexOf('=');
-    return equals < 0
-        ? variable
-        : variable.substring(0, equals + 1)
-            + value(variable.substring(0, equals), variable.substring(equals + 1));
-  }
-
   /** Masks the words of a command; there are as many afterwards. */
   public List<String> command(List<String> words) {
     // Each word is searched alone, as it may be a script, and in the line, as it may be the value

@@ -11,26 +11,6 @@ import java.util.function.Function;
 
 /** Sends {@link TaskProbe}s and collects their answers. No method blocks. Not thread-safe. */
 public interface TaskProber extends AutoCloseable {
-  /** A prober that learns nothing. */
-  TaskProber NONE =
-      new TaskProber() {
-        @Override
-        public Map<String, Finding> ask(
-            Set<String> nodes, Function<String, Optional<Target>> targets) {
-          return Map.of();
-        }
-
-        @Override
-        public Reply reply(String node) {
-          return Reply.NONE;
-        }
-
-        @Override
-        public void close() {
-          // Holds nothing.
-        }
-      };
-
   /**
    * What to ask a node.
    *

@@ -5,9 +5,9 @@ import static io.skep.model.spec.TaskState.RUNNING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.skep.agent.AgentSettings;
 import io.skep.agent.Tasks;
 import io.skep.agent.TestDispatcher;
+import io.skep.daemon.settings.DefaultSettings;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.Ending.Kind;
 import io.skep.model.spec.TaskStatus;
@@ -72,7 +72,7 @@ final class EndingsTest {
     try (DockerEngine engine = new DockerEngine(host.engineUri());
         TestDispatcher desk =
             new TestDispatcher(
-                KIT, engine, folder, InstantSource.system(), AgentSettings.defaults())) {
+                KIT, engine, folder, InstantSource.system(), DefaultSettings.agent())) {
       desk.open(itself, killed, removed, stopped, sick, greedy);
       List.of(killed, removed, stopped).forEach(task -> desk.until(task, RUNNING));
       host.docker().ok("kill", killed.name());
@@ -140,7 +140,7 @@ final class EndingsTest {
     try (DockerEngine engine = new DockerEngine(host.engineUri());
         TestDispatcher desk =
             new TestDispatcher(
-                KIT, engine, folder, InstantSource.system(), AgentSettings.defaults())) {
+                KIT, engine, folder, InstantSource.system(), DefaultSettings.agent())) {
       desk.open(many, terminal, broken, sick, mute);
       List.of(many, terminal, broken, sick, mute).forEach(task -> desk.until(task, FAILED));
       desk.drop(many.id());

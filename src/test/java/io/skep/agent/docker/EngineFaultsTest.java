@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.skep.agent.AgentSettings;
 import io.skep.agent.Tasks;
 import io.skep.agent.TestDispatcher;
+import io.skep.daemon.settings.DefaultSettings;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.AssignedTask;
@@ -117,7 +118,7 @@ final class EngineFaultsTest {
     for (int i = 0; i < many.length; i++) {
       many[i] = sleeper("many" + i);
     }
-    AgentSettings patient = AgentSettings.defaults();
+    AgentSettings patient = DefaultSettings.agent();
     try (DockerEngine engine = new DockerEngine(host.engineUri());
         TestDispatcher testDispatcher =
             new TestDispatcher(KIT, engine, folder, InstantSource.system(), patient)) {

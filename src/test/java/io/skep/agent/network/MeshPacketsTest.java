@@ -205,12 +205,12 @@ final class MeshPacketsTest {
         .isEqualTo("2001:db8::9");
     assertThat(seen(client, A, 5099, task, 5099)).isEqualTo(CLIENT);
     assertThat(heard(client, A, 10_500, other)).isEqualTo(CLIENT);
-    assertThat(a.host.call(() -> new KernelRoutes().read(new ReadPort("udp", 10_777))))
-        .isEqualTo(new PortRoutes(List.of(), List.of(2)));
+    assertThat(a.host.call(() -> new KernelRoutes().read(new ReadPort("udp", 10_777, List.of()))))
+        .isEqualTo(new PortRoutes(List.of(), List.of(2), false));
     ReadPort elsewhere = new ReadPort("udp", 10_777, List.of("198.18.0.0/24"));
     assertThat(a.host.call(() -> new KernelRoutes().read(elsewhere)).withoutAddress()).isTrue();
-    assertThat(a.host.call(() -> new KernelRoutes().read(new ReadPort("udp", 10_500))))
-        .isEqualTo(new PortRoutes(List.of(), List.of()));
+    assertThat(a.host.call(() -> new KernelRoutes().read(new ReadPort("udp", 10_500, List.of()))))
+        .isEqualTo(new PortRoutes(List.of(), List.of(), false));
 
     a.align(state); // The other program has ended.
     assertThat(a.ports.heldByOthers()).isEmpty();
@@ -243,8 +243,8 @@ final class MeshPacketsTest {
     assertThatThrownBy(() -> a.host.call(() -> new ServerSocket(8080)))
         .isInstanceOf(BindException.class);
     a.host.call(() -> new ServerSocket(8080, 1, InetAddress.ofLiteral(A))).close();
-    assertThat(b.host.call(() -> new KernelRoutes().read(new ReadPort("tcp", 8443))))
-        .isEqualTo(new PortRoutes(List.of("172.18.0.2"), List.of()));
+    assertThat(b.host.call(() -> new KernelRoutes().read(new ReadPort("tcp", 8443, List.of()))))
+        .isEqualTo(new PortRoutes(List.of("172.18.0.2"), List.of(), false));
 
     publish(ports, Map.of());
     connect(client, A, 8080).close();

@@ -20,7 +20,8 @@ final class SwarmEventFilterTest {
           "update",
           "vau7occa0hf0",
           Map.of("name", "web", "replicas.old", "2", "replicas.new", "1"),
-          Instant.EPOCH);
+          Instant.EPOCH,
+          null);
 
   private static boolean includes(String name, String... values) {
     return new SwarmEventFilter(Map.of(name, List.of(values))).includes(SCALED);

@@ -90,7 +90,7 @@ final class GateTest {
   @Test
   void infoSpeaksOfTheWorkerThatTheNodeIsNow() {
     CompletableFuture<JsonNode> info =
-        new SwarmInfoSection(node).block(ApiVersion.MAXIMUM).toCompletableFuture();
+        new SwarmInfoSection(node, List::of).block(ApiVersion.MAXIMUM).toCompletableFuture();
     assertThat(info).isNotDone();
     demote();
     assertThat(info.join().path("ControlAvailable").asBoolean()).isFalse();
@@ -99,7 +99,7 @@ final class GateTest {
 
   @Test
   void whileItManagesItSaysWhatIsWrong() {
-    var info = new SwarmInfoSection(node).block(ApiVersion.MAXIMUM).toCompletableFuture();
+    var info = new SwarmInfoSection(node, List::of).block(ApiVersion.MAXIMUM).toCompletableFuture();
     waiting.completeExceptionally(new ApiException(503, "ceased"));
     assertThat(info.join().path("Error").asText()).isEqualTo("ceased");
   }

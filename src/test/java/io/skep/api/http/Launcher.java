@@ -1,9 +1,8 @@
 package io.skep.api.http;
 
-import io.skep.api.event.SwarmEvents;
 import io.skep.api.proxy.DowngradedRoutes;
 import io.skep.api.proxy.EngineProxy;
-import io.skep.api.system.SwarmInfo;
+import io.skep.api.system.NoSwarm;
 import io.skep.api.system.SystemRoutes;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -27,8 +26,8 @@ final class Launcher {
     EngineProxy engineProxy = EngineProxy.at(ListenAddress.parse(arguments[0]));
     Router.Builder routes = Router.builder();
     SystemRoutes.add(
-        routes, engineProxy, SwarmInfo.none(), SwarmEvents.none(), "dev", Clock.systemUTC());
-    DowngradedRoutes.add(routes, engineProxy);
+        routes, engineProxy, NoSwarm.info(), NoSwarm.events(), "dev", Clock.systemUTC());
+    DowngradedRoutes.add(routes, engineProxy, list -> list, create -> create);
     ApiServer server =
         ApiServer.start(system, addresses, routes.build(), engineProxy, RequestFilter.NONE);
     System.out.println("ready " + server.addresses());

@@ -89,7 +89,7 @@ public final class SpecTarget implements FuzzTarget {
       return false;
     }
     ServiceSpec spec = ServiceSpecs.stored(sent, "unnamed");
-    if (ServiceSpecs.invalid(spec).isPresent()) {
+    if (ServiceSpecs.invalid(null, spec).isPresent()) {
       return false;
     }
     requireSameAgain(spec, ServiceSpec.class);

@@ -43,7 +43,11 @@ final class DowngradedRoutesTest {
   void start() throws IOException {
     engine = FakeEngine.start(folder);
     engine.does(this::answer);
-    facade = Facade.start(folder, engine.address(), DowngradedRoutes::add);
+    facade =
+        Facade.start(
+            folder,
+            engine.address(),
+            (routes, proxy) -> DowngradedRoutes.add(routes, proxy, list -> list, create -> create));
     client = facade.client();
   }
 

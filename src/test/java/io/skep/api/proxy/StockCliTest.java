@@ -2,11 +2,11 @@ package io.skep.api.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.api.event.SwarmEvents;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Facade;
 import io.skep.api.http.ListenAddress;
 import io.skep.api.http.Router;
+import io.skep.api.system.NoSwarm;
 import io.skep.api.system.SwarmInfo;
 import io.skep.api.system.SystemRoutes;
 import io.skep.testbed.EngineHost;
@@ -59,9 +59,9 @@ final class StockCliTest {
   }
 
   private static void add(Router.Builder routes, EngineProxy engineProxy) {
-    SwarmInfo swarm = SwarmInfo.none();
-    SystemRoutes.add(routes, engineProxy, swarm, SwarmEvents.none(), "test", Clock.systemUTC());
-    DowngradedRoutes.add(routes, engineProxy);
+    SwarmInfo swarm = NoSwarm.info();
+    SystemRoutes.add(routes, engineProxy, swarm, NoSwarm.events(), "test", Clock.systemUTC());
+    DowngradedRoutes.add(routes, engineProxy, list -> list, create -> create);
   }
 
   private static Ran run(String side, String dockerHost, String script) {

@@ -54,7 +54,7 @@ final class SystemRoutesTest {
 
   private static SwarmEvent event(String action, long seconds) {
     return new SwarmEvent(
-        "service", action, "web1", Map.of("name", "web"), Instant.ofEpochSecond(seconds));
+        "service", action, "web1", Map.of("name", "web"), Instant.ofEpochSecond(seconds), null);
   }
 
   private final SwarmInfo info =

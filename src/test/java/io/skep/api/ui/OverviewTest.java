@@ -12,6 +12,7 @@ import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
+import io.skep.model.stack.StackSpec;
 import io.skep.simulation.InMemoryCommands;
 import io.skep.simulation.Specs;
 import io.skep.state.LiveView;
@@ -133,7 +134,7 @@ final class OverviewTest {
   @Test
   void aVerdictThatChangesWithTimeAloneIsSentToThoseWhoMayReadIt() {
     LiveView live = new LiveView();
-    ServiceSpec spec = Specs.replicated("web", 1).build().withLabel(OverviewRows.STACK, "shop");
+    ServiceSpec spec = Specs.replicated("web", 1).build().withLabel(StackSpec.NAMESPACE, "shop");
     Instant start = Instant.parse("2030-01-01T00:00:00Z");
     new InMemoryCommands(live)
         .service(

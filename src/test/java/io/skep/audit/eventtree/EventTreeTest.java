@@ -9,7 +9,7 @@ import dev.sigstore.rekor.client.Checkpoints;
 import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.Hash;
-import io.skep.audit.proof.MerkleProof;
+import io.skep.audit.proof.ProofVerifier;
 import io.skep.audit.proof.SignedNote;
 import io.skep.audit.proof.SignerKey;
 import io.skep.audit.proof.TilePath;
@@ -67,7 +67,7 @@ final class EventTreeTest {
   /** Returns the checkpoint that a tree has which is built from the first event on. */
   private Checkpoint anew() throws IOException, InterruptedException {
     try (EventTree tree = tree("anew-" + written)) {
-      assertThat(checkpoint(tree).root()).isEqualTo(EventTree.rootOf(journal.log()));
+      assertThat(checkpoint(tree).root()).isEqualTo(LogRoot.of(journal.log()));
       return checkpoint(tree);
     }
   }
@@ -189,7 +189,7 @@ final class EventTreeTest {
       List<String> lines = signed.forWitness(before.size()).lines().toList();
       assertThat(lines.getFirst()).isEqualTo("old 41");
       assertThat(
-              MerkleProof.connects(
+              ProofVerifier.connects(
                   before.size(), before.root(), now.size(), now.root(), hashes(lines, 1)))
           .isTrue();
 
@@ -197,7 +197,7 @@ final class EventTreeTest {
       byte[] leaf = Base64.getDecoder().decode(proof.get(1).substring("extra ".length()));
       assertThat(proof.get(2)).isEqualTo("index 16");
       assertThat(
-              MerkleProof.includes(16, Hash.leaf(leaf), now.size(), now.root(), hashes(proof, 3)))
+              ProofVerifier.includes(16, Hash.leaf(leaf), now.size(), now.root(), hashes(proof, 3)))
           .isTrue();
 
       ByteBuffer entries = ByteBuffer.wrap(tree.entries(new TilePath(0, 17)).orElseThrow());

@@ -21,6 +21,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
+import io.skep.model.display.Masking;
 import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
@@ -122,7 +123,7 @@ final class CauseReportTest {
   private CauseReport story(String kind, String name) {
     List<LoggedEvent> chain = new CauseChain(eventHistory).chain(log.view().current(), kind, name);
     return CauseReport.of(
-        log.view().current(), chain, index -> eventHistory.before(log.view(), index));
+        log.view().current(), chain, index -> eventHistory.before(log.view(), index), Masking.ON);
   }
 
   @Test

@@ -63,23 +63,24 @@ final class MerkleTreeTest {
         var connection = MerkleProof.consistency(from, size, tree);
         Hash older = tree.root(0, from);
         Hash newer = tree.root(0, size);
-        assertThat(MerkleProof.connects(from, older, size, newer, connection)).isTrue();
-        assertThat(MerkleProof.connects(from, older, size, newer, spoilt(connection, random)))
+        assertThat(ProofVerifier.connects(from, older, size, newer, connection)).isTrue();
+        assertThat(ProofVerifier.connects(from, older, size, newer, spoilt(connection, random)))
             .isFalse();
         Hash wrong = Hash.leaf(new byte[] {1, 2});
-        assertThat(MerkleProof.connects(from, wrong, size, newer, connection)).isFalse();
-        assertThat(from > 0 && MerkleProof.connects(from, older, size, wrong, connection))
+        assertThat(ProofVerifier.connects(from, wrong, size, newer, connection)).isFalse();
+        assertThat(from > 0 && ProofVerifier.connects(from, older, size, wrong, connection))
             .isFalse();
       }
       for (int leaf = 0; leaf < size; leaf++) {
         var path = MerkleProof.inclusion(leaf, size, tree);
         Hash hash = tree.hash(0, leaf);
         Hash root = tree.root(0, size);
-        assertThat(MerkleProof.includes(leaf, hash, size, root, path)).isTrue();
-        assertThat(MerkleProof.includes(leaf, hash, size, root, spoilt(path, random))).isFalse();
-        assertThat(MerkleProof.includes(leaf, Hash.EMPTY, size, root, path)).isFalse();
+        assertThat(ProofVerifier.includes(leaf, hash, size, root, path)).isTrue();
+        assertThat(ProofVerifier.includes(leaf, hash, size, root, spoilt(path, random))).isFalse();
+        assertThat(ProofVerifier.includes(leaf, Hash.EMPTY, size, root, path)).isFalse();
         int other = (leaf + 1) % size;
-        assertThat(other != leaf && MerkleProof.includes(other, hash, size, root, path)).isFalse();
+        assertThat(other != leaf && ProofVerifier.includes(other, hash, size, root, path))
+            .isFalse();
       }
     }
   }
@@ -94,10 +95,10 @@ final class MerkleTreeTest {
           int from = random.nextInt(size);
           Hash root = tree.root(0, size);
           var connection = MerkleProof.consistency(from, size, tree);
-          assertThat(MerkleProof.connects(from, tree.root(0, from), size, root, connection))
+          assertThat(ProofVerifier.connects(from, tree.root(0, from), size, root, connection))
               .isTrue();
           var path = MerkleProof.inclusion(from, size, tree);
-          assertThat(MerkleProof.includes(from, tree.hash(0, from), size, root, path)).isTrue();
+          assertThat(ProofVerifier.includes(from, tree.hash(0, from), size, root, path)).isTrue();
         });
   }
 

@@ -292,7 +292,9 @@ final class ServiceStatisticsTest {
         new ServiceStatistics(
             before,
             new Period(MONDAY.plusSeconds(WEEK), MONDAY.plusSeconds(2 * WEEK + 5)),
-            Optional.empty());
+            List.of(),
+            Optional.empty(),
+            spec -> true);
     log.subList(log.size() - 3, log.size()).forEach(statistics::next);
     assertThat(statistics.end()).isEqualTo(all(2 * WEEK + 5, Optional.empty()).subList(1, 3));
   }
@@ -385,7 +387,11 @@ final class ServiceStatisticsTest {
   private List<ServiceWeek> all(long end, Optional<String> service) {
     ServiceStatistics statistics =
         new ServiceStatistics(
-            SwarmView.empty(), new Period(MONDAY, MONDAY.plusSeconds(end)), service);
+            SwarmView.empty(),
+            new Period(MONDAY, MONDAY.plusSeconds(end)),
+            List.of(),
+            service,
+            spec -> true);
     log.forEach(statistics::next);
     return statistics.end();
   }

@@ -9,6 +9,7 @@ import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.model.ServiceId;
+import io.skep.model.display.Masking;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ReplicatedJob;
@@ -154,7 +155,9 @@ final class UndoPlanTest {
         index ->
             SwarmView.empty()
                 .applyAll(world.log().stream().filter(each -> each.index() < index).toList()),
-        world.view());
+        world.view(),
+        world.view(),
+        Masking.ON);
   }
 
   /** Returns the conflicts and the steps. */

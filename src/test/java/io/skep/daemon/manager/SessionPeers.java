@@ -1,8 +1,8 @@
 package io.skep.daemon.manager;
 
-import io.skep.agent.Agent;
 import io.skep.agent.ContainerNetworks;
 import io.skep.agent.ManualClock;
+import io.skep.agent.PlainAgent;
 import io.skep.agent.TestDispatcher;
 import io.skep.agent.engine.ContainerLogs;
 import io.skep.agent.engine.EngineCalls;
@@ -10,13 +10,12 @@ import io.skep.agent.memory.InMemoryEngine;
 import io.skep.agent.memory.Program;
 import io.skep.agent.session.AgentLink;
 import io.skep.agent.session.LinkListener;
-import io.skep.agent.session.LinkSettings;
 import io.skep.api.control.SessionRoutes;
 import io.skep.ca.Credentials;
+import io.skep.daemon.settings.DefaultSettings;
 import io.skep.dispatcher.GossipCells;
 import io.skep.dispatcher.LogBroker;
 import io.skep.dispatcher.SessionServer;
-import io.skep.dispatcher.SessionSettings;
 import io.skep.leader.Orchestration;
 import io.skep.model.IdSource;
 import io.skep.model.NodeId;
@@ -85,7 +84,7 @@ public final class SessionPeers {
               SessionServer.create(
                   credentials.identity().node(),
                   live,
-                  SessionSettings.defaults(),
+                  DefaultSettings.session(),
                   new GossipCells()),
               "gate",
               Props.empty());
@@ -162,7 +161,7 @@ public final class SessionPeers {
     public Worker(Credentials credentials, NodeId claimed, Path folder, @Nullable TaskLogs logs) {
       agent =
           system.systemActorOf(
-              Agent.create(
+              PlainAgent.create(
                   claimed, TestDispatcher.QUICK, engine, ContainerNetworks.none(""), folder, clock),
               "agent",
               Props.empty());
@@ -175,7 +174,7 @@ public final class SessionPeers {
                   new ControlManagerCalls(client, Materializer.matFromSystem(system)),
                   logs == null ? new ContainerLogs(engine, calls) : logs,
                   this,
-                  LinkSettings.defaults(),
+                  DefaultSettings.link(),
                   new Random(1)),
               "link",
               Props.empty());

@@ -20,10 +20,10 @@ final class MembershipSettingsTest {
     assertThat(MembershipSettings.read(ConfigFactory.defaultReference().getConfig("skep")))
         .isEqualTo(
             new MembershipSettings(
-                GossipSettings.defaults(),
+                DefaultSettings.gossip(),
                 FailureDetectorSettings.defaults(),
-                SessionSettings.defaults(),
-                LinkSettings.defaults()));
+                DefaultSettings.session(),
+                DefaultSettings.link()));
   }
 
   @ParameterizedTest

@@ -37,7 +37,7 @@ final class SettingsTest {
     assertThat(settings.entityIdle()).isEqualTo(Duration.ofSeconds(60));
     assertThat(settings.entityMaximumWaiting()).isEqualTo(1000);
     assertThat(settings.stopTimeout()).isEqualTo(Duration.ofSeconds(9));
-    assertThat(settings.agent()).isEqualTo(AgentSettings.defaults());
+    assertThat(settings.agent()).isEqualTo(DefaultSettings.agent());
     assertThat(settings.control())
         .isEqualTo(
             new ControlSettings(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.audit.eventtree.SignedTree;
 import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.Hash;
-import io.skep.audit.proof.MerkleProof;
+import io.skep.audit.proof.ProofVerifier;
 import io.skep.audit.proof.SignedNote;
 import io.skep.daemon.manager.SessionPeers;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class ManagersTreeTest {
             .toList();
     assertThat(now.size()).isGreaterThanOrEqualTo(before.size());
     assertThat(now.origin()).isEqualTo(before.origin());
-    assertThat(MerkleProof.connects(before.size(), before.root(), now.size(), now.root(), proof))
+    assertThat(ProofVerifier.connects(before.size(), before.root(), now.size(), now.root(), proof))
         .as("from %s to %s", before, now)
         .isTrue();
   }

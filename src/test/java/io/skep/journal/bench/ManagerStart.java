@@ -24,7 +24,7 @@ public final class ManagerStart {
 
   public static void main(String[] args) throws Exception {
     var out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    var config = RaftJournalConfig.in(Path.of(args[0]), "m1");
+    var config = RaftJournalConfig.alone(Path.of(args[0]), "m1", RaftJournalConfig.Limits.DEFAULT);
     if (args[1].equals("listening")) {
       int port = FreePorts.next();
       var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);

@@ -87,7 +87,7 @@ public final class ManagersBenchmark {
   private static RaftJournalConfig config(Path dir, int number, GroupConfig.Start start, int port) {
     var name = "m" + number;
     var bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    return RaftJournalConfig.in(dir.resolve(name), name)
+    return RaftJournalConfig.alone(dir.resolve(name), name, RaftJournalConfig.Limits.DEFAULT)
         .listening(
             new GroupConfig.Listen(
                 bind, "127.0.0.1:" + port, CERTIFICATES.of(name, new Isolation())),

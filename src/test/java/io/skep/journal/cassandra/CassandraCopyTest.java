@@ -127,7 +127,9 @@ final class CassandraCopyTest {
   }
 
   private TestJournal raft(String name) throws IOException {
-    return TestJournal.open(RaftJournalConfig.in(folder.resolve(name), "m1").sealedWith(KEY));
+    return TestJournal.open(
+        RaftJournalConfig.alone(folder.resolve(name), "m1", RaftJournalConfig.Limits.DEFAULT)
+            .sealedWith(KEY));
   }
 
   private static List<String> texts(EventLog log) {

@@ -26,7 +26,9 @@ public final class LongLog {
 
   /** Opens a log in a directory, and waits until it can be written. */
   public static RaftJournal open(Path dir) throws IOException {
-    RaftJournal journal = RaftJournal.open(RaftJournalConfig.in(dir, "m1"), new Codec());
+    RaftJournal journal =
+        RaftJournal.open(
+            RaftJournalConfig.alone(dir, "m1", RaftJournalConfig.Limits.DEFAULT), new Codec());
     journal.caughtUp().join();
     return journal;
   }
@@ -34,7 +36,9 @@ public final class LongLog {
   /** Opens the log of a stopped daemon that is the only manager of its swarm. */
   public static RaftJournal open(Path dir, String node, PayloadKey key) throws IOException {
     RaftJournal journal =
-        RaftJournal.open(RaftJournalConfig.in(dir, node).sealedWith(key), new Codec());
+        RaftJournal.open(
+            RaftJournalConfig.alone(dir, node, RaftJournalConfig.Limits.DEFAULT).sealedWith(key),
+            new Codec());
     journal.caughtUp().join();
     return journal;
   }

@@ -3,7 +3,7 @@ package io.skep.journal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.audit.eventtree.EventTree;
+import io.skep.audit.eventtree.LogRoot;
 import io.skep.backup.JournalCopy;
 import io.skep.backup.JournalCopy.Copied;
 import io.skep.journal.AesGcmCipher;
@@ -72,7 +72,7 @@ final class RaftCopyTest {
       first.writeAll("b", 1, 5);
       long last = first.log().lastIndex();
       first.empty("a", last);
-      assertThat(copy(last, OTHER).root()).isEqualTo(EventTree.rootOf(first.log()));
+      assertThat(copy(last, OTHER).root()).isEqualTo(LogRoot.of(first.log()));
       try (var second = open("second", OTHER)) {
         assertThat(texts(second, last)).isEqualTo(texts(first, last));
         assertThat(second.log().get(last - 5).orElseThrow().isEmptied()).isTrue();

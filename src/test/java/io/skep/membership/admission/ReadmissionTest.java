@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.skep.ca.Identity;
 import io.skep.ca.IdentityProof;
 import io.skep.ca.NodeCertificate;
+import io.skep.ca.RootCa;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeCommand.JoinNode;
 import io.skep.entity.node.NodeState;
@@ -69,7 +70,11 @@ final class ReadmissionTest {
     NodeCertificate foreign = other.worker("n1").certified();
     String signature = IdentityProof.of(foreign, "request").signature();
     String crossSigned =
-        other.root().crossSignedBy(pki.root().certificate(), pki.root().key(), new SecureRandom());
+        RootCa.crossSigned(
+            other.root().certificate(),
+            pki.root().certificate(),
+            pki.root().key(),
+            new SecureRandom());
     assertThat(verify(new IdentityProof(foreign.chain() + crossSigned, signature)).node())
         .isEqualTo(ID);
     for (String rest : List.of("", foreign.trust(), expired.chain())) {

@@ -177,7 +177,7 @@ final class ScheduleTest {
           @every 5m       | is an unknown shortcut
           """)
   void aWrongScheduleIsRefusedWithWhatWasExpected(String text, String words) {
-    assertThat(ServiceSpecs.invalid(job(text)).map(SpecFault::message).orElseThrow())
+    assertThat(ServiceSpecs.invalid(null, job(text)).map(SpecFault::message).orElseThrow())
         .startsWith("io.skep.cron: \"" + text + "\" " + words)
         .contains("(expected: ");
   }

@@ -47,11 +47,6 @@ public final class ServiceSpecs {
     return ServiceConversion.check(spec);
   }
 
-  /** Returns the first fault of a spec that is {@link #stored}. */
-  public static Optional<SpecFault> invalid(ServiceSpec spec) {
-    return invalid(null, spec);
-  }
-
   /**
    * Returns the first fault of a {@link #stored} spec that replaces another. A schedule that stays
    * is not checked again, as an earlier release may have accepted it.

@@ -50,7 +50,7 @@ final class OwnLabelsTest {
             .withLabel("io.skep.autoscale.max", "4")
             .withLabel("io.skep.autoscale.cpu", "50");
     ServiceSpec wrong = right.withLabel(key, "2");
-    assertThat(ServiceSpecs.invalid(wrong).orElseThrow().message()).contains(key, words);
+    assertThat(ServiceSpecs.invalid(null, wrong).orElseThrow().message()).contains(key, words);
     assertThat(ServiceSpecs.invalid(right, wrong)).isPresent();
     assertThat(ServiceSpecs.invalid(wrong, wrong.withLabel("team", "a"))).isEmpty();
   }

@@ -1,0 +1,60 @@
+package io.skep.dispatcher;
+
+import io.skep.model.NodeId;
+import io.skep.protocol.probe.TaskProbe.Finding;
+import io.skep.protocol.probe.TaskProber;
+import io.skep.protocol.probe.TaskProber.Target;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Monitors nodes only by their heartbeats. */
+public final class NoProbes {
+  private NoProbes() {}
+
+  /** A probe that gets no answers: every silent node counts as failed together with its host. */
+  private static final HostProbe HOSTS =
+      new HostProbe() {
+        @Override
+        public void ask(Map<NodeId, String> hosts) {
+          // Sends no probes.
+        }
+
+        @Override
+        public boolean answers(NodeId node) {
+          return false;
+        }
+      };
+
+  /** A prober that learns nothing. */
+  static final TaskProber TASKS =
+      new TaskProber() {
+        @Override
+        public Map<String, Finding> ask(
+            Set<String> nodes, Function<String, Optional<Target>> targets) {
+          return Map.of();
+        }
+
+        @Override
+        public Reply reply(String node) {
+          return Reply.NONE;
+        }
+
+        @Override
+        public void close() {
+          // Holds nothing.
+        }
+      };
+
+  /** Returns a monitoring without gossip and probes, where only missing heartbeats count. */
+  public static NodeMonitoring monitoring() {
+    return new NodeMonitoring(
+        Set::of,
+        HOSTS,
+        () -> TASKS,
+        FailureDetectorSettings.defaults(),
+        System::nanoTime,
+        new NodeClocks());
+  }
+}
