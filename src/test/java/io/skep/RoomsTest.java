@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -215,6 +218,31 @@ final class RoomsTest {
             "state.SwarmView",
             "state.UpgradeStatus",
             "state.WayBack");
+  }
+
+  /** All others ask the task for its outcome. This reads sources, as constants are inlined. */
+  @Test
+  void onlyTheTaskInterpretsTheMessagesOfItsStatus() throws IOException {
+    String sentence =
+        "(TaskStatus\\.(EVICTED|INTERRUPTED|NEEDS_ROOM|NO_VOLUME|VOLUME_DRAINED|\\*)"
+            + "|\"(interrupted|task rejected by [^\"]*|cluster volume not available[^\"]*"
+            + "|waiting for the previous task to make room[^\"]*)\")";
+    String comparison = "(equals\\w*|contains|startsWith|endsWith|matches|Set\\.of|List\\.of)";
+    Pattern compared =
+        Pattern.compile(
+            "(%1$s\\([^;{]{0,80}?|case\\s[^;>]*?|[=!]=\\s*|import static [\\w.]*)%2$s|%2$s\\s*(\\.|::|[=!]=)"
+                .formatted(comparison, sentence));
+    Pattern named = Pattern.compile(sentence);
+    Set<String> comparing = new TreeSet<>();
+    try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        String source = Files.readString(file);
+        if (named.matcher(source).find() && compared.matcher(source).find()) {
+          comparing.add(file.getFileName().toString());
+        }
+      }
+    }
+    assertThat(comparing).containsOnly("Task.java", "TaskOutcome.java");
   }
 
   @Test
