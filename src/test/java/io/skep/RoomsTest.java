@@ -252,6 +252,44 @@ final class RoomsTest {
   }
 
   @Test
+  void mappersAreSharedUnlessAFormNeedsItsOwn() {
+    Pattern made =
+        Pattern.compile("com\\.fasterxml\\..*Mapper\\.(<init>|builder|rebuild|copy)\\(.*");
+    assertThat(using(made, type -> true))
+        .as("use PlainJson or StoredJson, and in the command line ApiClient.JSON")
+        .containsOnly(
+            "model.json.PlainJson",
+            "model.json.StoredJson",
+            "cli.client.ApiClient",
+            // Stored forms
+            "agent.TaskStore",
+            "agent.network.NameRecords",
+            "agent.network.StandInState",
+            "backup.Backup",
+            "backup.SwarmRestore",
+            "ca.Credentials",
+            "ca.KeyStoreFile",
+            "journal.EventSerializer",
+            "node.OwnAddress",
+            "node.SwarmState",
+            "state.checkpoint.ViewFormat",
+            // Messages between nodes
+            "api.gate.InternalRequest",
+            "protocol.FrameCodec",
+            "transport.ControlJson",
+            // Other rules for numbers, times or unknown fields
+            "agent.docker.EngineApi",
+            "api.json.DockerMapper",
+            "api.whatif.WhatIfWork",
+            "audit.history.EventJson",
+            "model.json.SpecJson",
+            "model.limit.Size",
+            // YAML
+            "api.openapi.OpenApi",
+            "migration.compose.ComposeFile");
+  }
+
+  @Test
   void thereAreFourHttpClients() {
     assertThat(using(Pattern.compile("java\\.net\\.http\\.HttpClient\\.new.*"), type -> true))
         .containsOnly("protocol.web.WebCalls");
