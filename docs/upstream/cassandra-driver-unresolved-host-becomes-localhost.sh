@@ -1,5 +1,5 @@
 #!/bin/bash
-# Cassandra's Java driver 4.18.1 given one contact point whose name does not resolve: one expects an
+# Cassandra's Java driver 4.19.4 given one contact point whose name does not resolve: one expects an
 # error that names the host. It drops the name and connects to 127.0.0.1:9042, so that a mistyped or
 # not yet known host lets a program create its tables in whatever database runs on its own machine.
 # The log has it as INFO alone. With advanced.resolve-contact-points = false the name is kept, looked
@@ -20,7 +20,7 @@ cat >pom.xml <<'POM'
     <dependency>
       <groupId>org.apache.cassandra</groupId>
       <artifactId>java-driver-core</artifactId>
-      <version>4.18.1</version>
+      <version>4.19.4</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
