@@ -1,10 +1,10 @@
 package io.skep.ca;
 
+import io.skep.model.Sha256;
 import io.skep.model.spec.node.NodeRole;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class JoinToken {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     return "SWMTKN-1-"
-        + base36(sha256(rootCertificate), DIGEST_WIDTH)
+        + base36(Sha256.of(rootCertificate), DIGEST_WIDTH)
         + "-"
         + base36(secret, SECRET_WIDTH);
   }
@@ -76,7 +76,7 @@ public final class JoinToken {
 
   /** A hash of a token, which can be stored or logged without revealing the token. */
   public static String fingerprint(String token) {
-    return HexFormat.of().formatHex(sha256(token));
+    return HexFormat.of().formatHex(Sha256.of(token));
   }
 
   /** The complete token; a secret. */
@@ -91,20 +91,12 @@ public final class JoinToken {
 
   /** Whether the token was made for this root certificate (PEM). */
   public boolean fits(String rootCertificate) {
-    return same(digest, HexFormat.of().formatHex(sha256(rootCertificate)));
+    return same(digest, HexFormat.of().formatHex(Sha256.of(rootCertificate)));
   }
 
   private static String hex(BigInteger digest) {
     String digits = digest.toString(HEX);
     return "0".repeat(2 * DIGEST_BYTES - digits.length()) + digits;
-  }
-
-  private static byte[] sha256(String text) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
   }
 
   private static String base36(byte[] bytes, int width) {

@@ -1,9 +1,8 @@
 package io.skep.ca;
 
+import io.skep.model.Sha256;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -134,13 +133,7 @@ final class KeyTree {
   }
 
   private static long leaf(String name) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-      return ByteBuffer.wrap(digest).getLong();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    return ByteBuffer.wrap(Sha256.of(name)).getLong();
   }
 
   private static byte[] derive(byte[] key, byte way) {

@@ -1,7 +1,5 @@
 package io.skep.journal;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -30,14 +28,5 @@ public final class EmptiedPayload {
     return stored.length == 1 + DIGEST_BYTES && stored[0] == MARK
         ? Optional.of(Arrays.copyOfRange(stored, 1, stored.length))
         : Optional.empty();
-  }
-
-  /** Returns the SHA-256 of a payload. */
-  public static byte[] digest(byte[] payload) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(payload);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK has no SHA-256", e);
-    }
   }
 }

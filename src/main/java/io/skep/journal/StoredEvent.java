@@ -1,6 +1,7 @@
 package io.skep.journal;
 
 import io.skep.model.EmptiedEvent;
+import io.skep.model.Sha256;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.function.Function;
@@ -168,7 +169,7 @@ public final class StoredEvent {
    */
   public byte[] digest() {
     var known = removed;
-    return known == null ? EmptiedPayload.digest(bytes()) : known.clone();
+    return known == null ? Sha256.of(bytes()) : known.clone();
   }
 
   /**

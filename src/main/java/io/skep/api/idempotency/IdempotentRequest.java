@@ -14,10 +14,9 @@ import io.skep.entity.request.RequestCommand.BeginRequest;
 import io.skep.entity.request.RequestDecider;
 import io.skep.entity.request.RequestEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.Sha256;
 import io.skep.state.LoggedEvent;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -49,22 +48,14 @@ final class IdempotentRequest {
   IdempotentRequest(ActiveSwarm swarm, String key, ApiRequest request, Duration memory) {
     this.memory = memory;
     this.swarm = swarm;
-    this.id = hex(key.getBytes(StandardCharsets.UTF_8));
+    this.id = HexFormat.of().formatHex(Sha256.of(key));
     this.request = request.withId("key-" + id);
     byte[] asked =
         ByteString.fromString(
                 request.method() + " " + request.path() + "?" + request.rawQuery() + "\n")
             .concat(request.body())
             .toArray();
-    this.digest = hex(asked);
-  }
-
-  private static String hex(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException everyJavaHasIt) {
-      throw new IllegalStateException(everyJavaHasIt);
-    }
+    this.digest = HexFormat.of().formatHex(Sha256.of(asked));
   }
 
   /** A hash of the key, which does not reveal the key itself. */

@@ -1,12 +1,10 @@
 package io.skep.audit.output;
 
 import io.skep.model.ServiceId;
+import io.skep.model.Sha256;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -131,13 +129,8 @@ public final class OutputStore {
   }
 
   private static Summary summary(KeptOutput kept) {
-    byte[] json = onDisk(() -> OutputFiles.json(kept)).getBytes(StandardCharsets.UTF_8);
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(json);
-      return new Summary(kept.created(), HexFormat.of().formatHex(digest, 0, 16), kept.oldest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    byte[] digest = Sha256.of(onDisk(() -> OutputFiles.json(kept)));
+    return new Summary(kept.created(), HexFormat.of().formatHex(digest, 0, 16), kept.oldest());
   }
 
   private interface Access<T> {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.skep.model.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -39,7 +40,7 @@ public record EventRecord(
 
   /** The SHA-256 of a payload, hex. */
   public static String digest(byte[] payload) {
-    return HexFormat.of().formatHex(Hash.sha256().digest(payload));
+    return HexFormat.of().formatHex(Sha256.of(payload));
   }
 
   /**

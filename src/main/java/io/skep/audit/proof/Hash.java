@@ -1,8 +1,8 @@
 package io.skep.audit.proof;
 
+import io.skep.model.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -14,7 +14,7 @@ public final class Hash {
   public static final int BYTES = 32;
 
   /** The root of a tree without leaves. */
-  public static final Hash EMPTY = new Hash(sha256().digest());
+  public static final Hash EMPTY = new Hash(Sha256.newDigest().digest());
 
   private static final byte LEAF = 0;
   private static final byte NODE = 1;
@@ -57,25 +57,17 @@ public final class Hash {
 
   /** The hash of a leaf. */
   public static Hash leaf(byte[] entry) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     digest.update(LEAF);
     return new Hash(digest.digest(entry));
   }
 
   /** The hash of an inner node. */
   public static Hash node(Hash left, Hash right) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     digest.update(NODE);
     digest.update(left.bytes);
     return new Hash(digest.digest(right.bytes));
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
   }
 
   /** The bytes, which are copied. */

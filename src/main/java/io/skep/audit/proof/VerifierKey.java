@@ -1,5 +1,6 @@
 package io.skep.audit.proof;
 
+import io.skep.model.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -99,7 +100,7 @@ public record VerifierKey(String name, Type type, byte[] key) {
 
   /** Tells the keys of one name apart. */
   int id() {
-    MessageDigest digest = Hash.sha256();
+    MessageDigest digest = Sha256.newDigest();
     digest.update((name + "\n").getBytes(StandardCharsets.UTF_8));
     digest.update(type.number);
     return ByteBuffer.wrap(digest.digest(key)).getInt();

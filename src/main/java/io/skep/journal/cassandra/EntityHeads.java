@@ -1,9 +1,9 @@
 package io.skep.journal.cassandra;
 
+import io.skep.model.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Knows from the log which events each entity has. A new entity then starts without a request, and
@@ -15,7 +15,7 @@ import java.security.NoSuchAlgorithmException;
 final class EntityHeads {
   private static final int SLOT = 3;
 
-  private final MessageDigest sha256 = sha256();
+  private final MessageDigest sha256 = Sha256.newDigest();
   private long[] slots = new long[SLOT * 1_024];
   private int size;
 
@@ -74,13 +74,5 @@ final class EntityHeads {
   private long key(String entity) {
     long key = ByteBuffer.wrap(sha256.digest(entity.getBytes(StandardCharsets.UTF_8))).getLong();
     return key == 0 ? 1 : key;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK has no SHA-256", e);
-    }
   }
 }

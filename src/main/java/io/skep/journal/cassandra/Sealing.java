@@ -1,8 +1,8 @@
 package io.skep.journal.cassandra;
 
-import io.skep.journal.EmptiedPayload;
 import io.skep.journal.PayloadCipher;
 import io.skep.journal.PayloadCodec;
+import io.skep.model.Sha256;
 
 /**
  * Serializes and encrypts payloads, and reads them again. Each is bound to its place by the cipher.
@@ -27,7 +27,7 @@ final class Sealing {
   /** Returns a row as the retention leaves it. */
   static LogRow emptied(PayloadCipher cipher, LogRow row) {
     var clear = cipher.open(row.payload().bytes(), event(row.persistenceId(), row.sequenceNr()));
-    return row.emptied(EmptiedPayload.digest(clear));
+    return row.emptied(Sha256.of(clear));
   }
 
   Object readEvent(EncryptedBlob encryptedBlob, String persistenceId, long sequenceNr) {

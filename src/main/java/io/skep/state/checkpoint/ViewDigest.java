@@ -1,12 +1,12 @@
 package io.skep.state.checkpoint;
 
+import io.skep.model.Sha256;
 import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,7 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
   private static String entries(Map<?, ?> entries) {
     SortedMap<String, Object> sorted = new TreeMap<>();
     entries.forEach((key, value) -> sorted.put(key.toString(), value));
-    MessageDigest sha = sha256();
+    MessageDigest sha = Sha256.newDigest();
     try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), sha)) {
       for (Map.Entry<String, Object> entry : sorted.entrySet()) {
         out.write(ViewFormat.sorted(Map.of(entry.getKey(), entry.getValue())));
@@ -69,13 +69,5 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
       throw new UncheckedIOException(e);
     }
     return HexFormat.of().formatHex(sha.digest());
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -6,12 +6,10 @@ import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.model.Immutable;
+import io.skep.model.Sha256;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,14 +73,6 @@ public record Draft(
     for (SharedObject object : changes.created()) {
       text = text.replace(object.id(), object.words());
     }
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)),
-              0,
-              FINGERPRINT_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(text), 0, FINGERPRINT_BYTES);
   }
 }
