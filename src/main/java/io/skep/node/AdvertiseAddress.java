@@ -1,5 +1,6 @@
 package io.skep.node;
 
+import io.skep.model.input.AddressText;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -110,26 +111,18 @@ public final class AdvertiseAddress {
       return AddressSource.DETECTED;
     }
     String host = split(given, DEFAULT_PORT).host();
-    return AddressSource.given(host.isEmpty() || literal(host).isPresent() ? null : host);
+    return AddressSource.given(host.isEmpty() || AddressText.parse(host).isPresent() ? null : host);
   }
 
   /** Whether this is the wildcard address. */
   public static boolean isAny(String host) {
-    return literal(host).filter(InetAddress::isAnyLocalAddress).isPresent();
-  }
-
-  private static Optional<InetAddress> literal(String host) {
-    try {
-      return Optional.of(InetAddress.ofLiteral(host));
-    } catch (IllegalArgumentException notALiteral) {
-      return Optional.empty();
-    }
+    return AddressText.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 
   /** The IP address that a host stands for, which is one itself or the name of an interface. */
   public static Optional<String> ipOf(String host) {
     try {
-      Optional<InetAddress> literal = literal(host);
+      Optional<InetAddress> literal = AddressText.parse(host);
       return (literal.isPresent() ? literal : InterfaceAddresses.read().ofInterface(host))
           .map(InetAddress::getHostAddress);
     } catch (IOException unreadable) {

@@ -1,9 +1,9 @@
 package io.skep.api.swarm;
 
 import io.skep.api.http.ApiException;
+import io.skep.model.input.AddressText;
 import io.skep.node.AdvertiseAddress;
 import java.net.InetAddress;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ record AddressOption(String host, int port, @Nullable String device) {
 
   /** Replaces the host, which may also be a network interface, with its IP address. */
   AddressOption resolved(String refusal) {
-    String named = literal(host).isPresent() ? null : host;
+    String named = AddressText.parse(host).isPresent() ? null : host;
     return AdvertiseAddress.ipOf(host)
         .map(address -> new AddressOption(address, port, named))
         .orElseThrow(() -> new ApiException(400, refusal));
@@ -54,14 +54,6 @@ record AddressOption(String host, int port, @Nullable String device) {
 
   /** Whether this is the wildcard address. */
   boolean isAny() {
-    return literal(host).filter(InetAddress::isAnyLocalAddress).isPresent();
-  }
-
-  private static Optional<InetAddress> literal(String host) {
-    try {
-      return Optional.of(InetAddress.ofLiteral(host));
-    } catch (IllegalArgumentException notALiteral) {
-      return Optional.empty();
-    }
+    return AddressText.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 }

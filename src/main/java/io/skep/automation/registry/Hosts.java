@@ -1,32 +1,23 @@
 package io.skep.automation.registry;
 
+import io.skep.model.input.AddressText;
 import java.math.BigInteger;
 import java.net.InetAddress;
-import java.util.Optional;
 
 /** Compares hosts with addresses and subnets of both families, without asking DNS. */
 final class Hosts {
   private Hosts() {}
 
-  /** Returns the address if the host is one. */
-  static Optional<InetAddress> literal(String host) {
-    try {
-      return Optional.of(InetAddress.ofLiteral(host));
-    } catch (IllegalArgumentException name) {
-      return Optional.empty();
-    }
-  }
-
   static boolean isLoopback(String host) {
     return host.equalsIgnoreCase("localhost")
-        || literal(host).filter(InetAddress::isLoopbackAddress).isPresent();
+        || AddressText.parse(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
   /** Whether the text is this address, or a subnet that has it. */
   static boolean isIn(InetAddress address, String range) {
     String[] parts = range.split("/", 2);
     byte[] own = address.getAddress();
-    byte[] start = literal(parts[0]).map(InetAddress::getAddress).orElse(new byte[0]);
+    byte[] start = AddressText.parse(parts[0]).map(InetAddress::getAddress).orElse(new byte[0]);
     if (start.length != own.length || (parts.length == 2 && !parts[1].matches("\\d{1,3}"))) {
       return false;
     }

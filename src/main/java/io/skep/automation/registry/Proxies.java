@@ -1,5 +1,6 @@
 package io.skep.automation.registry;
 
+import io.skep.model.input.AddressText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -57,7 +58,7 @@ final class Proxies extends ProxySelector {
     String name = (hasPort ? withPort.group(1) : entry).replaceFirst("^\\*\\.", ".");
     String host = target.getHost().toLowerCase(Locale.ROOT);
     return name.equals("*")
-        || Hosts.literal(host)
+        || AddressText.parse(host)
             .map(address -> Hosts.isIn(address, name))
             .orElseGet(
                 () -> host.equals(name) || host.endsWith(name.startsWith(".") ? name : "." + name));

@@ -1,5 +1,6 @@
 package io.skep.model.constraint;
 
+import io.skep.model.input.AddressText;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -110,11 +111,7 @@ public record Constraint(String key, boolean equal, String value) {
   }
 
   private static Optional<byte[]> bytes(String literal) {
-    try {
-      return Optional.of(InetAddress.ofLiteral(literal).getAddress());
-    } catch (IllegalArgumentException notAnAddress) {
-      return Optional.empty();
-    }
+    return AddressText.parse(literal).map(InetAddress::getAddress);
   }
 
   private static int prefix(String text) {
