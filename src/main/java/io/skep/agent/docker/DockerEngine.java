@@ -25,6 +25,7 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.agent.routes.HostRoutes;
+import io.skep.model.UrlText;
 import io.skep.model.spec.Ending;
 import io.skep.model.spec.container.ImageName;
 import io.skep.model.spec.node.GenericResource;
@@ -343,7 +344,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   public void remove(String container) {
     try {
       api.delete(
-          "/containers/" + QueryString.encode(container), QueryString.of("force", 1).and("v", 1));
+          "/containers/" + UrlText.encode(container), QueryString.of("force", 1).and("v", 1));
     } catch (EngineException e) {
       if (e.kind() == Kind.CONFLICT) {
         // Another client is removing the container, which still exists. Retry until it is gone.
@@ -415,7 +416,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   private static String path(String container, String rest) {
-    return "/containers/" + QueryString.encode(container) + rest;
+    return "/containers/" + UrlText.encode(container) + rest;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineException.Kind;
 import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.model.UrlText;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +47,7 @@ final class EngineNetworks {
   }
 
   Optional<JsonNode> named(String name) {
-    return api.find("/networks/" + QueryString.encode(name));
+    return api.find("/networks/" + UrlText.encode(name));
   }
 
   void create(JsonNode body) {
@@ -102,7 +103,7 @@ final class EngineNetworks {
     ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", container);
     body.set("EndpointConfig", endpoint);
     try {
-      api.post("/networks/" + QueryString.encode(network) + "/connect", QueryString.NONE, body);
+      api.post("/networks/" + UrlText.encode(network) + "/connect", QueryString.NONE, body);
     } catch (EngineException e) {
       if (!e.words().contains("already exists in network")) {
         throw e;
@@ -114,7 +115,7 @@ final class EngineNetworks {
   void disconnect(String network, String container) {
     ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", container);
     try {
-      api.post("/networks/" + QueryString.encode(network) + "/disconnect", QueryString.NONE, body);
+      api.post("/networks/" + UrlText.encode(network) + "/disconnect", QueryString.NONE, body);
     } catch (EngineException e) {
       if (e.kind() != Kind.NOT_FOUND && !e.words().contains("is not connected")) {
         throw e;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
+import io.skep.model.UrlText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ final class GatewayEndpoints {
 
   /** See {@link io.skep.agent.engine.NetworkEngine#alignGateway}. */
   boolean align(String container) {
-    return api.find("/containers/" + QueryString.encode(container) + "/json")
+    return api.find("/containers/" + UrlText.encode(container) + "/json")
         .map(this::align)
         .orElse(false);
   }
@@ -120,7 +121,7 @@ final class GatewayEndpoints {
 
   /** See {@link io.skep.agent.engine.NetworkEngine#beforeStart}. */
   void beforeStart(String container, Supplier<List<String>> coming) {
-    String path = "/containers/" + QueryString.encode(container) + "/json";
+    String path = "/containers/" + UrlText.encode(container) + "/json";
     if (api.find(path).filter(GatewayEndpoints::waitsWithOne).isPresent()) {
       made.alone(
           () ->

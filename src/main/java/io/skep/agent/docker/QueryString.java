@@ -1,7 +1,6 @@
 package io.skep.agent.docker;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import io.skep.model.UrlText;
 import java.time.Instant;
 
 /** The query string of a request: empty, or starting with a question mark. */
@@ -14,17 +13,12 @@ record QueryString(String text) {
 
   QueryString and(String key, Object value) {
     return new QueryString(
-        text + (text.isEmpty() ? "?" : "&") + key + "=" + encode(value.toString()));
+        text + (text.isEmpty() ? "?" : "&") + key + "=" + UrlText.encode(value.toString()));
   }
 
   /** Adds a time in the engine's format, seconds and nanoseconds separated by a point. */
   QueryString and(String key, Instant time) {
     return and(key, "%d.%09d".formatted(time.getEpochSecond(), time.getNano()));
-  }
-
-  /** Percent-encodes a path segment or a query value. */
-  static String encode(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   @Override

@@ -13,9 +13,8 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Json;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.model.NodeId;
+import io.skep.model.UrlText;
 import io.skep.state.SwarmView;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,12 +107,8 @@ record OwnObjects(SwarmView view, Rights rights) {
     own.forEach(limited.putArray("id")::add);
     StringJoiner query = new StringJoiner("&");
     for (String name : List.of("all", "limit", "size")) {
-      request.query().value(name).ifPresent(value -> query.add(name + "=" + encoded(value)));
+      request.query().value(name).ifPresent(value -> query.add(name + "=" + UrlText.encode(value)));
     }
-    request.replaceQuery(query.add("filters=" + encoded(limited.toString())).toString());
-  }
-
-  private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    request.replaceQuery(query.add("filters=" + UrlText.encode(limited.toString())).toString());
   }
 }

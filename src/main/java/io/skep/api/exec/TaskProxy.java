@@ -7,10 +7,9 @@ import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.proxy.EngineClient;
 import io.skep.model.Principal;
+import io.skep.model.UrlText;
 import io.skep.state.SwarmView;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +52,7 @@ public final class TaskProxy {
           EngineClient.call(
               engines.local(),
               "GET",
-              "/containers/" + URLEncoder.encode(asked, StandardCharsets.UTF_8) + "/json",
+              "/containers/" + UrlText.encode(asked) + "/json",
               ByteString.emptyByteString());
       return answer.head().status() != 404
           && !Json.tree(answer.body()).path("Id").asText().equals(found.id());

@@ -12,8 +12,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.LocalNetworks.Made;
 import io.skep.api.proxy.MadeNetwork;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import io.skep.model.UrlText;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -80,8 +79,7 @@ public final class ContainerNetworkIds {
     }
     filters.put("network", Stream.concat(asked.stream(), names.stream()).toList());
     // The first value of a parameter counts.
-    String first =
-        URLEncoder.encode(Json.line(filters).utf8String().strip(), StandardCharsets.UTF_8);
+    String first = UrlText.encode(Json.line(filters).utf8String().strip());
     return request.withRawQuery("filters=" + first + "&" + request.rawQuery());
   }
 

@@ -9,9 +9,8 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
+import io.skep.model.UrlText;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,7 +77,7 @@ final class ContainerList implements Handler {
     for (Map.Entry<String, List<String>> each : request.query().values().entrySet()) {
       String name = each.getKey();
       if (!List.of("filters", "limit").contains(name)) {
-        each.getValue().forEach(value -> query.add(name + "=" + encoded(value)));
+        each.getValue().forEach(value -> query.add(name + "=" + UrlText.encode(value)));
       }
     }
     if (most(request) < Integer.MAX_VALUE) {
@@ -92,11 +91,7 @@ final class ContainerList implements Handler {
               ArrayNode values = others.putArray(each.getKey());
               each.getValue().forEach(values::add);
             });
-    return query.add("filters=" + encoded(others.toString())).toString();
-  }
-
-  private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    return query.add("filters=" + UrlText.encode(others.toString())).toString();
   }
 
   private static ArrayNode those(EngineClient.Answer all, boolean tasks, int most) {

@@ -11,8 +11,7 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.http.message.Headers;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import io.skep.model.UrlText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,14 +54,14 @@ public final class LocalNetworks {
     Map<String, List<String>> filters = new TreeMap<>(request.filters(400));
     // The engine spares only what has all of these labels, so a second one would spare nothing.
     filters.putIfAbsent("label!", List.of(TaskLabels.NETWORK_ID));
-    String query = "filters=" + encoded(Json.line(filters).utf8String().strip());
+    String query = "filters=" + UrlText.encode(Json.line(filters).utf8String().strip());
     return RelayedRequests.send(engineProxy, request, query, request.body())
         .thenApply(RelayedRequests::answer);
   }
 
   /** Finds a network of the engine by name or id, excluding those created for tasks. */
   public CompletionStage<ApiResponse> find(ApiRequest request, String name) {
-    return about(request, "/networks/" + encoded(name))
+    return about(request, "/networks/" + UrlText.encode(name))
         .thenApply(
             found ->
                 MadeNetwork.swarmId(MadeNetwork.tree(found)).isEmpty()
@@ -82,7 +81,7 @@ public final class LocalNetworks {
 
   private CompletionStage<Optional<ApiResponse>> inspected(
       ApiRequest request, String name, String id) {
-    return about(request, "/networks/" + encoded(name))
+    return about(request, "/networks/" + UrlText.encode(name))
         .thenApply(
             found ->
                 MadeNetwork.swarmId(MadeNetwork.tree(found)).filter(id::equals).isPresent()
@@ -112,7 +111,7 @@ public final class LocalNetworks {
 
   /** Lists such networks. */
   public CompletionStage<List<Made>> allMade(ApiRequest request) {
-    String filters = encoded("{\"label\":[\"" + TaskLabels.NETWORK_ID + "\"]}");
+    String filters = UrlText.encode("{\"label\":[\"" + TaskLabels.NETWORK_ID + "\"]}");
     return about(request, "/networks?filters=" + filters)
         .thenApply(
             all ->
@@ -165,7 +164,7 @@ public final class LocalNetworks {
   private CompletionStage<ApiResponse> change(
       ApiRequest request, String network, String action, JsonNode body) {
     Headers json = new Headers(List.of(new Headers.Header("Content-Type", "application/json")));
-    String path = "/networks/" + encoded(network) + "/" + action;
+    String path = "/networks/" + UrlText.encode(network) + "/" + action;
     return engineProxy
         .send("POST", request.version(), path, json, Json.line(body))
         .thenApply(RelayedRequests::answer);
@@ -173,21 +172,17 @@ public final class LocalNetworks {
 
   /** Inspects a container by name or id. */
   public CompletionStage<ApiResponse> container(ApiRequest request, String name) {
-    return about(request, "/containers/" + encoded(name) + "/json");
+    return about(request, "/containers/" + UrlText.encode(name) + "/json");
   }
 
   /** Removes a container that has just been created, with its anonymous volumes. */
   public CompletionStage<ApiResponse> removeContainer(ApiRequest request, String id) {
     return engineProxy
-        .delete(request.version(), "/containers/" + encoded(id) + "?force=1&v=1")
+        .delete(request.version(), "/containers/" + UrlText.encode(id) + "?force=1&v=1")
         .thenApply(RelayedRequests::answer);
   }
 
   private CompletionStage<ApiResponse> about(ApiRequest request, String path) {
     return engineProxy.get(request.version(), path).thenApply(RelayedRequests::answer);
-  }
-
-  private static String encoded(String name) {
-    return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

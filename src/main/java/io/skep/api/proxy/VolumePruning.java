@@ -10,9 +10,8 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
+import io.skep.model.UrlText;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,7 +75,7 @@ final class VolumePruning implements Handler {
 
   private static String filterQuery(Map<String, List<String>> filters) {
     String json = Json.line(filters).utf8String().strip();
-    return "filters=" + URLEncoder.encode(json, StandardCharsets.UTF_8);
+    return "filters=" + UrlText.encode(json);
   }
 
   private CompletionStage<JsonNode> read(ApiRequest request, String path) {

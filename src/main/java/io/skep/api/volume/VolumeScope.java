@@ -14,9 +14,8 @@ import io.skep.api.http.Json;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.Headers;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.model.UrlText;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
@@ -111,7 +110,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
   /** An engine that fails may have the volume, and then the cluster's must not go in its place. */
   private boolean engineLacks(String name) {
     return engine
-        .get(ApiVersion.MAXIMUM, "/volumes/" + URLEncoder.encode(name, StandardCharsets.UTF_8))
+        .get(ApiVersion.MAXIMUM, "/volumes/" + UrlText.encode(name))
         .handle((answer, failure) -> failure == null && answer.head().status() == 404)
         .toCompletableFuture()
         .join();

@@ -7,11 +7,11 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.Table;
 import io.skep.files.AtomicFile;
 import io.skep.files.Directories;
 import io.skep.files.TextFile;
+import io.skep.model.UrlText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -224,7 +224,7 @@ public final class AccessCommand {
     try (ApiClient api = options.connect()) {
       options.print(
           spec,
-          api.call(Request.Method.DELETE, PATH + path + Paths.part(id), ""),
+          api.call(Request.Method.DELETE, PATH + path + UrlText.encode(id), ""),
           out -> out.println(id));
     }
   }
@@ -258,7 +258,7 @@ public final class AccessCommand {
       @Mixin ApiClientOptions options,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
           String id) {
-    JsonNode approved = post(options, "/approvals/" + Paths.part(id), Map.of());
+    JsonNode approved = post(options, "/approvals/" + UrlText.encode(id), Map.of());
     options.print(spec, approved, out -> ApprovalText.printApproved(approved, out));
   }
 
@@ -273,7 +273,7 @@ public final class AccessCommand {
               defaultValue = "",
               description = "what to tell that person")
           String reason) {
-    change(options, "/approvals/" + Paths.part(id) + "/reject", Map.of("reason", reason), id);
+    change(options, "/approvals/" + UrlText.encode(id) + "/reject", Map.of("reason", reason), id);
   }
 
   @Command(description = "Withdraw your request, or an approval that has not been used yet.")

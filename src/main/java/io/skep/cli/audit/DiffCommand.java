@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.PastMoment;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.ZoneId;
@@ -52,7 +52,7 @@ public final class DiffCommand implements Callable<Integer> {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       StringBuilder path = new StringBuilder("/skep/v1/diff?from=");
-      path.append(Paths.part(PastMoment.from(from, clock)));
+      path.append(UrlText.encode(PastMoment.from(from, clock)));
       append(path, "to", to == null ? null : PastMoment.of(to, clock));
       append(path, "service", service);
       append(path, "node", node);
@@ -80,7 +80,7 @@ public final class DiffCommand implements Callable<Integer> {
 
   private static void append(StringBuilder path, String name, @Nullable String value) {
     if (value != null) {
-      path.append('&').append(name).append('=').append(Paths.part(value));
+      path.append('&').append(name).append('=').append(UrlText.encode(value));
     }
   }
 }

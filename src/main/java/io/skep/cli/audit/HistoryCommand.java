@@ -2,9 +2,9 @@ package io.skep.cli.audit;
 
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.EventLine;
 import io.skep.cli.output.RevealOption;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,7 +39,7 @@ public final class HistoryCommand implements Callable<Integer> {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       apiClient.noteNamesakes(name, spec.commandLine().getErr());
-      String path = "/skep/v1/history/" + Paths.part(kind) + "/" + Paths.part(name);
+      String path = "/skep/v1/history/" + UrlText.encode(kind) + "/" + UrlText.encode(name);
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         apiClient.print(reveal.in(path), out);

@@ -7,14 +7,12 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
-import io.skep.cli.client.Paths;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.output.EventLine;
 import io.skep.cli.output.RevealOption;
+import io.skep.model.UrlText;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -137,7 +135,7 @@ public final class LogCommand implements Callable<Integer> {
     return id.indexOf('@') < 0
         ? id
         : apiClient
-            .get("/skep/v1/undo?request=" + Paths.part(id))
+            .get("/skep/v1/undo?request=" + UrlText.encode(id))
             .at("/stacks/0/requests")
             .valueStream()
             .map(JsonNode::asText)
@@ -190,7 +188,7 @@ public final class LogCommand implements Callable<Integer> {
   private static void append(StringBuilder path, String name, @Nullable String value) {
     if (value != null) {
       path.append('&').append(name).append('=');
-      path.append(URLEncoder.encode(value, StandardCharsets.UTF_8));
+      path.append(UrlText.encode(value));
     }
   }
 }

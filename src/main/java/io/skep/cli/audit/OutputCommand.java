@@ -7,9 +7,8 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.TaskLines;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -51,7 +50,7 @@ public final class OutputCommand implements Callable<Integer> {
       PrintWriter out = spec.commandLine().getOut();
       JsonNode answer =
           remove
-              ? apiClient.call(Request.Method.DELETE, OutputLines.path(encoded(id)), "")
+              ? apiClient.call(Request.Method.DELETE, OutputLines.path(UrlText.encode(id)), "")
               : kept(apiClient);
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());
@@ -69,7 +68,7 @@ public final class OutputCommand implements Callable<Integer> {
     boolean isTaskName = id.indexOf('.') > 0; // The names of services have no dots.
     String service = isTaskName ? id.substring(0, id.indexOf('.')) : id;
     try {
-      JsonNode kept = apiClient.get(OutputLines.path(encoded(service)));
+      JsonNode kept = apiClient.get(OutputLines.path(UrlText.encode(service)));
       return isTaskName ? only(kept, this::isNamed) : kept;
     } catch (CommandFailed e) {
       if (isTaskName || e.status() != NOT_FOUND) {
@@ -98,7 +97,7 @@ public final class OutputCommand implements Callable<Integer> {
   private JsonNode ofTask(ApiClient apiClient) {
     JsonNode story;
     try {
-      story = apiClient.get("/skep/v1/why/any/" + encoded(id) + "?told=true");
+      story = apiClient.get("/skep/v1/why/any/" + UrlText.encode(id) + "?told=true");
     } catch (CommandFailed e) {
       throw e.status() == NOT_FOUND
           ? new CommandFailed("no service or task is called " + id, NOT_FOUND)
@@ -111,7 +110,7 @@ public final class OutputCommand implements Callable<Integer> {
       throw new CommandFailed(id + ": the service is removed, and its output with it");
     }
     return only(
-        apiClient.get(OutputLines.path(story.path("service").asText(encoded(id)))),
+        apiClient.get(OutputLines.path(story.path("service").asText(UrlText.encode(id)))),
         task -> task.path("task").equals(story.path("tasks").path(0)));
   }
 
@@ -138,9 +137,5 @@ public final class OutputCommand implements Callable<Integer> {
       out.println(
           "Manager " + manager.asText() + " does not answer; it removes its copy when it is back.");
     }
-  }
-
-  private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

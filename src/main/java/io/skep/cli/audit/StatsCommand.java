@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.PastMoment;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.time.Clock;
 import java.time.Duration;
@@ -97,13 +97,13 @@ public final class StatsCommand implements Callable<Integer> {
   private String path() {
     List<String> query = new ArrayList<>();
     if (service != null) {
-      query.add("service=" + Paths.part(service));
+      query.add("service=" + UrlText.encode(service));
     }
     if (since != null) {
-      query.add("since=" + Paths.part(PastMoment.since(since, clock)));
+      query.add("since=" + UrlText.encode(PastMoment.since(since, clock)));
     }
     if (until != null) {
-      query.add("until=" + Paths.part(PastMoment.until(until, clock)));
+      query.add("until=" + UrlText.encode(PastMoment.until(until, clock)));
     }
     return "/skep/v1/stats" + (query.isEmpty() ? "" : "?") + String.join("&", query);
   }

@@ -7,10 +7,10 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.PastMoment;
-import io.skep.cli.client.Paths;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
+import io.skep.model.UrlText;
 import io.skep.model.input.DurationText;
 import io.skep.model.input.When;
 import java.io.IOException;
@@ -152,10 +152,11 @@ public final class TimelineCommand implements Callable<Integer> {
   private void read(ApiClient apiClient, Instant from, Instant to, Consumer<JsonNode> each)
       throws IOException {
     StringBuilder path =
-        new StringBuilder("/skep/v1/events?told=true&since=").append(Paths.part(from.toString()));
-    path.append("&until=").append(Paths.part(to.toString()));
+        new StringBuilder("/skep/v1/events?told=true&since=")
+            .append(UrlText.encode(from.toString()));
+    path.append("&until=").append(UrlText.encode(to.toString()));
     if (service != null) {
-      path.append("&service=").append(Paths.part(service));
+      path.append("&service=").append(UrlText.encode(service));
     }
     try (Response response = apiClient.open(reveal.in(path.toString()))) {
       ServerSentEvents.read(response.getBody(), (id, data) -> each.accept(parsed(data)));

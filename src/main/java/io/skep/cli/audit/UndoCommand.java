@@ -8,12 +8,12 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.deploy.RolloutOptions;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -115,8 +115,8 @@ public final class UndoCommand implements Callable<Integer> {
   private int undo(ApiClient apiClient, PrintWriter out) throws IOException {
     String wanted =
         Stream.concat(
-                requests.stream().map(id -> "request=" + Paths.part(id)),
-                stacks.stream().map(name -> "stack=" + Paths.part(name)))
+                requests.stream().map(id -> "request=" + UrlText.encode(id)),
+                stacks.stream().map(name -> "stack=" + UrlText.encode(name)))
             .collect(Collectors.joining("&"));
     JsonNode plan = apiClient.get(reveal.in("/skep/v1/undo?" + wanted));
     if (plan.at("/steps/0/kind").asText().equals("deployment")) {

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.RevealOption;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -98,9 +98,9 @@ public final class WhyCommand implements Callable<Integer> {
   private JsonNode chain(ApiClient apiClient) {
     String path =
         "/skep/v1/why/"
-            + Paths.part(kind == null ? "any" : kind)
+            + UrlText.encode(kind == null ? "any" : kind)
             + "/"
-            + Paths.part(id.replaceFirst("^/", ""));
+            + UrlText.encode(id.replaceFirst("^/", ""));
     try {
       return apiClient.get(apiClientOptions.json ? path : reveal.in(path + "?told=true"));
     } catch (CommandFailed e) {

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.cli.compose.ComposeOptions;
 import io.skep.cli.deploy.RolloutOptions.Consent;
 import io.skep.cli.output.RevealOption;
+import io.skep.model.UrlText;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -83,7 +83,7 @@ public final class DeployCommand implements Callable<Integer> {
         spec,
         api,
         reveal,
-        new RolloutOptions.Target(stack, "/skep/v1/stacks/" + Paths.part(stack) + "/deploy"),
+        new RolloutOptions.Target(stack, "/skep/v1/stacks/" + UrlText.encode(stack) + "/deploy"),
         body,
         dryRun ? Consent.NONE : yes ? Consent.GIVEN : Consent.ASK);
   }

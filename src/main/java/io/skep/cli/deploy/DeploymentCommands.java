@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.List;
@@ -38,7 +38,8 @@ public final class DeploymentCommands {
           @Nullable String stack) {
     try (ApiClient client = api.connect()) {
       JsonNode all =
-          client.get(DeploymentWatch.PATH + (stack == null ? "" : "?stack=" + Paths.part(stack)));
+          client.get(
+              DeploymentWatch.PATH + (stack == null ? "" : "?stack=" + UrlText.encode(stack)));
       api.print(spec, all, table(all)::print);
       return 0;
     }
@@ -133,6 +134,6 @@ public final class DeploymentCommands {
   }
 
   private static String path(String which) {
-    return DeploymentWatch.PATH + "/" + Paths.part(which);
+    return DeploymentWatch.PATH + "/" + UrlText.encode(which);
   }
 }

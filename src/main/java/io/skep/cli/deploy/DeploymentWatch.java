@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.TaskLines;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +69,7 @@ final class DeploymentWatch {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
-        return (ObjectNode) client.get(PATH + "/" + Paths.part(id));
+        return (ObjectNode) client.get(PATH + "/" + UrlText.encode(id));
       } catch (CommandFailed failure) {
         if ((failure.status() != 0 && failure.status() < 500) || System.nanoTime() - end > 0) {
           throw failure;

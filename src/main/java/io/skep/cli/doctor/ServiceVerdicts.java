@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
@@ -24,7 +24,7 @@ record ServiceVerdicts(ArrayNode services) {
                 .valueStream()
                 .filter(row -> row.path("kind").asText().equals("service"))
             : names.stream()
-                .map(name -> api.get("/skep/v1/services/" + Paths.part(name) + "/health"));
+                .map(name -> api.get("/skep/v1/services/" + UrlText.encode(name) + "/health"));
     ArrayNode services = ApiClient.JSON.createArrayNode();
     found
         .sorted(

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.migration.ImportPlan;
 import io.skep.migration.ImportStep;
 import io.skep.migration.ImportStep.CreateConfig;
@@ -14,6 +13,7 @@ import io.skep.migration.ImportStep.CreateSecret;
 import io.skep.migration.ImportStep.CreateService;
 import io.skep.migration.ImportStep.LabelNode;
 import io.skep.migration.Inventory;
+import io.skep.model.UrlText;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.PayloadSpec;
@@ -122,7 +122,7 @@ record SwarmImport(ApiClient source, ApiClient target, @Nullable Path secrets) {
   }
 
   private String id(String objects, String name) {
-    return target.get(objects + Paths.part(name)).path("ID").asText();
+    return target.get(objects + UrlText.encode(name)).path("ID").asText();
   }
 
   private static ObjectNode json(PayloadSpec spec) {

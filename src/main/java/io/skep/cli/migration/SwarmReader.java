@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.migration.Inventory;
 import io.skep.migration.compose.SwarmObjects;
 import io.skep.model.Immutable;
+import io.skep.model.UrlText;
 import io.skep.model.json.SpecJson;
 import io.skep.model.spec.NetworkRequest;
 import io.skep.model.spec.PayloadSpec;
@@ -31,7 +31,7 @@ final class SwarmReader {
   static SwarmObjects objects(ApiClient api) {
     SortedMap<String, JsonNode> services = byName(api.get("/services"), "/Spec/Name");
     SortedMap<String, JsonNode> networks =
-        byName(api.get("/networks?filters=" + Paths.part("{\"scope\":[\"swarm\"]}")), "/Name");
+        byName(api.get("/networks?filters=" + UrlText.encode("{\"scope\":[\"swarm\"]}")), "/Name");
     Map<String, String> names = new HashMap<>();
     networks.forEach((name, network) -> names.put(network.path("Id").asText(), name));
     for (JsonNode service : services.values()) {
@@ -74,7 +74,7 @@ final class SwarmReader {
 
   /** Swarm lets a secret be removed although a volume needs it. */
   private static String secretName(ApiClient api, String id) {
-    return api.get("/secrets?filters=" + Paths.part("{\"id\":[\"" + id + "\"]}"))
+    return api.get("/secrets?filters=" + UrlText.encode("{\"id\":[\"" + id + "\"]}"))
         .at("/0/Spec/Name")
         .asText(id);
   }

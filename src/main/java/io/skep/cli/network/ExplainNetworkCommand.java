@@ -3,8 +3,8 @@ package io.skep.cli.network;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,7 +29,7 @@ public final class ExplainNetworkCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      JsonNode answer = apiClient.get("/skep/v1/networks/" + Paths.part(network) + "/explain");
+      JsonNode answer = apiClient.get("/skep/v1/networks/" + UrlText.encode(network) + "/explain");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());

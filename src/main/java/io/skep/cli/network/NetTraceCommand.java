@@ -4,9 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +42,8 @@ final class NetTraceCommand implements Callable<Integer> {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       JsonNode answer =
-          apiClient.get("/skep/v1/networks/trace?from=" + encoded(from) + "&to=" + encoded(to));
+          apiClient.get(
+              "/skep/v1/networks/trace?from=" + UrlText.encode(from) + "&to=" + UrlText.encode(to));
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());
@@ -53,10 +53,6 @@ final class NetTraceCommand implements Callable<Integer> {
       out.flush();
       return answer.path("works").asBoolean() ? 0 : 1;
     }
-  }
-
-  private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
   private static void print(PrintWriter out, JsonNode steps) {

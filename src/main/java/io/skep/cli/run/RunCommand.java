@@ -8,6 +8,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Arguments;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.Terminal;
+import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,7 +189,7 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private void follow(ApiClient api, ApiClient steps) {
-    String name = URLEncoder.encode(service.split("\\.", 2)[0], StandardCharsets.UTF_8);
+    String name = UrlText.encode(service.split("\\.", 2)[0]);
     String lost =
         "lost the connection to the daemon, so the command is stopped and its outcome is unknown; see 'skep log --service "
             + name

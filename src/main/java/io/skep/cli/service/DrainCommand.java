@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
+import io.skep.model.UrlText;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DrainDeadline;
 import java.io.PrintWriter;
@@ -91,9 +91,9 @@ public final class DrainCommand implements Callable<Integer> {
   static JsonNode plan(ApiClient api, String node, @Nullable String deadline) {
     return api.get(
         "/skep/v1/nodes/"
-            + Paths.part(node)
+            + UrlText.encode(node)
             + "/drain-plan"
-            + (deadline == null ? "" : "?deadline=" + Paths.part(deadline)));
+            + (deadline == null ? "" : "?deadline=" + UrlText.encode(deadline)));
   }
 
   private void begin(ApiClient api, String id, JsonNode plan) {

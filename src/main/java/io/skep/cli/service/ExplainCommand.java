@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.cli.network.ExplainNetworkCommand;
 import io.skep.cli.output.Moment;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      JsonNode answer = apiClient.get("/skep/v1/tasks/" + Paths.part(task) + "/explain");
+      JsonNode answer = apiClient.get("/skep/v1/tasks/" + UrlText.encode(task) + "/explain");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
         out.println(answer.toPrettyString());

@@ -8,9 +8,9 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.cli.client.SpecFile;
 import io.skep.cli.output.RevealOption;
+import io.skep.model.UrlText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public final class PlanCommand {
           @Nullable List<String> removed,
       @Option(names = "--force", description = "replace all tasks") boolean force) {
     try (ApiClient apiClient = api(apiClientOptions)) {
-      JsonNode now = apiClient.get("/services/" + Paths.part(service));
+      JsonNode now = apiClient.get("/services/" + UrlText.encode(service));
       ObjectNode wanted = file == null ? object(now.path("Spec")) : read(file);
       if (image != null) {
         wanted.withObject("/TaskTemplate/ContainerSpec").put("Image", image);
@@ -112,7 +112,7 @@ public final class PlanCommand {
           throw new ParameterException(
               spec.commandLine(), target + " (expected: SERVICE=REPLICAS)");
         }
-        JsonNode now = apiClient.get("/services/" + Paths.part(target.substring(0, equals)));
+        JsonNode now = apiClient.get("/services/" + UrlText.encode(target.substring(0, equals)));
         ObjectNode wanted = object(now.path("Spec"));
         scale(wanted, Long.parseLong(target.substring(equals + 1)));
         worst = Math.max(worst, answer(apiClient, apiClientOptions, update(now), wanted));
@@ -133,7 +133,8 @@ public final class PlanCommand {
               description = "the revision to go back to")
           long revision) {
     try (ApiClient apiClient = api(apiClientOptions)) {
-      String path = "/skep/v1/services/" + Paths.part(service) + "/rollback?dryRun=true&revision=";
+      String path =
+          "/skep/v1/services/" + UrlText.encode(service) + "/rollback?dryRun=true&revision=";
       return answer(apiClient, apiClientOptions, reveal.in(path + revision), null);
     }
   }

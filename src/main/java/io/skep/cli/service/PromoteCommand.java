@@ -3,7 +3,7 @@ package io.skep.cli.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
-import io.skep.cli.client.Paths;
+import io.skep.model.UrlText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +46,7 @@ public final class PromoteCommand implements Runnable {
           spec.commandLine(), "--revision is for one service, not for --stack");
     }
     String object =
-        stack.isEmpty() ? "services/" + Paths.part(service) : "stacks/" + Paths.part(stack);
+        stack.isEmpty() ? "services/" + UrlText.encode(service) : "stacks/" + UrlText.encode(stack);
     try (ApiClient api = ApiClient.streaming(options.uri(System.getenv()), System.getenv())) {
       JsonNode result =
           api.post(

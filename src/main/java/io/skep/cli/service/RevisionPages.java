@@ -2,8 +2,8 @@ package io.skep.cli.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.RevealOption;
+import io.skep.model.UrlText;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -29,7 +29,7 @@ record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
     if (fold) {
       query.add("fold=true");
     }
-    return reveal.in("/skep/v1/services/" + Paths.part(service) + "/revisions" + query);
+    return reveal.in("/skep/v1/services/" + UrlText.encode(service) + "/revisions" + query);
   }
 
   /**

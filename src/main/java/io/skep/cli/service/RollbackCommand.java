@@ -7,8 +7,8 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.RevealOption;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,7 +46,7 @@ public final class RollbackCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient =
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-      String path = "/skep/v1/services/" + Paths.part(service);
+      String path = "/skep/v1/services/" + UrlText.encode(service);
       long target =
           revision == null
               ? lastChange(new RevisionPages(apiClient, service, new RevealOption())) - 1

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
-import io.skep.cli.client.Paths;
 import io.skep.cli.output.RevealOption;
 import io.skep.cli.output.Table;
+import io.skep.model.UrlText;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -157,7 +157,7 @@ public final class SubscriptionCommand {
   }
 
   static String path(String name) {
-    return PATH + "/" + Paths.part(name);
+    return PATH + "/" + UrlText.encode(name);
   }
 
   /** Sends a request without a body, and prints the name of the subscription. */

@@ -7,7 +7,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Lifetime;
-import io.skep.cli.client.Paths;
+import io.skep.model.UrlText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -132,7 +132,8 @@ public final class TokenCommand {
     public Integer call() {
       try (ApiClient apiClient =
               ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv());
-          Response done = apiClient.send(Request.Method.DELETE, PATH + "/" + Paths.part(id), "")) {
+          Response done =
+              apiClient.send(Request.Method.DELETE, PATH + "/" + UrlText.encode(id), "")) {
         print(
             spec,
             apiClientOptions.json

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
-import io.skep.cli.client.Paths;
+import io.skep.model.UrlText;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,7 +81,7 @@ public final class VolumeCommands {
           ApiClient.JSON.createObjectNode().put("node", node).put("withoutDriver", withoutDriver);
       try (ApiClient apiClient =
           ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
-        JsonNode answer = apiClient.post(PATH + "/" + Paths.part(volume) + "/release", body);
+        JsonNode answer = apiClient.post(PATH + "/" + UrlText.encode(volume) + "/release", body);
         apiClientOptions.print(spec, answer, out -> VolumeText.released(out, answer));
         return 0;
       }
