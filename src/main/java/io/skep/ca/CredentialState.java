@@ -81,25 +81,16 @@ final class CredentialState {
   private byte[] issuerKey() throws GeneralSecurityException, IOException {
     X509Certificate leaf = chain.getFirst();
     for (X509Certificate candidate : roots) {
-      if (signed(leaf, candidate)) {
+      if (CertificateCheck.isSignedBy(leaf, candidate)) {
         return new JcaX509CertificateHolder(candidate).getSubjectPublicKeyInfo().getEncoded();
       }
     }
     for (X509Certificate candidate : chain.subList(1, chain.size())) {
-      if (signed(leaf, candidate)) {
+      if (CertificateCheck.isSignedBy(leaf, candidate)) {
         return new JcaX509CertificateHolder(candidate).getSubjectPublicKeyInfo().getEncoded();
       }
     }
     throw new PkiException("certificate signed by unknown authority");
-  }
-
-  private static boolean signed(X509Certificate leaf, X509Certificate by) {
-    try {
-      leaf.verify(by.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException another) {
-      return false;
-    }
   }
 
   NodeCertificate certified() {

@@ -1,6 +1,5 @@
 package io.skep.ca;
 
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -18,18 +17,10 @@ record ExpiryTolerance(X509TrustManager strict) implements X509TrustManager {
       strict.checkClientTrusted(chain, type);
     } catch (CertificateException refused) {
       if (!chain[0].getNotAfter().toInstant().isBefore(Instant.now())
-          || Stream.of(strict.getAcceptedIssuers()).noneMatch(root -> hasSigned(root, chain[0]))) {
+          || Stream.of(strict.getAcceptedIssuers())
+              .noneMatch(root -> CertificateCheck.isSignedBy(chain[0], root))) {
         throw refused;
       }
-    }
-  }
-
-  private static boolean hasSigned(X509Certificate root, X509Certificate certificate) {
-    try {
-      certificate.verify(root.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException other) {
-      return false;
     }
   }
 
