@@ -1,6 +1,5 @@
 package io.skep.cli.audit;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.cli.client.ApiClient;
@@ -159,15 +158,8 @@ public final class TimelineCommand implements Callable<Integer> {
       path.append("&service=").append(UrlText.encode(service));
     }
     try (Response response = apiClient.open(reveal.in(path.toString()))) {
-      ServerSentEvents.read(response.getBody(), (id, data) -> each.accept(parsed(data)));
-    }
-  }
-
-  private static JsonNode parsed(String event) {
-    try {
-      return ApiClient.JSON.readTree(event);
-    } catch (JsonProcessingException e) {
-      throw new CommandFailed("not an event: " + event);
+      ServerSentEvents.read(
+          response.getBody(), (id, data) -> each.accept(ServerSentEvents.json(data)));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.skep.cli.audit;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
@@ -84,7 +83,8 @@ public final class UndoCommand implements Callable<Integer> {
     UndoList list =
         new UndoList(unfolded ? MissingNode.getInstance() : stackCommands(apiClient, since));
     try (Response response = apiClient.open(reveal.in(path))) {
-      ServerSentEvents.read(response.getBody(), (id, data) -> list.add(parsed(data)));
+      ServerSentEvents.read(
+          response.getBody(), (id, data) -> list.add(ServerSentEvents.json(data)));
     }
     apiClientOptions.print(
         spec,
@@ -101,14 +101,6 @@ public final class UndoCommand implements Callable<Integer> {
         return MissingNode.getInstance(); // A daemon of an earlier release.
       }
       throw e;
-    }
-  }
-
-  private static JsonNode parsed(String event) {
-    try {
-      return ApiClient.JSON.readTree(event);
-    } catch (JsonProcessingException e) {
-      throw new CommandFailed("not an event: " + event);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.skep.cli.client;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,5 +46,14 @@ public final class ServerSentEvents {
       }
     }
     return id;
+  }
+
+  /** Returns the JSON in the data of an event. */
+  public static JsonNode json(String data) {
+    try {
+      return ApiClient.JSON.readTree(data);
+    } catch (JsonProcessingException e) {
+      throw new CommandFailed("not an event: " + data);
+    }
   }
 }

@@ -1,6 +1,5 @@
 package io.skep.cli.whatif;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -117,7 +116,7 @@ public final class WhatIfCommand implements Callable<Integer> {
       ServerSentEvents.read(
           response.getBody(),
           (id, data) -> {
-            JsonNode event = parsed(data);
+            JsonNode event = ServerSentEvents.json(data);
             if (event.has("error")) {
               throw new CommandFailed(event.path("error").asText());
             }
@@ -132,13 +131,5 @@ public final class WhatIfCommand implements Callable<Integer> {
       throw new CommandFailed("the answer broke off: it has no report");
     }
     return found;
-  }
-
-  private static JsonNode parsed(String event) {
-    try {
-      return ApiClient.JSON.readTree(event);
-    } catch (JsonProcessingException e) {
-      throw new CommandFailed("not an event: " + event);
-    }
   }
 }
