@@ -11,6 +11,7 @@ import io.skep.agent.TaskMessage.Trouble;
 import io.skep.agent.TaskMessage.Word;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.session.Backoff;
+import io.skep.model.Failures;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.TaskState;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -337,12 +337,8 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
 
   private void begin(CompletableFuture<TaskMessage> work) {
     busy = true;
-    getContext().pipeToSelf(work, (done, why) -> why == null ? done : new Trouble(bare(why)));
-  }
-
-  private static Throwable bare(Throwable why) {
-    Throwable cause = why.getCause();
-    return why instanceof CompletionException && cause != null ? cause : why;
+    getContext()
+        .pipeToSelf(work, (done, why) -> why == null ? done : new Trouble(Failures.unwrap(why)));
   }
 
   private Behavior<TaskMessage> onPersisted(Persisted message) {

@@ -1,6 +1,6 @@
 package io.skep.leader;
 
-import java.util.concurrent.CompletionException;
+import io.skep.model.Failures;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
@@ -39,8 +39,7 @@ final class OwnThreads {
 
   /** Returns another thread's failure in a form that a supervisor answers with a restart. */
   static RuntimeException unchecked(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-    Throwable why = cause == null ? failure : cause;
+    Throwable why = Failures.unwrap(failure);
     return why instanceof RuntimeException same ? same : new IllegalStateException(why);
   }
 }

@@ -3,6 +3,7 @@ package io.skep.transport;
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.Credentials;
 import io.skep.ca.NodeCertificate;
+import io.skep.model.Failures;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -210,7 +211,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   }
 
   private static String why(Throwable failure) {
-    return String.valueOf(JoinFailures.cause(failure).getMessage());
+    return String.valueOf(Failures.unwrap(failure).getMessage());
   }
 
   private Behavior<Message> renewed() {

@@ -2,6 +2,7 @@ package io.skep.transport;
 
 import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
+import io.skep.model.Failures;
 import io.skep.protocol.FrameStream;
 import io.skep.protocol.SessionActor;
 import java.net.InetSocketAddress;
@@ -208,7 +209,7 @@ public final class ControlClient {
         .apply(channels)
         .exceptionallyCompose(
             failure ->
-                JoinFailures.cause(failure) instanceof Channels.Unsupported
+                Failures.unwrap(failure) instanceof Channels.Unsupported
                     ? byHttp.get()
                     : CompletableFuture.failedFuture(failure));
   }

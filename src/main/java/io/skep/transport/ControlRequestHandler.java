@@ -4,11 +4,11 @@ import io.skep.access.Authorization;
 import io.skep.access.Caller;
 import io.skep.access.Caller.Role;
 import io.skep.ca.Identity;
+import io.skep.model.Failures;
 import io.skep.model.Principal;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -99,10 +99,7 @@ final class ControlRequestHandler {
   }
 
   private static HttpResponse failed(HttpRequest http, Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Failures.unwrap(failure);
     if (cause instanceof ControlException refused) {
       return ControlJson.refusal(refused.status(), String.valueOf(refused.getMessage()));
     }

@@ -6,6 +6,7 @@ import io.skep.ca.IdentityProof;
 import io.skep.ca.JoinToken;
 import io.skep.ca.JoinTrust;
 import io.skep.ca.NodeCertificate;
+import io.skep.model.Failures;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.protocol.FrameCodec;
 import java.net.InetSocketAddress;
@@ -147,7 +148,7 @@ public final class JoinClient {
                 attempt.result.complete(answer);
                 return;
               }
-              Throwable cause = JoinFailures.cause(failure);
+              Throwable cause = Failures.unwrap(failure);
               if (!JoinFailures.mayPass(cause)) {
                 attempt.result.completeExceptionally(JoinFailures.told(cause));
               } else if (!attempt.cancelled.get()) {

@@ -2,7 +2,6 @@ package io.skep.transport;
 
 import io.skep.ca.PkiException;
 import java.security.cert.CertificateException;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which failures of a join are retried, and translates the others to error responses. */
@@ -10,14 +9,6 @@ final class JoinFailures {
   private static final int UNAVAILABLE = 503;
 
   private JoinFailures() {}
-
-  static Throwable cause(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
-  }
 
   /** Whether a retry may succeed. Refusals and untrusted certificates are final. */
   static boolean mayPass(Throwable cause) {

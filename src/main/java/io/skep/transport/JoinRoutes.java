@@ -2,6 +2,7 @@ package io.skep.transport;
 
 import io.skep.access.Access;
 import io.skep.ca.Identity;
+import io.skep.model.Failures;
 import io.skep.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -149,7 +150,7 @@ public final class JoinRoutes {
   }
 
   private static ControlException asRefusal(Throwable failure) {
-    Throwable cause = JoinFailures.cause(failure);
+    Throwable cause = Failures.unwrap(failure);
     return cause instanceof ControlException refused
         ? refused
         : new ControlException(

@@ -12,12 +12,12 @@ import io.skep.api.http.Router;
 import io.skep.backup.LiveBackup;
 import io.skep.journal.copy.CopyFailedException;
 import io.skep.journal.raft.StoreFailedException;
+import io.skep.model.Failures;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.StreamConverters;
@@ -61,7 +61,7 @@ public final class BackupRoute {
     if (behind == null) {
       return written(request, recipients);
     }
-    Throwable cause = behind instanceof CompletionException ? behind.getCause() : behind;
+    Throwable cause = Failures.unwrap(behind);
     if (request.headers().value(STALE).filter("allowed"::equalsIgnoreCase).isEmpty()) {
       throw new ApiException(
           503,

@@ -10,6 +10,7 @@ import io.skep.entity.node.NodeCommand;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
 import io.skep.entity.node.NodeCommand.SetNodeAddress;
 import io.skep.model.Cause;
+import io.skep.model.Failures;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -198,7 +199,7 @@ public final class AddressChangeRoute {
   }
 
   private static Void refuse(Throwable failure) {
-    Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable why = Failures.unwrap(failure);
     throw why instanceof MembershipException refused
         ? new ControlException(503, String.valueOf(refused.getMessage()))
         : new CompletionException(why);

@@ -7,6 +7,7 @@ import io.skep.entity.CommandResult;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
 import io.skep.model.Cause;
+import io.skep.model.Failures;
 import io.skep.model.IdSource;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -112,7 +113,7 @@ public final class ManagerPromotion {
    * added.
    */
   private static Void refuse(Throwable failure) {
-    Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable why = Failures.unwrap(failure);
     if (why instanceof MembershipException refused) {
       boolean notReached = refused.reason() == MembershipException.Reason.NOT_REACHED;
       throw new ControlException(

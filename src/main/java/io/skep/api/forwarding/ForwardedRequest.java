@@ -7,6 +7,7 @@ import io.skep.api.http.ApprovalHeader;
 import io.skep.api.http.ForwardedApi;
 import io.skep.api.http.message.Headers;
 import io.skep.journal.SwarmJournal;
+import io.skep.model.Failures;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.transport.ControlClient;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -199,7 +199,7 @@ public final class ForwardedRequest {
   }
 
   private static Passed failed(InetSocketAddress leader, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Failures.unwrap(failure);
     return wasNeverSent(cause)
         ? new NotHere()
         : unanswered(leader, cause == null ? "no reason" : String.valueOf(cause.getMessage()));

@@ -1,10 +1,10 @@
 package io.skep.api.forwarding;
 
 import io.skep.api.http.ApiException;
+import io.skep.model.Failures;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,7 +54,7 @@ final class InFlightRequests implements AutoCloseable {
 
   /** Whether the view was closed before it reached the index that a request waited for. */
   private static boolean isCutOff(Throwable failure) {
-    Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable why = Failures.unwrap(failure);
     return why instanceof CancellationException;
   }
 

@@ -8,6 +8,7 @@ import io.skep.api.http.ApiVersion;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.diagnosis.health.ComponentHealth;
 import io.skep.entity.node.NodeState;
+import io.skep.model.Failures;
 import io.skep.model.NodeId;
 import io.skep.node.ManagerHints;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -118,7 +118,7 @@ public final class Health {
   }
 
   private static String words(Throwable failure) {
-    Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable why = Failures.unwrap(failure);
     return why instanceof ApiException refusal ? refusal.words() : String.valueOf(why);
   }
 

@@ -15,6 +15,7 @@ import io.skep.api.http.Router;
 import io.skep.diagnosis.verdict.VolumeState;
 import io.skep.diagnosis.verdict.VolumeTroubles;
 import io.skep.entity.node.NodeState;
+import io.skep.model.Failures;
 import io.skep.model.json.ApiString;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.NodeCondition;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
@@ -323,7 +323,7 @@ public final class Metrics {
   }
 
   private static int code(@Nullable Throwable failure) {
-    Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable why = failure == null ? null : Failures.unwrap(failure);
     return why instanceof ApiException refusal ? refusal.status() : 500;
   }
 

@@ -6,6 +6,7 @@ import io.skep.access.Caller;
 import io.skep.access.Denial;
 import io.skep.access.Rights;
 import io.skep.api.http.message.Headers;
+import io.skep.model.Failures;
 import io.skep.model.Principal;
 import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -220,10 +220,7 @@ final class RequestHandling {
   }
 
   private ApiResponse failed(String method, RequestTarget target, Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Failures.unwrap(failure);
     ApiException refusal =
         switch (cause) {
           case ApiException expected -> expected;

@@ -14,9 +14,9 @@ import io.skep.entity.request.RequestCommand.BeginRequest;
 import io.skep.entity.request.RequestDecider;
 import io.skep.entity.request.RequestEvent;
 import io.skep.model.EntityKind;
+import io.skep.model.Failures;
 import io.skep.model.Sha256;
 import io.skep.state.LoggedEvent;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -172,7 +172,7 @@ final class IdempotentRequest {
     if (answer != null) {
       return answer;
     }
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Failures.unwrap(failure);
     if (cause instanceof ApiException refused) {
       return ApiResponse.error(refused.status(), refused.words());
     }

@@ -19,6 +19,7 @@ import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.MadeNetwork;
+import io.skep.model.Failures;
 import io.skep.protocol.OverlayAttachment;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -111,7 +111,7 @@ public final class AttachableContainers {
    * failed, clients would take it for a missing image and pull that.
    */
   private static CompletionStage<Optional<Place>> unlessUnknown(Throwable failure) {
-    Throwable why = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable why = Failures.unwrap(failure);
     return why instanceof ApiException refusal && refusal.status() == 404
         ? CompletableFuture.completedFuture(Optional.empty())
         : CompletableFuture.failedFuture(why);

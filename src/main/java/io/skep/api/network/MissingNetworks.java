@@ -6,9 +6,9 @@ import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.api.proxy.LocalNetworks;
+import io.skep.model.Failures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,7 +66,7 @@ public final class MissingNetworks {
 
   /** The error message of a response with status 500; empty for any other response. */
   private static String words(@Nullable ApiResponse answer, @Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Failures.unwrap(failure);
     if (cause instanceof ApiException refusal) {
       return refusal.status() == 500 ? refusal.words() : "";
     }

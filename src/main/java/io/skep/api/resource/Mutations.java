@@ -7,10 +7,10 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.model.EntityKind;
+import io.skep.model.Failures;
 import io.skep.model.Meta;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -49,7 +49,9 @@ public final class Mutations {
     return started(mutation)
         .whenComplete(
             (answer, failure) -> {
-              if (unwrapped(failure) instanceof ApiException refusal && !request.isDryRun()) {
+              if (failure != null
+                  && Failures.unwrap(failure) instanceof ApiException refusal
+                  && !request.isDryRun()) {
                 Meta of = ErrorResponses.meta(request);
                 Meta unapproved = new Meta(of.time(), of.principal(), of.cause());
                 swarm.refusals().refused(unapproved, kind, id, refusal.words());
@@ -64,10 +66,5 @@ public final class Mutations {
     } catch (ApiException refused) {
       return CompletableFuture.failedFuture(refused);
     }
-  }
-
-  private static @org.jspecify.annotations.Nullable Throwable unwrapped(
-      @org.jspecify.annotations.Nullable Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 }

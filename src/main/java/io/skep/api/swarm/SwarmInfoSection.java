@@ -13,6 +13,7 @@ import io.skep.api.http.ApiVersion;
 import io.skep.api.http.Json;
 import io.skep.api.system.SwarmInfo;
 import io.skep.entity.cluster.Cluster;
+import io.skep.model.Failures;
 import io.skep.model.NodeId;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -21,7 +22,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
@@ -132,7 +132,7 @@ public final class SwarmInfoSection implements SwarmInfo {
   }
 
   private static String words(Throwable refusal) {
-    Throwable why = refusal instanceof CompletionException ? refusal.getCause() : refusal;
+    Throwable why = Failures.unwrap(refusal);
     return why instanceof ApiException words ? words.words() : String.valueOf(why);
   }
 

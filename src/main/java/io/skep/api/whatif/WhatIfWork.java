@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.skep.api.http.ApiException;
 import io.skep.journal.JournalUnavailableException;
+import io.skep.model.Failures;
 import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
 import io.skep.whatif.Changes;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -110,10 +110,7 @@ final class WhatIfWork {
   }
 
   private static String words(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Failures.unwrap(failure);
     return switch (cause) {
       case ApiException late -> late.words();
       case TooManyEventsException many -> String.valueOf(many.getMessage());

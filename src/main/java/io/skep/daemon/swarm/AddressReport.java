@@ -4,13 +4,13 @@ import io.skep.api.control.AddressChangeRoute;
 import io.skep.api.control.AddressChangeRoute.Checked;
 import io.skep.api.control.AddressChangeRoute.Moved;
 import io.skep.api.control.AddressChangeRoute.Noted;
+import io.skep.model.Failures;
 import io.skep.transport.ControlClient;
 import io.skep.transport.ControlException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ record AddressReport(ControlClient client) {
     if (checked != null) {
       return checked.recorded() ? new Recorded(manager) : new Outdated(manager);
     }
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Failures.unwrap(failure);
     if (!(cause instanceof ControlException refusal)) {
       return new Unanswered(List.of());
     }

@@ -1,7 +1,7 @@
 package io.skep.journal.raft;
 
+import io.skep.model.Failures;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.AtomicWrite;
@@ -34,7 +34,7 @@ final class WriteReplies {
 
   /** The write has failed. Whether it was committed is found out when the entity recovers. */
   static void failed(WriteMessages request, ActorRef journal, Throwable error) {
-    var cause = unwrap(error);
+    var cause = Failures.unwrap(error);
     request.persistentActor().tell(new WriteMessagesFailed(cause, 1), journal);
     each(request, event -> new WriteMessageFailure(event, cause, request.actorInstanceId()));
   }
@@ -44,10 +44,5 @@ final class WriteReplies {
     for (var event : CollectionConverters.asJava(write.payload())) {
       request.persistentActor().tell(reply.apply(event), event.sender());
     }
-  }
-
-  private static Throwable unwrap(Throwable error) {
-    var cause = error.getCause();
-    return error instanceof CompletionException && cause != null ? cause : error;
   }
 }

@@ -1,0 +1,14 @@
+package io.skep.model;
+
+import java.util.concurrent.CompletionException;
+
+/** Reads the failures of asynchronous work. */
+public final class Failures {
+  private Failures() {}
+
+  /** Returns the failure without the {@link CompletionException}s that stages wrap it in. */
+  public static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+  }
+}
