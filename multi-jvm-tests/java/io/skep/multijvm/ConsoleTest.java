@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.openqa.selenium.Keys;
  */
 @EngineTest
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("exhaustive")
 final class ConsoleTest {
   private static final Duration SOON = Duration.ofSeconds(90);
   private static HostSwarm swarm;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tools that others have written accept the document, and make a client of it that works. */
-@Tag("exhaustive")
+@Tag("integration")
 final class GeneratedClientTest {
   private static final Path SOURCE = Path.of("src/test/resources/client");
   private static final Path BUILD = Path.of("target/client");

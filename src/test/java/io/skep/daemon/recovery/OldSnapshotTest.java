@@ -100,7 +100,6 @@ final class OldSnapshotTest {
   }
 
   /** The third manager took that leader's entries on top of its own, and could lead with them. */
-  @Tag("exhaustive")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aManagerKeepsWhatOnePutBackAndOneLaggingHaveLost(boolean goesOnWithIt) {
