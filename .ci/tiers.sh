@@ -161,7 +161,7 @@ run_tier() {
     cat "$reports/checks.log"
   fi
   case $tier in
-    fast) echo "left out: engines, Raft, Cassandra, browser and several hosts; run './skep test integration'" ;;
+    fast) echo "left out: engines, Raft, Cassandra, browser, several hosts and slow classes; run './skep test integration'" ;;
     integration) echo "left out: most faults, stacks and seeds, packages and upgrades; run './skep test exhaustive'" ;;
   esac
   "$home/.ci/report" || status=1
@@ -190,7 +190,8 @@ get_engine_and_compose() {
 
 run_fast() {
   began=$(date +%s) fast_status=0
-  surefire "-Dgroups=$fast_tags" -Dskep.simulation.seeds=200 "$@" || fast_status=1
+  [ "$tier" = fast ] && seeds=50 || seeds=200
+  surefire "-Dgroups=$fast_tags" "-Dskep.simulation.seeds=$seeds" "$@" || fast_status=1
   echo "the fast tier took $(($(date +%s) - began)) s"
   return "$fast_status"
 }

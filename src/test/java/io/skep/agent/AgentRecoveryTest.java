@@ -24,11 +24,13 @@ import io.skep.protocol.RegistryAuth;
 import java.time.Duration;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What happens to tasks if the agent, its engine or a response is lost. */
+@Tag("integration")
 final class AgentRecoveryTest extends AgentBench {
   private static final ActorTestKit KIT = ActorTestKit.create();
 

@@ -27,6 +27,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code skep export} and {@code skep verify}, with the file that a user gets from a real log. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 final class ExportAndVerifyTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final SignerKey SIGNER = SignerKey.create("skep/abc");

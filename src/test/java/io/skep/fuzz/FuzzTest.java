@@ -12,11 +12,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every target keeps its laws for the inputs that once broke them, and for a fixed series. */
+@Tag("integration")
 final class FuzzTest {
   private static final long SEED = Long.getLong("skep.fuzz.seed", 1);
 

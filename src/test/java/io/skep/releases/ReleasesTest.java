@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The rules of {@code docs/storage-format.md}, with the data directories that released versions
  * wrote.
  */
+@Tag("integration")
 final class ReleasesTest {
   private static final String FINISH = "skep upgrade finish";
 

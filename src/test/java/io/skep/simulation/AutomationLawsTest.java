@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Automation keeps its laws and those of the rest, whatever users, leaders and clocks do. */
+@Tag("integration")
 final class AutomationLawsTest {
   private static final int MOST_SEEDS = 400;
 

@@ -29,11 +29,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A forecast of many steps makes the managers' plans, at a cost that grows with the steps only. */
+@Tag("integration")
 final class LongForecastTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final int SEEDS = Integer.getInteger("skep.forecast.seeds", 8);

@@ -19,12 +19,14 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The statistics of random histories are the same as if the state of each service was looked up
  * after each event.
  */
+@Tag("integration")
 final class StatisticsTest {
   /** For how long tasks should have run, any ran, and all ran, in milliseconds. */
   private record Times(long wanted, long available, long complete) {

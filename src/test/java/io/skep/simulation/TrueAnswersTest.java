@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On random histories, the answers about the past are what a {@link Witness} has seen. */
+@Tag("integration")
 final class TrueAnswersTest {
   @AutoClose private static TimelineServer server;
 

@@ -27,11 +27,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The verdicts of services, held against what the simulated engines really do. */
+@Tag("integration")
 final class VerdictTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final ServiceId ID = new ServiceId("web");

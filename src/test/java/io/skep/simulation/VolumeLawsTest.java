@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Cluster volumes keep their laws and those of the rest, and these laws notice defects. */
+@Tag("integration")
 final class VolumeLawsTest {
   private static final int MANY = Integer.getInteger("skep.simulation.seeds", 1_000);
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * marks of format 3. The replay once dropped it all, so a service that had grown from 2 to 6
  * replicas stayed at 2, and a swarm seemed to do without a node that it needed.
  */
+@Tag("integration")
 final class WhatIfAutomationTest {
   private static final long CPU = 1_000_000_000L;
   private static final Duration WHILE = Duration.ofSeconds(40);

@@ -7,7 +7,7 @@ enum Pass {
   FIRST,
   /** On a current Docker Engine instead of the system's own. */
   MODERN_ENGINE,
-  /** With all seeds, of which the fast tier runs a fifth. */
+  /** With all seeds, of which the fast tier runs only the first. */
   ALL_SEEDS;
 
   /** Their second pass is in the integration tier; that of all other classes is exhaustive. */

@@ -40,12 +40,14 @@ import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Channels beside HTTP, which is all that earlier releases speak. */
+@Tag("integration")
 final class ChannelsTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -27,12 +27,14 @@ import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A stream of events has no gaps and no duplicates, wherever it starts and however slow its reader
  * is.
  */
+@Tag("integration")
 final class EventStreamTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static final Pattern ID = Pattern.compile("^id: (\\d+)$", Pattern.MULTILINE);

@@ -27,10 +27,12 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tree has exactly the events of the log, whatever happens to it or to the log. */
+@Tag("integration")
 final class EventTreeTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final SignerKey SIGNER = SignerKey.create("skep/abc");

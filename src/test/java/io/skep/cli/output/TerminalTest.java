@@ -13,11 +13,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A label with an escape and a line feed once wrote lines of its own into the auditor's log. */
+@Tag("integration")
 final class TerminalTest {
   private static final String ACTIVE =
       new String(new int[] {0x1b, '\r', 0x9b, 0x202e, 0x2028}, 0, 5);
