@@ -230,9 +230,10 @@ final class RollingUpdate {
     }
     SlotTask next = fresh(slot).orElse(null);
     SlotTask old = mostAdvanced(wanted.stream().filter(task -> !task.equals(next)));
-    boolean keepsOld = next == null || needsOld(slot, old, next);
+    boolean isEarly = next != null && isBeforeItsTurn(slot, old, next);
+    boolean keepsOld = next == null || isEarly || needsOld(slot, old, next);
     boolean keepsNext =
-        next != null && !(isPaused() && old.isUnplaceable() && next.isUnplaceable());
+        next != null && !isEarly && !(isPaused() && old.isUnplaceable() && next.isUnplaceable());
     long cause =
         next != null && isStartFirst() && runs(next)
             ? next.entry().index()
@@ -240,6 +241,21 @@ final class RollingUpdate {
     wanted.stream()
         .filter(task -> !(keepsOld && task.equals(old)) && !(keepsNext && task.equals(next)))
         .forEach(task -> service.draft().desire(task, TaskState.SHUTDOWN, cause));
+  }
+
+  /**
+   * Whether a stop-first update has found a new task that does not run beside an old one that does,
+   * as a start-first update leaves them. The new task is then stopped and the slot waits for its
+   * turn, since otherwise all such slots would lose their running tasks at once.
+   */
+  private boolean isBeforeItsTurn(SlotTasks slot, SlotTask old, SlotTask next) {
+    return !isPaused()
+        && !isStartFirst()
+        && madeIn(slot).isEmpty()
+        && runs(old)
+        && specDrift.isOn(old)
+        && !runs(next)
+        && !servesDataOnSickNode(slot);
   }
 
   /**
@@ -322,7 +338,22 @@ final class RollingUpdate {
   }
 
   private UpdateLoad load(List<SlotTasks> slots) {
-    return new UpdateParallelism(service, this::madeIn, limit, config.delay()).load(slots);
+    long inherited = slots.stream().filter(this::awaitsEarlierTask).count();
+    return new UpdateParallelism(service, this::madeIn, limit, config.delay())
+        .load(slots)
+        .plus(new UpdateLoad(inherited, 0, 0, 0));
+  }
+
+  /**
+   * Whether the update waits for a task that an earlier one has created beside a running old task.
+   * Such a slot uses up parallelism, or each resumption would begin with one more slot.
+   */
+  private boolean awaitsEarlierTask(SlotTasks slot) {
+    return madeIn(slot).isEmpty()
+        && slot.wanted().stream().anyMatch(task -> runs(task) && specDrift.isOn(task))
+        && clean(slot).stream()
+            .anyMatch(task -> task.isMadeByUpdate() && !isOver(task) && !runs(task))
+        && !isGivenUp(slot);
   }
 
   private long affected(List<SlotTasks> slots) {

@@ -63,7 +63,11 @@ final class UpdateParallelism {
       return slot.wanted().stream()
           .anyMatch(task -> ranAt(task.task(), start == null ? service.now() : start));
     }
-    List<SlotTask> before = slot.before(made.getFirst());
+    // A task of an earlier start-first update that never ran has left the old one running.
+    List<SlotTask> before =
+        slot.before(made.getFirst()).stream()
+            .filter(task -> !task.isMadeByUpdate() || task.task().runningAt() != null)
+            .toList();
     return !before.isEmpty() && ranAt(before.getLast().task(), made.getFirst().task().createdAt());
   }
 

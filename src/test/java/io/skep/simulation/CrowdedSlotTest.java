@@ -83,6 +83,45 @@ final class CrowdedSlotTest extends LawBench {
         .matches(task -> task.state() == TaskState.RUNNING && task.revision() == 1);
   }
 
+  @Test
+  void aResumedUpdateBeginsNoOtherSlotWhileItWaits() {
+    swarm.join("n2", 4, Map.of());
+    swarm.join("n3", 4, Map.of());
+    Specs web = web("pause").replicas(3).endpoint(HOST_PORT);
+    ServiceId id = start(withDeadline(web));
+
+    for (int round = 0; round < 3; round++) {
+      swarm.update(id, withDeadline(web.image("alpine:2")));
+      swarm.settle(LONG);
+
+      assertThat(status(id).state()).isEqualTo("paused");
+      assertThat(runnable(id)).filteredOn(task -> task.state() == TaskState.PENDING).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"alpine:2, completed", "bad:1, paused"})
+  void aChangeToStopFirstTakesTheSlotsOneAtATime(String image, String outcome) {
+    swarm.join("n2", 4, Map.of());
+    swarm.join("n3", 4, Map.of());
+    Specs web = web("continue").replicas(3).endpoint(HOST_PORT);
+    ServiceId id = start(withDeadline(web));
+    swarm.update(id, withDeadline(web.image(image)));
+    swarm.settle(LONG);
+    assertThat(runnable(id)).hasSize(6);
+
+    swarm.update(
+        id,
+        withDeadline(web.image(image).update(new UpdateConfig(1, 0, "pause", 0, 0, "stop-first"))));
+    for (int step = 0; step < 2_000; step++) {
+      swarm.step();
+      assertThat(runnable(id)).filteredOn(Task::isRunning).hasSizeGreaterThanOrEqualTo(2);
+    }
+    swarm.settle(LONG);
+
+    assertThat(status(id).state()).isEqualTo(outcome);
+  }
+
   /** The second update finds the task of the first, which has no node or is rejected each time. */
   @ParameterizedTest
   @CsvSource({

@@ -50,6 +50,7 @@ final class Invariants {
               if (task.desired() != TaskState.RUNNING
                   || task.state().isTerminal()
                   || isStartFirst(view, task)
+                  || isLeftByStartFirst(view, task)
                   || CanaryLaws.mayBeOne(task)) {
                 return;
               }
@@ -69,6 +70,17 @@ final class Invariants {
     Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
     UpdateConfig config = service == null ? null : service.spec().updateConfig();
     return service == null || (config != null && "start-first".equals(config.order()));
+  }
+
+  /** Whether the task does not run yet, and the order was start-first until the last change. */
+  private static boolean isLeftByStartFirst(SwarmView view, Task task) {
+    Service service = view.service(task.serviceId()).orElseThrow().value();
+    UpdateConfig before =
+        service.previousSpec() == null ? null : service.previousSpec().updateConfig();
+    return task.state() != TaskState.RUNNING
+        && task.revision() < service.revision()
+        && before != null
+        && "start-first".equals(before.order());
   }
 
   static void noNodeIsOvercommitted(SwarmView view) {
