@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +70,7 @@ record ApprovalFilter(ApprovalLog log) {
       request.answerWith(wanted.unchanged().get());
       return;
     }
-    String id = id(swarm, ca, wanted.identity(request, request.target().rawQuery()));
+    String id = id(swarm, ca, wanted.identity(request, request.target().rawQuery()), wanted);
     Approval known = policy.approval(id, Instant.now()).orElse(null);
     boolean ends = swarm.view().current().allows(Feature.APPROVAL_ENDS);
     if (known == null || known.state() != Approval.State.APPROVED) {
@@ -107,6 +108,24 @@ record ApprovalFilter(ApprovalLog log) {
         : actions.stream().filter(each -> each.kind() != Kind.CLUSTER_VOLUME).toList();
   }
 
+  /**
+   * Returns the id of the approval that a request needs. An open one covers only the changes that
+   * it lists, so the request gets another id if it would by now change something else too.
+   */
+  private static String id(
+      ActiveSwarm swarm, AccessEnabled ca, String identity, RequestActions wanted) {
+    String usual = id(swarm, ca, identity);
+    Policy policy = swarm.view().current().policy();
+    boolean changesMore =
+        policy
+            .approval(usual, Instant.now())
+            .filter(Approval::isOpen)
+            .map(known -> known.asked().changes())
+            .filter(listed -> !Set.copyOf(listed).containsAll(wanted.changes()))
+            .isPresent();
+    return changesMore ? id(swarm, ca, identity + "\n" + wanted.detail()) : usual;
+  }
+
   /** With a secret in it, so that the id tells nothing about the body. */
   private static String id(ActiveSwarm swarm, AccessEnabled ca, String identity) {
     return Tokens.fingerprint(ClientCaKey.of(swarm, ca) + identity).substring(0, DIGITS);
@@ -125,7 +144,7 @@ record ApprovalFilter(ApprovalLog log) {
           .view()
           .current()
           .policy()
-          .approval(id(swarm, ca, wanted.identity(request, real)), Instant.now())
+          .approval(id(swarm, ca, wanted.identity(request, real), wanted), Instant.now())
           .filter(known -> known.state() == Approval.State.APPROVED)
           .isPresent()) {
         return true;

@@ -66,6 +66,21 @@ final class ApprovalsTest {
   }
 
   @Test
+  void anApprovalDoesNotCoverTakingBackALaterChange() {
+    String shop = create("shop");
+    String first = approved(swarm.update("alice", shop, spec("shop", "A=1")));
+    approved(swarm.update("otto", shop, spec("shop", "A=0','HOTFIX=1")));
+    swarm.update("otto", shop, spec("shop", "A=0','HOTFIX=1")).ok();
+
+    String second = approved(swarm.update("alice", shop, spec("shop", "A=1")));
+
+    assertThat(second).isNotEqualTo(first);
+    assertThat(listed(second).path("changes").toString()).contains("HOTFIX");
+    swarm.update("alice", shop, spec("shop", "A=1")).ok();
+    assertThat(state(second)).isEqualTo("used");
+  }
+
+  @Test
   void ofConcurrentRepetitionsOneSucceeds() {
     String path = "/skep/v1/access/credentials";
     String body = "{'subject':'carol','ttlSeconds':600}";
