@@ -14,6 +14,8 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand.SettleTaskStatus;
 import io.skep.model.DeploymentId;
 import io.skep.model.TaskId;
+import io.skep.model.spec.Replicated;
+import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.state.SwarmView;
@@ -156,6 +158,19 @@ final class TaskOutcomesTest {
     assertThat(marks()).hasSize(1);
     run(130);
     assertThat(verdict()).startsWith("idle periodic");
+  }
+
+  @Test
+  void aPeriodicServiceRecoversWithARunAlthoughItsTasksNeverRunTogether() {
+    bench.deploy(service("job:2", "2m", ""));
+    run(60);
+    bench.edit("a", spec -> spec.withMode(new ServiceMode(new Replicated(2L), null, null, null)));
+    run(1_200);
+    runUntilATaskRuns();
+    end(new End(TaskState.FAILED, "started", ""));
+    run(400);
+    assertThat(statistics().recoveries()).isOne();
+    assertThat(statistics().failingSince()).isNull();
   }
 
   @Test

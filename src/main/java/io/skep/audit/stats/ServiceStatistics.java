@@ -224,6 +224,9 @@ public final class ServiceStatistics {
       case TaskEvent.TaskStatusChanged changed -> {
         task.observe(changed.status());
         failure = task.desired.isWanted() && task.hasFailed();
+        if (task.isPeriodicRun()) {
+          task.service.recover(time); // Its tasks may never run all at once.
+        }
       }
       case TaskEvent.TaskDesired desired -> task.desired = desired.desired();
       case TaskEvent.TaskRemoved removed -> {

@@ -104,12 +104,17 @@ final class TrackedService {
     }
     if (!level.isComplete()) {
       failingSince = failingSince == null && failure ? Long.valueOf(time) : failingSince;
-    } else if (failingSince != null) {
-      if (level.isWanted()) {
-        weeks.at(name, failingSince).recoveries.add(Math.max(0, time - failingSince));
-      }
-      failingSince = null;
+    } else {
+      recover(time);
     }
+  }
+
+  /** Ends the time since a failure, if there was one. */
+  void recover(long time) {
+    if (failingSince != null && level.isWanted()) {
+      weeks.at(name, failingSince).recoveries.add(Math.max(0, time - failingSince));
+    }
+    failingSince = null;
   }
 
   /** Ends the period. */

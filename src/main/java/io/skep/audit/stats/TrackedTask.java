@@ -31,6 +31,7 @@ final class TrackedTask {
   Counts counts = Counts.NOTHING;
 
   private final boolean mayFinish;
+  private final boolean isPeriodic;
 
   private TrackedTask(
       TrackedService service, long slot, @Nullable NodeId node, TaskState desired, TaskSpec spec) {
@@ -39,6 +40,7 @@ final class TrackedTask {
     this.node = node;
     this.desired = desired;
     this.mayFinish = RestartPolicy.of(spec).expectsExit();
+    this.isPeriodic = RestartPolicy.of(spec).isPeriodic();
   }
 
   static TrackedTask of(TrackedService service, TaskCreated task) {
@@ -50,6 +52,10 @@ final class TrackedTask {
         new TrackedTask(service, task.slot(), task.nodeId(), task.desired(), task.spec());
     tracked.observe(task.status());
     return tracked;
+  }
+
+  boolean isPeriodicRun() {
+    return isPeriodic && outcome == TaskOutcome.COMPLETED;
   }
 
   void observe(TaskStatus status) {
