@@ -11,6 +11,7 @@ import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,8 +40,16 @@ final class StoredSchedulesTest {
       }
       try (LocalDaemon daemon = new LocalDaemon(data, engine.address())) {
         requireMeanings(daemon);
+        daemon.skep("api", "DELETE", "/services/second").orThrow();
+        assertThat(daemon.skep("undo", "--yes", removal(daemon)).orThrow())
+            .contains("service second: schedule '%s' %s".formatted(MONDAYS, EITHER));
       }
     }
+  }
+
+  private static String removal(LocalDaemon daemon) {
+    Stream<String> requests = daemon.skep("undo").orThrow().lines();
+    return requests.filter(line -> line.contains("remove")).findFirst().orElseThrow().split(" ")[0];
   }
 
   private static void requireMeanings(LocalDaemon daemon) {

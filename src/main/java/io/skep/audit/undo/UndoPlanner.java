@@ -8,6 +8,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.display.Masking;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.RebalanceLabel;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
 import java.util.ArrayList;
@@ -123,6 +124,13 @@ final class UndoPlanner {
     }
     List<Step> steps = new ArrayList<>();
     targets.values().forEach(target -> step(target).ifPresent(steps::add));
+    for (Step step : steps) {
+      if (step.action() == Action.CREATE && step.spec() instanceof ServiceSpec spec) {
+        Schedule.of(spec)
+            .flatMap(Schedule::warning)
+            .ifPresent(warning -> notes.add("service " + step.name() + ": " + warning));
+      }
+    }
     return new UndoPlan(asOneCommand(steps), conflicts, notes);
   }
 

@@ -12,6 +12,7 @@ import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.Service;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.PayloadSpec;
+import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.orchestrator.deploy.Reversal;
 import io.skep.orchestrator.deploy.SharedSteps;
@@ -115,6 +116,9 @@ public final class UndoDraft {
   }
 
   private Optional<ServiceStep> creation(ServiceStep step) {
+    Schedule.of(requireNonNull(step.to()).spec())
+        .flatMap(Schedule::warning)
+        .ifPresent(warning -> warnings.add(step.name() + ": " + warning));
     return Optional.of(
         new ServiceStep(
             new ServiceId(ids.get()),
