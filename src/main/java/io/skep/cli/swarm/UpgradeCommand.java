@@ -51,7 +51,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     out.printf(
         "The swarm writes format %d. %s%n",
         format,
-        format < status.path("newest").asInt() ? wayBack(status) : "There is nothing to finish.");
+        format < status.path("newest").asInt() ? wayBack(status) : "The upgrade is finished.");
     status.path("suspended").forEach(each -> out.println(each.asText()));
   }
 
