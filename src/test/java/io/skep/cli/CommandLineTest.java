@@ -118,7 +118,7 @@ final class CommandLineTest {
     Said said = run("log", "--json", "--service", "a b", "--since", "2026-02-01T10:00:00Z");
     assertThat(said.out()).isEqualTo(EVENT + "\n");
     assertThat(asked)
-        .containsExactly("/skep/v1/events?after=0&service=a+b&since=2026-02-01T10%3A00%3A00Z");
+        .containsExactly("/skep/v1/events?after=0&service=a%20b&since=2026-02-01T10%3A00%3A00Z");
   }
 
   @Test
