@@ -1,5 +1,7 @@
 package io.skep.agent;
 
+import static java.util.function.Predicate.not;
+
 import io.skep.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,17 +14,21 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Tells which other nodes have a daemon on this host. Each agent locks a file in memory, named
  * after its node, for as long as it runs.
  *
- * <p>A node whose daemon was once seen beside this one counts as live until the host restarts, so
- * that a restart of that daemon does not cost it its containers.
+ * <p>A node whose daemon has once run beside this one counts as live until the host restarts, so
+ * that a restart of that daemon does not cost it its containers. The daemon that starts later
+ * records this for both.
  */
 final class HostDaemons {
   /** The name of the {@link MemoryFolder} that all daemons of a host share. */
   static final String FOLDER = "daemons";
+
+  private static final String SEEN_BY = "seen-by-";
 
   private final NodeId self;
   private final MemoryFolder memory;
@@ -47,6 +53,9 @@ final class HostDaemons {
     while (folder.isPresent()) {
       try (FileChannel file = open(folder.get())) {
         var _ = file.lock();
+        try (Stream<Path> all = Files.list(folder.get().getParent())) {
+          all.filter(not(folder.get()::equals)).forEach(each -> isLive("" + each.getFileName()));
+        }
         never.await();
       } catch (OverlappingFileLockException e) {
         // The previous agent of this process is still stopping.
@@ -66,9 +75,10 @@ final class HostDaemons {
       if (folder == null) {
         return true;
       }
-      Path seen = folder.resolve("seen-by-" + self.value());
+      Path seen = folder.resolve(SEEN_BY + self.value());
       if (!Files.exists(seen) && (otherHasNetworks.getAsBoolean() || isLocked(folder))) {
-        Files.createFile(seen);
+        Files.write(memory.make(self.value()).orElseThrow().resolve(SEEN_BY + node), new byte[0]);
+        Files.write(seen, new byte[0]);
       }
       return Files.exists(seen);
     } catch (IOException | UncheckedIOException e) {

@@ -201,12 +201,28 @@ final class OneWriterTest extends AgentBench {
       var _ = calls.free(theirs::holdLock);
       await().until(() -> ours.isLive(other.value()));
     }
-    await()
-        .until(
-            () ->
-                !new HostDaemons(someNode(), MemoryFolder.at(memory), () -> false)
-                    .isLive(other.value()));
+    await().until(() -> !seesLive(memory, other));
     assertThat(ours.isLive(other.value())).isTrue();
+  }
+
+  @Test
+  void twoDaemonsKnowEachOtherFromTheStartOfTheLaterOne(@TempDir Path memory) {
+    HostDaemons first = new HostDaemons(other, MemoryFolder.at(memory), () -> false);
+    HostDaemons later = new HostDaemons(Tasks.NODE, MemoryFolder.at(memory), () -> false);
+    try (EngineCalls calls = new EngineCalls(1, 1)) {
+      var _ = calls.free(first::holdLock);
+      await().until(() -> seesLive(memory, other));
+      var _ = calls.free(later::holdLock);
+      await().until(() -> Files.exists(memory.resolve(other + "/seen-by-" + Tasks.NODE)));
+    }
+    await().until(() -> !seesLive(memory, other) && !seesLive(memory, Tasks.NODE));
+    assertThat(first.isLive(Tasks.NODE.value())).isTrue();
+    assertThat(later.isLive(other.value())).isTrue();
+  }
+
+  /** Asks as a daemon that has never run on this host before. */
+  private static boolean seesLive(Path memory, NodeId node) {
+    return new HostDaemons(someNode(), MemoryFolder.at(memory), () -> false).isLive(node.value());
   }
 
   @Test
