@@ -210,8 +210,9 @@ final class NetworksTest {
   void anEncryptedNetworkSendsNothingInPlainText() {
     docker(0).ok("network", "create", "-d", "overlay", "plain-text");
     docker(0).ok("network", "create", "-d", "overlay", "--opt", "encrypted", "sealed");
-    serve("open", HOST_COUNT, "--network", "plain-text");
-    serve("closed", HOST_COUNT, "--network", "sealed");
+    // A task that is replaced must not move to another host.
+    serve("open", HOST_COUNT, "--network", "plain-text", "--replicas-max-per-node", "1");
+    serve("closed", HOST_COUNT, "--network", "sealed", "--replicas-max-per-node", "1");
     awaitAllServers(0, "open");
     swarm
         .run(
@@ -229,10 +230,11 @@ final class NetworksTest {
               () ->
                   assertThat(servers(0, "closed", "http://closed/cgi-bin/who"))
                       .hasSize(HOST_COUNT));
+      String tasks = docker(0).ok("service", "ps", "--no-trunc", "open");
       assertThat(addresses(0, "open", "tasks.open"))
           .hasSize(HOST_COUNT)
           .filteredOn(line -> in(0, "open", "ping -c 1 -W 1 " + line.substring(9)).contains(" 0% "))
-          .as("the tasks that the one on this host still reaches")
+          .as("the tasks that the one on this host still reaches, of\n%s", tasks)
           .hasSize(1);
     } finally {
       swarm.run(0, "nft delete table inet wire").orThrow();
