@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** Checks the relative links of a page. */
@@ -21,6 +23,9 @@ final class Links {
   private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.*)$");
   private static final Pattern HTML_ANCHOR = Pattern.compile("<a (?:id|name)=\"([^\"]+)\"");
 
+  /** The anchors of each page, by its text. */
+  private static final Map<String, Set<String>> ANCHORS = new ConcurrentHashMap<>();
+
   private Links() {}
 
   static List<String> faults(Page page) {
@@ -32,7 +37,9 @@ final class Links {
         faults.add(page.fault(link.line(), "the link " + link.text() + " leads to no file"));
       } else if (!anchor.isEmpty()
           && file.toString().endsWith(".md")
-          && !anchors(Page.read(file)).contains(anchor)) {
+          && !ANCHORS
+              .computeIfAbsent(Sources.read(file), _ -> anchors(Page.read(file)))
+              .contains(anchor)) {
         faults.add(page.fault(link.line(), "the link " + link.text() + " leads to no heading"));
       }
     }
