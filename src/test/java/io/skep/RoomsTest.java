@@ -17,9 +17,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the dependencies between packages, and what each kind of package may do. */
+@Tag("integration")
 final class RoomsTest {
   /** The minimum number of classes, as rules always hold for an empty set. */
   private static final int FLOOR = 2000;

@@ -20,10 +20,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Skep gives the same responses as a real Swarm in recorded sessions. */
+@Tag("integration")
 final class GoldenWireTest {
   private static final List<String> OUTSIDE =
       List.of("01-no-swarm", "02-swarm", "02b-swarm-locked");

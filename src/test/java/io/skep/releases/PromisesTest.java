@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Programs that were written against a release keep working. A failure here is a break for users:
  * restore what is missing, and leave the recorded lists as they are.
  */
+@Tag("integration")
 final class PromisesTest {
   @TempDir Path folder;
 

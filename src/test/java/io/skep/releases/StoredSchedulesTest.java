@@ -12,10 +12,12 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A schedule keeps the meaning that it had in the release that wrote it. */
+@Tag("integration")
 final class StoredSchedulesTest {
   private static final String BOTH = "is due only on days that match both";
   private static final String EITHER = "is due on its days of the month and also on its weekdays";

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** How a machine joins over real sockets, and how it is refused. */
+@Tag("integration")
 final class JoinClientTest {
   private static final String NO_SUCH_ROOT =
       "SWMTKN-1-00000000000000000000000000000000000000000000000000-6kkg67uw74n01q83zmu82zznx";
