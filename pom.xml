@@ -41,6 +41,8 @@
     <!-- Checks of taste, not of fault: bytes travel as arrays in records at the store's edge; nested
          messages share short names on purpose; our Javadoc has its own rules. -->
     <error.prone.off>-Xep:ArrayRecordComponent:OFF -Xep:SameNameButDifferent:OFF -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:CanonicalDuration:OFF</error.prone.off>
+    <!-- The files that Error Prone and NullAway leave out. -->
+    <error.prone.skip>.*/generated-test-sources/.*</error.prone.skip>
     <!-- Tags left out of a run, for example -DexcludedGroups=engine,exhaustive. -->
     <excludedGroups/>
     <!-- How many JVMs run tests at a time. -->
@@ -736,7 +738,7 @@
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepDisableWarningsInGeneratedCode ${error.prone.off}</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error.prone.skip} ${error.prone.off}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -745,7 +747,7 @@
                 <configuration>
                   <compilerArgs combine.children="append">
                     <!-- Tests hand null in on purpose, and fill fields in @BeforeEach. -->
-                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-test-sources/.* ${error.prone.off}</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error.prone.skip} ${error.prone.off}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

@@ -12,8 +12,8 @@ test_usage() {
   cat <<'EOF'
 Usage: skep test [TIER] [--part K/N] [--list] [MAVEN OPTION...]
 
-  (no tier)     the checks, unit tests, simulation and a smoke test; needs no root
-  checks        only format, linters and the checks of the compiler
+  (no tier)     unit tests, simulation, a smoke test and the checks of changed files; needs no root
+  checks        only format, linters and the checks of the compiler, for all files
   integration   engines, Raft, Cassandra, browser, several hosts and some chaos faults
   exhaustive    all other faults, stacks and seeds, a second engine, packages and upgrades
   all           all of these
@@ -102,12 +102,25 @@ install_for_tier() {
   install_missing
 }
 
+# With SKEP_CHECK_SINCE, checks only what differs from that commit.
 run_checks() {
-  status=0
-  "$home/.ci/lint" || status=1
-  maven -q "-Dskep.build.directory=$home/target/checks" spotless:check test-compile "$@" || status=1
+  status=0 directory=checks changed=pom.xml
+  [ -z "${SKEP_CHECK_SINCE:-}" ] || changed=$(changed_since "$SKEP_CHECK_SINCE") || changed=pom.xml
+  ! echo "$changed" | grep -qvE '^$|\.(java|md)$' || "$home/.ci/lint" || status=1
+  if ! echo "$changed" | grep -qx pom.xml; then
+    names=$(echo "$changed" | sed -n 's|.*/\([A-Za-z0-9_-]*\)\.java$|\1|p' | paste -sd '|' -)
+    [ -n "$names" ] || return "$status"
+    # Maven compiles only after a change, so the directory of the whole check must not be used.
+    directory=checks-of-changes
+    set -- "-DspotlessFiles=.*/($names)[.]java" "-Derror.prone.skip=(?!.*/($names)[.]java).*" "$@"
+  fi
+  maven -q "-Dskep.build.directory=$home/target/$directory" spotless:check test-compile "$@" || status=1
   [ "$status" != 0 ] || echo "format and the checks of the compiler pass"
   return "$status"
+}
+
+changed_since() {
+  git -C "$home" diff --name-only "$1" -- && git -C "$home" ls-files --others --exclude-standard
 }
 
 # Prints the jobs of the tier, in the form that .ci/jobs reads.
@@ -161,7 +174,10 @@ run_tier() {
     cat "$reports/checks.log"
   fi
   case $tier in
-    fast) echo "left out: engines, Raft, Cassandra, browser, several hosts and slow classes; run './skep test integration'" ;;
+    fast)
+      [ -z "${since:-}" ] || echo "left out: the checks of files that are as in commit $since; run './skep test checks'"
+      echo "left out: engines, Raft, Cassandra, browser, several hosts and slow classes; run './skep test integration'"
+      ;;
     integration) echo "left out: most faults, stacks and seeds, packages and upgrades; run './skep test exhaustive'" ;;
   esac
   "$home/.ci/report" || status=1
@@ -169,11 +185,16 @@ run_tier() {
 }
 
 # The checks keep one core busy for minutes, so they run beside the build and the tests. In a long
-# run they have the lowest priority, and use the time in which tests wait.
+# run they have the lowest priority, and use the time in which tests wait. The fast tier checks only
+# what differs from the default branch of the remote repository, as CI has checked the rest.
 start_checks() {
-  [ "$tier" = fast ] && priority=0 || priority=19
+  priority=19 since=''
+  if [ "$tier" = fast ]; then
+    priority=0
+    since=$({ git -C "$home" merge-base HEAD origin/HEAD || git -C "$home" rev-parse HEAD; } 2>/dev/null | cut -c 1-12)
+  fi
   # "timeout" passes a signal on to all processes that it has started.
-  JAVA_HOME=${java_home:?} timeout 0 nice -n "$priority" "$home/skep" test checks "$@" \
+  SKEP_CHECK_SINCE=$since JAVA_HOME=${java_home:?} timeout 0 nice -n "$priority" "$home/skep" test checks "$@" \
     </dev/null >"$reports/checks.log" 2>&1 &
   checking=$!
   trap '[ -z "$checking" ] || kill "$checking" 2>/dev/null' EXIT
