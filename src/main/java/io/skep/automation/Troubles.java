@@ -3,6 +3,7 @@ package io.skep.automation;
 import io.skep.entity.CommandResult;
 import io.skep.entity.service.Service;
 import io.skep.model.ObjectRejection;
+import io.skep.model.display.PlainText;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,10 +39,7 @@ final class Troubles {
 
   /** Makes this the present trouble, and returns its report if it is news. */
   <Q> List<Step<Q>> raise(String text) {
-    String brief =
-        text.codePointCount(0, text.length()) <= LONGEST
-            ? text
-            : text.substring(0, text.offsetByCodePoints(0, LONGEST)) + "…";
+    String brief = PlainText.shortened(text, LONGEST + 1);
     present = new Trouble(service, brief.replaceAll("\\p{C}", " "));
     return reported.size() < MOST_REPORTS && reported.add(brief)
         ? List.of(new Step.Report<>(present))

@@ -4,6 +4,7 @@ import io.skep.entity.refusal.CommandRefused;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
+import io.skep.model.display.PlainText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -64,9 +65,7 @@ public final class RefusalLimit implements RefusalLog {
   }
 
   private static String cut(String text) {
-    return text.codePointCount(0, text.length()) <= LONGEST
-        ? text
-        : text.substring(0, text.offsetByCodePoints(0, LONGEST)) + "…";
+    return PlainText.shortened(text, LONGEST + 1);
   }
 
   private long different(Principal principal) {

@@ -1,5 +1,6 @@
 package io.skep.leader;
 
+import io.skep.model.display.PlainText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -59,9 +60,6 @@ public final class DutyReport {
 
   /** The text may come from a registry or a user, and goes to terminals. */
   private static String line(String text) {
-    String line = text.replaceAll("[\\p{Cc}\\p{Cf}]+", " ");
-    return line.codePointCount(0, line.length()) <= LONGEST
-        ? line
-        : line.substring(0, line.offsetByCodePoints(0, LONGEST)) + "…";
+    return PlainText.shortened(text.replaceAll("[\\p{Cc}\\p{Cf}]+", " "), LONGEST + 1);
   }
 }

@@ -1,5 +1,6 @@
 package io.skep.protocol;
 
+import io.skep.model.display.PlainText;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -66,9 +67,7 @@ public record TaskOutput(
    */
   private static String plain(String text) {
     String plain = CONTROLS.matcher(COLORS.matcher(text).replaceAll("")).replaceAll("\uFFFD");
-    return plain.codePointCount(0, plain.length()) <= LONGEST_LINE
-        ? plain
-        : plain.substring(0, plain.offsetByCodePoints(0, LONGEST_LINE - 1)) + "…";
+    return PlainText.shortened(plain, LONGEST_LINE);
   }
 
   /** Leaves out the text, which may hold passwords. */

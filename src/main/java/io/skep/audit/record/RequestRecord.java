@@ -1,5 +1,7 @@
 package io.skep.audit.record;
 
+import static io.skep.model.display.PlainText.shortened;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.entity.request.RequestServed;
 import io.skep.model.Approved;
@@ -28,28 +30,22 @@ public record RequestRecord(
   private static final int LONGEST_LIST = 4_000;
 
   public RequestRecord {
-    request = cut(request, LONGEST_NAME).replaceAll("\\p{Cc}", "?");
+    request = shortened(request, LONGEST_NAME).replaceAll("\\p{Cc}", "?");
     command = command == null ? null : cut(command);
     served =
         new RequestServed(
-            cut(served.action(), LONGEST_NAME),
-            cut(served.kind(), LONGEST_NAME),
-            cut(served.name(), LONGEST_NAME),
-            cut(served.id(), LONGEST_NAME),
-            cut(served.task(), LONGEST_NAME),
-            cut(served.service(), LONGEST_NAME),
-            cut(served.serviceName(), LONGEST_NAME),
+            shortened(served.action(), LONGEST_NAME),
+            shortened(served.kind(), LONGEST_NAME),
+            shortened(served.name(), LONGEST_NAME),
+            shortened(served.id(), LONGEST_NAME),
+            shortened(served.task(), LONGEST_NAME),
+            shortened(served.service(), LONGEST_NAME),
+            shortened(served.serviceName(), LONGEST_NAME),
             cut(served.details()),
             served.node(),
             served.at(),
             served.status(),
             served.repeated());
-  }
-
-  private static String cut(String text, int most) {
-    return text.codePointCount(0, text.length()) <= most
-        ? text
-        : text.substring(0, text.offsetByCodePoints(0, most - 1)) + "…";
   }
 
   /** Cutting a list again leaves it as it is. */
@@ -59,7 +55,7 @@ public record RequestRecord(
     for (int i = 0; i < texts.size() && room > 0; i++) {
       String text = texts.get(i);
       boolean last = text.length() + 1 >= room;
-      kept.add(cut(last && i + 1 < texts.size() ? text + " …" : text, room));
+      kept.add(shortened(last && i + 1 < texts.size() ? text + " …" : text, room));
       room -= text.length() + 1;
     }
     return List.copyOf(kept);

@@ -25,6 +25,13 @@ public final class PlainText {
     return '"' + line(text.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
   }
 
+  /** Returns at most this many characters; the last one is an ellipsis if the text is longer. */
+  public static String shortened(String text, int length) {
+    return text.codePointCount(0, text.length()) <= length
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, length - 1)) + "…";
+  }
+
   private static String escaped(String text, boolean keepsLayout) {
     if (text.chars().noneMatch(PlainText::isActive)) {
       return text;
