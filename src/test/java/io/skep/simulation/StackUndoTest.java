@@ -45,6 +45,22 @@ final class StackUndoTest {
     assertThat(bench.undo(id).problems()).singleElement().asString().contains("s_b", "Image");
   }
 
+  @Test
+  void anUndoWarnsOfTheMeaningOfAScheduleThatItCreatesAgain() {
+    String job =
+        """
+        a:
+          image: 'web:1'
+          deploy:
+            mode: replicated-job
+            restart_policy: {condition: none}
+            labels: {io.skep.cron: '0 0 9 1-7 * MON'}
+        """;
+    DeploymentId removal = bench.deploy(bench.undo(bench.deploy(job)));
+    assertThat(bench.undo(removal).warnings())
+        .anyMatch(warning -> warning.startsWith("s_a: schedule '0 0 9 1-7 * MON' is due on"));
+  }
+
   /** The undo of an undo was refused, as the stack's network had gone with it. */
   @Test
   void aNetworkComesBackWithItsServices() {
