@@ -13,11 +13,13 @@ import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand.SettleTaskStatus;
 import io.skep.model.DeploymentId;
+import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
+import io.skep.orchestrator.deploy.JobOutcome;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
 import java.time.Duration;
@@ -209,6 +211,25 @@ final class TaskOutcomesTest {
     boolean failed = bench.end(id, () -> running().ifPresent(_ -> end(end))).failure() != null;
     assertThat(verdict()).startsWith(verdict);
     assertThat(failed).isEqualTo(verdict.startsWith("failing"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"drain, true", "active, false"})
+  void aGlobalJobIsCompleteWithoutAnInterruptedTaskOnlyIfItsNodeHasGone(
+      String availability, boolean complete) {
+    String job =
+        "a: {image: 'web:1', deploy: {mode: global-job, restart_policy: {condition: none}}}";
+    bench.start(bench.draft(new DeploymentSpec("s", "", "", null, 120, false, false), "one", job));
+    run(10);
+    NodeId node = Past.task(view(), running().orElseThrow()).nodeId();
+    end(new End(TaskState.FAILED, "interrupted", ""));
+    bench.availability(node, availability);
+    while (running().isPresent()) {
+      end(new End(TaskState.COMPLETE, "finished", ""));
+    }
+    run(5);
+    assertThat(JobOutcome.isComplete(view(), bench.id("a"))).isEqualTo(complete);
+    assertThat(verdict().startsWith("idle job-completed")).as(verdict()).isEqualTo(complete);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
+import io.skep.entity.task.TaskOutcome;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ReplicatedJob;
@@ -43,6 +44,13 @@ public final class JobOutcome {
     return !done.isEmpty()
         && tasks.stream()
             .filter(task -> task.isRunnable() || task.outcome().countsAsRun())
+            .filter(task -> task.outcome() != TaskOutcome.INTERRUPTED || isNodeThere(view, task))
             .allMatch(task -> nodes.contains(task.nodeId()));
+  }
+
+  private static boolean isNodeThere(SwarmView view, Task task) {
+    return view.node(requireNonNull(task.nodeId()))
+        .filter(node -> !node.value().isDown() && !node.value().isDrained())
+        .isPresent();
   }
 }
