@@ -115,6 +115,7 @@ record ApprovalFilter(ApprovalLog log) {
   private static String id(
       ActiveSwarm swarm, AccessEnabled ca, String identity, RequestActions wanted) {
     String usual = id(swarm, ca, identity);
+    String other = id(swarm, ca, identity + "\n" + wanted.detail());
     Policy policy = swarm.view().current().policy();
     boolean changesMore =
         policy
@@ -123,7 +124,9 @@ record ApprovalFilter(ApprovalLog log) {
             .map(known -> known.asked().changes())
             .filter(listed -> !Set.copyOf(listed).containsAll(wanted.changes()))
             .isPresent();
-    return changesMore ? id(swarm, ca, identity + "\n" + wanted.detail()) : usual;
+    return changesMore || policy.approval(other, Instant.now()).filter(Approval::isOpen).isPresent()
+        ? other
+        : usual;
   }
 
   /** With a secret in it, so that the id tells nothing about the body. */

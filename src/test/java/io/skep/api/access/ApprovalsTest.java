@@ -76,6 +76,7 @@ final class ApprovalsTest {
 
     assertThat(second).isNotEqualTo(first);
     assertThat(listed(second).path("changes").toString()).contains("HOTFIX");
+    swarm.access("reject " + first);
     swarm.update("alice", shop, spec("shop", "A=1")).ok();
     assertThat(state(second)).isEqualTo("used");
   }
