@@ -97,11 +97,15 @@ final class PullLedger {
     if (!unsaved) {
       return;
     }
+    boolean interrupted = Thread.interrupted(); // An interrupted thread cannot sync a file.
     try {
       AtomicFile.replace(file, StoredJson.MAPPER.writeValueAsBytes(all()), AtomicFile.PUBLIC);
       unsaved = false;
     } catch (IOException e) {
       LOG.warn("cannot write {}: {}", file, e.toString());
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 }

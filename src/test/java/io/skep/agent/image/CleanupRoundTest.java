@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.skep.agent.engine.EngineException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +34,16 @@ final class CleanupRoundTest {
     node.afterAnswer = _ -> node.images.beforeUse("app:v1");
     node.round();
     assertThat(node.stored).containsOnlyKeys("v1");
+  }
+
+  @Test
+  void aRoundThatIsInterruptedSavesWhatItHasLearned() {
+    node.images.ledger().forget("v1", Instant.MAX);
+    Thread.currentThread().interrupt();
+    node.images.ledger().save();
+    assertThat(Thread.interrupted()).isTrue();
+    node.restart();
+    assertThat(node.images.ledger().all()).extracting(each -> each.id()).containsExactly("v2");
   }
 
   @Test
