@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skep.api.gate.LocalNodeStatus;
 import io.skep.testbed.EngineHost;
 import io.skep.testbed.EngineTest;
 import io.skep.testbed.SkepDaemon;
@@ -69,6 +70,16 @@ final class CrashTest {
           crashWhileStarting(daemon);
         }
         daemon.restart();
+        // A daemon is ready without its events if Cassandra answers slowly.
+        await()
+            .atMost(CONVERGE_LIMIT)
+            .until(
+                () ->
+                    !daemon
+                        .docker()
+                        .run("service", "ls")
+                        .err()
+                        .contains(LocalNodeStatus.UNREAD_WORDS));
         try {
           workload.check();
           assertThat(containers(host, "anchor")).as(where).containsExactlyElementsOf(seedNode);

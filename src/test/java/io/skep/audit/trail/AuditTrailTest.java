@@ -141,7 +141,7 @@ final class AuditTrailTest {
     lead(trail);
     awaitRows(150);
     long written = one("SELECT WRITETIME(summary) AS at FROM %s.audit_by_day").getLong("at");
-    Awaitility.await().until(() -> progress() == 150);
+    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 150);
     trail.follow();
     writeMany(100);
 
@@ -185,7 +185,7 @@ final class AuditTrailTest {
                 4789)),
         meta);
     lead(trail);
-    Awaitility.await().until(() -> progress() == 1);
+    Awaitility.await().atMost(3, TimeUnit.MINUTES).until(() -> progress() == 1);
     trail.follow();
 
     commands.cluster(new ClusterCommand.StartBranch(new Branch("drill", 1, true)), meta);
