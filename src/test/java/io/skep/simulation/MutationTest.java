@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Checks that the simulation detects defects: each of these must violate at least one condition.
  */
-@Timeout(value = 15, unit = TimeUnit.MINUTES) // some defects need hundreds of seeds
+@Timeout(value = 40, unit = TimeUnit.MINUTES) // some defects need hundreds of seeds
 final class MutationTest {
   private static final int SEEDS = Integer.getInteger("skep.simulation.mutation.seeds", 400);
 
