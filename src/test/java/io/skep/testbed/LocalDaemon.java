@@ -111,10 +111,21 @@ public final class LocalDaemon implements AutoCloseable {
 
   /** Joins the swarm of a manager as a Worker or Manager. */
   public void join(LocalDaemon manager, String address, String role) {
-    post(
-        "/swarm/join",
+    String body =
         "{'ListenAddr':'127.0.0.1:%d','AdvertiseAddr':'127.0.0.1','RemoteAddrs':['%s'],'JoinToken':%s}"
-            .formatted(FreePorts.next(), address, manager.get("/swarm").at("/JoinTokens/" + role)));
+            .formatted(FreePorts.next(), address, manager.get("/swarm").at("/JoinTokens/" + role));
+    Ran joined = skep("api", "POST", "/swarm/join", "-d", body.replace('\'', '"'));
+    if (!joined.err().contains("will continue in the background")) {
+      joined.orThrow();
+      return;
+    }
+    await("the join")
+        .atMost(Duration.ofMinutes(3))
+        .until(
+            () -> get("/info").path("Swarm"),
+            swarm ->
+                swarm.path("LocalNodeState").asText().equals("active")
+                    && swarm.path("ControlAvailable").asBoolean() == role.equals("Manager"));
   }
 
   public Ran skep(String... arguments) {
