@@ -1,6 +1,5 @@
 package io.skep.agent.network;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,18 +73,8 @@ record VxlanDevice(
 
   /** Returns the device with only those entries that another one lacks. */
   VxlanDevice without(VxlanDevice other) {
-    return with(without(remotes, other.remotes), without(neighbours, other.neighbours));
-  }
-
-  private static Map<String, String> without(Map<String, String> all, Map<String, String> others) {
-    Map<String, String> rest = new HashMap<>();
-    all.forEach(
-        (key, value) -> {
-          if (!value.equals(others.get(key))) {
-            rest.put(key, value);
-          }
-        });
-    return rest;
+    return with(
+        Ruleset.without(remotes, other.remotes), Ruleset.without(neighbours, other.neighbours));
   }
 
   /** The entries of its forwarding tables: its own, with the remote node, and the bridge's. */

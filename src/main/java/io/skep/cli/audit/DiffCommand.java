@@ -53,9 +53,9 @@ public final class DiffCommand implements Callable<Integer> {
         ApiClient.at(apiClientOptions.uri(System.getenv()), System.getenv())) {
       StringBuilder path = new StringBuilder("/skep/v1/diff?from=");
       path.append(UrlText.encode(PastMoment.from(from, clock)));
-      append(path, "to", to == null ? null : PastMoment.of(to, clock));
-      append(path, "service", service);
-      append(path, "node", node);
+      LogCommand.append(path, "to", to == null ? null : PastMoment.of(to, clock));
+      LogCommand.append(path, "service", service);
+      LogCommand.append(path, "node", node);
       JsonNode answer = apiClient.get(reveal.in(path.toString()));
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {
@@ -75,12 +75,6 @@ public final class DiffCommand implements Callable<Integer> {
       }
       out.flush();
       return 0;
-    }
-  }
-
-  private static void append(StringBuilder path, String name, @Nullable String value) {
-    if (value != null) {
-      path.append('&').append(name).append('=').append(UrlText.encode(value));
     }
   }
 }

@@ -185,7 +185,7 @@ public final class LogCommand implements Callable<Integer> {
     return path.toString();
   }
 
-  private static void append(StringBuilder path, String name, @Nullable String value) {
+  static void append(StringBuilder path, String name, @Nullable String value) {
     if (value != null) {
       path.append('&').append(name).append('=');
       path.append(UrlText.encode(value));
