@@ -25,6 +25,11 @@ public sealed interface Decision<E> {
     return new Accepted<>(List.of(event));
   }
 
+  /** Accepts the command, with this event only if the condition holds. */
+  static <E> Decision<E> acceptIf(boolean changes, E event) {
+    return changes ? accept(event) : nothing();
+  }
+
   /** Accepts the command without a change. */
   static <E> Decision<E> nothing() {
     return new Accepted<>(List.of());

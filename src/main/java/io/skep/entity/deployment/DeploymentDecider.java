@@ -1,5 +1,7 @@
 package io.skep.entity.deployment;
 
+import static io.skep.model.Decision.acceptIf;
+
 import io.skep.entity.Decider;
 import io.skep.entity.deployment.DeploymentCommand.CancelDeployment;
 import io.skep.entity.deployment.DeploymentCommand.EndDeployment;
@@ -38,20 +40,16 @@ public record DeploymentDecider(String id)
     return switch (command) {
       case StartDeployment _ -> Decision.nothing();
       case CancelDeployment cancel -> cancel(state, cancel);
-      case FailDeployment fail -> onlyIf(!state.goesBack(), fail.failure());
+      case FailDeployment fail -> acceptIf(!state.goesBack(), fail.failure());
       case FinishStep(StepFinished step) ->
-          onlyIf(
+          acceptIf(
               step.back() == state.goesBack()
                   && state.finished(step.object(), step.back()).isEmpty(),
               step);
       case EndDeployment end ->
-          onlyIf(
+          acceptIf(
               end.back() == state.goesBack(), new DeploymentEnded(outcome(state), end.discarded()));
     };
-  }
-
-  private static Decision<DeploymentEvent> onlyIf(boolean isDue, DeploymentEvent event) {
-    return isDue ? Decision.accept(event) : Decision.nothing();
   }
 
   private static Decision<DeploymentEvent> cancel(Deployment state, CancelDeployment cancel) {

@@ -1,5 +1,7 @@
 package io.skep.entity.subscription;
 
+import static io.skep.model.Decision.acceptIf;
+
 import io.skep.entity.Decider;
 import io.skep.entity.subscription.SubscriptionCommand.Acknowledge;
 import io.skep.entity.subscription.SubscriptionCommand.CreateSubscription;
@@ -61,10 +63,6 @@ public record SubscriptionDecider(String id)
           acceptIf(progress.redelivering(), new RedeliveryFinished(done.delivered()));
       case RemoveSubscription remove -> Decision.accept(new SubscriptionRemoved());
     };
-  }
-
-  private static Decision<SubscriptionEvent> acceptIf(boolean changes, SubscriptionEvent event) {
-    return changes ? Decision.accept(event) : Decision.nothing();
   }
 
   private static SubscriptionEvent giveUp(Progress progress, GiveUp failed) {

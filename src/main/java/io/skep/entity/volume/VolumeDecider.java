@@ -1,5 +1,7 @@
 package io.skep.entity.volume;
 
+import static io.skep.model.Decision.acceptIf;
+
 import io.skep.entity.Decider;
 import io.skep.entity.volume.Attachment.Phase;
 import io.skep.entity.volume.Volume.Stage;
@@ -34,30 +36,26 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
                   ? Decision.nothing()
                   : Decision.refuse(new NameTaken(EntityKind.VOLUME, state.name()));
           case VolumeCommand.UpdateVolume update ->
-              when(
+              acceptIf(
                   state.suspended() || !update.availability().equals(state.availability()),
                   new VolumeEvent.VolumeUpdated(update.availability()));
           case VolumeCommand.RemoveVolume remove -> remove(state, remove.force());
           case VolumeCommand.GrantVolume grant -> grant(state, grant.granted());
           case VolumeCommand.VacateVolume(NodeId node, long epoch) ->
-              when(
+              acceptIf(
                   current(state, node, epoch).filter(Attachment::takesTasks).isPresent(),
                   new VolumeEvent.VolumeVacated(node));
           case VolumeCommand.ReleaseVolume release -> release(state, release);
           case VolumeCommand.ForgetNode(NodeId node) ->
-              when(
+              acceptIf(
                   state.on(node).filter(each -> !each.counts()).isPresent(),
                   new VolumeEvent.VolumeNodeGone(node));
           case VolumeCommand.SuspendVolume _ -> Decision.accept(new VolumeEvent.VolumeSuspended());
           case VolumeCommand.DoubtVolume doubt -> doubt(state, doubt.suspects());
           case VolumeCommand.RecordStep(long epoch, VolumeEvent outcome) ->
-              when(isNews(state, epoch, outcome), outcome);
+              acceptIf(isNews(state, epoch, outcome), outcome);
         };
     return state.stage() == Stage.FORGOTTEN ? withEnd(state, decision) : decision;
-  }
-
-  private static Decision<VolumeEvent> when(boolean changes, VolumeEvent event) {
-    return changes ? Decision.accept(event) : Decision.nothing();
   }
 
   private static Optional<Attachment> current(Volume state, NodeId node, long epoch) {
@@ -67,7 +65,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
   private static Decision<VolumeEvent> remove(Volume state, boolean force) {
     boolean attached = !state.attached().isEmpty();
     if (force && !state.attachments().isEmpty()) {
-      return when(state.stage() != Stage.FORGOTTEN, new VolumeEvent.VolumeForgotten());
+      return acceptIf(state.stage() != Stage.FORGOTTEN, new VolumeEvent.VolumeForgotten());
     }
     if (force || state.info() == null) {
       return Decision.accept(new VolumeEvent.VolumeRemoved(false));
@@ -77,7 +75,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
     }
     return attached
         ? Decision.refuse(new VolumeRejection.StillInUse())
-        : when(state.stage() == Stage.PRESENT, new VolumeEvent.VolumeDeleting());
+        : acceptIf(state.stage() == Stage.PRESENT, new VolumeEvent.VolumeDeleting());
   }
 
   private static Decision<VolumeEvent> grant(Volume state, VolumeEvent.VolumeGranted granted) {
@@ -96,7 +94,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
   private static Decision<VolumeEvent> release(Volume state, VolumeCommand.ReleaseVolume release) {
     VolumeEvent.VolumeReleased released = release.released();
     Phase last = released.withoutDriver() ? Phase.FENCING : Phase.UNMOUNTING;
-    return when(
+    return acceptIf(
         current(state, released.node(), release.epoch())
             .filter(each -> each.phase().compareTo(last) <= 0)
             .isPresent(),
@@ -108,7 +106,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
         suspects.stream()
             .filter(host -> state.on(host.node()).filter(Attachment::counts).isEmpty())
             .toList();
-    return when(!others.isEmpty(), new VolumeEvent.VolumeDoubted(others));
+    return acceptIf(!others.isEmpty(), new VolumeEvent.VolumeDoubted(others));
   }
 
   /** Whether the outcome is that of a step which is still due, and tells something new. */
