@@ -134,8 +134,21 @@ final class FullManagerDiskTest {
     assertThat(swarm.docker(others.getFirst()).lines("node", "ls", "-q")).hasSize(3);
     fill(leader);
     until("another leader", () -> swarm.leader().equals(others.getLast()));
-    docker.ok(
-        "service", "create", "-d", "--name", "none", "--replicas=0", "--no-resolve-image", image);
+    // The log of a full manager may fail at the new term, and refuses until it has its reserve.
+    until(
+        "a write",
+        () -> {
+          docker.run(
+              "service",
+              "create",
+              "-d",
+              "--name",
+              "none",
+              "--replicas=0",
+              "--no-resolve-image",
+              image);
+          return docker.run("service", "inspect", "none").exit() == 0;
+        });
     swarm.docker(leader).ok("service", "rm", "none");
   }
 
