@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The command reference matches the commands and the environment variables that Skep reads. */
+@Tag("integration")
 final class CommandsPageTest {
   private static final Path PAGE = Path.of("docs/reference/commands.md");
   private static final String VARIABLE = "\\b(SKEP_[A-Z_]*[A-Z])";

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manual's links lead somewhere, and what it names exists. */
+@Tag("integration")
 final class ManualTest {
   private static final int LONGEST_LINE = 200;
 

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A scheduling decision that is repeated from the log has the same result. */
+@Tag("integration")
 final class HindsightTest {
   private static final Duration A_WHILE = Duration.ofSeconds(40);
 

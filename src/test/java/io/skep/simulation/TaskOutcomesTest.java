@@ -30,11 +30,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The table of outcomes in docs/task-model.md: who counts which end of a task as a failure. */
+@Tag("integration")
 final class TaskOutcomesTest {
   private static final String WATCHED = "update_config: {monitor: 30s}";
 

@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Recorded time is replayed as it was, and differs only by the changes. */
+@Tag("integration")
 final class WhatIfTest extends LawBench {
   private static final long CPU = 1_000_000_000L;
 

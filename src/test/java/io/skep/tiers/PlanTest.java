@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shares of this project's own tests. */
+@Tag("integration")
 final class PlanTest {
   private static final List<String> STEPS = List.of("package", "upgrade-72945a4e");
 

@@ -23,12 +23,14 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a certificate is renewed, and what happens if that fails. */
+@Tag("integration")
 final class CertificateRenewerTest {
   private static final RenewalSettings SETTINGS =
       new RenewalSettings(Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofMinutes(1));

@@ -30,10 +30,12 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which clients may use which routes of the control port, and how others are refused. */
+@Tag("integration")
 final class ControlServerTest {
   @TempDir private Path folder;
 

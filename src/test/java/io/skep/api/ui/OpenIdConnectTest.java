@@ -24,10 +24,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only a token that the provider has made for this very sign-in gives a session. */
+@Tag("integration")
 final class OpenIdConnectTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private JsonServer provider;

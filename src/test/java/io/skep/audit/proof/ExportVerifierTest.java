@@ -17,11 +17,13 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever is changed in an export is found, and the event is named if that is possible. */
+@Tag("integration")
 final class ExportVerifierTest {
   private static final SignerKey SIGNER = SignerKey.create("skep/abc");
   private static final int SIZE = 600;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Followers learn of the last commit without having to wait for another entry or for the leader's
  * next heartbeat.
  */
+@Tag("integration")
 final class CommitNotifierTest {
   /** A third of the interval between two heartbeats in this group. */
   private static final Duration SOON = Duration.ofSeconds(30);
