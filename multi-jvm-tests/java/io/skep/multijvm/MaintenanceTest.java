@@ -106,8 +106,10 @@ final class MaintenanceTest {
     others.get(0).kill();
     full.shell("cat /dev/zero >" + filler); // ends when nothing more fits
     try {
-      Awaitility.await("a refusal")
-          .atMost(SOON)
+      // The full manager first starts again twice from its reserve, with short refusals in between.
+      Awaitility.await("lasting refusals")
+          .during(Duration.ofSeconds(20))
+          .atMost(Duration.ofMinutes(5))
           .until(() -> create("held-" + System.nanoTime()).status() == 503);
       assertThat(create("late").status()).isEqualTo(503);
     } finally {
