@@ -277,8 +277,9 @@ public final class EngineHost implements Machine, AutoCloseable {
   public void close() {
     try {
       keeper.getOutputStream().close();
-      if (!keeper.waitFor(30, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("host " + name + " is still there after 30 s: " + folder);
+      // Deleting large images and their containers can take minutes on a busy disk.
+      if (!keeper.waitFor(5, TimeUnit.MINUTES)) {
+        throw new IllegalStateException("host " + name + " is still there after 5 min: " + folder);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
