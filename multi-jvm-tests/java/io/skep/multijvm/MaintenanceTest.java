@@ -26,6 +26,9 @@ final class MaintenanceTest {
   private static final long SEED = Long.getLong("skep.seed", 11L);
   private static final int STEPS = 3;
 
+  /** On a busy machine, the first join of a new daemon may take longer than the client waits. */
+  private static final String IN_BACKGROUND = "will continue in the background";
+
   private static Swarm swarm;
 
   private static final String LARGE = "eHh4".repeat(100_000);
@@ -60,11 +63,17 @@ final class MaintenanceTest {
           .orThrow();
       Ran refused = join(shut);
       assertThat(refused.exit()).isNotZero();
+      if (refused.err().contains(IN_BACKGROUND)) {
+        Awaitility.await("the refusal of x1")
+            .atMost(SOON)
+            .until(() -> Upkeep.Standing.of(shut).state().equals("inactive"));
+        refused = join(shut);
+      }
       assertThat(refused.err())
           .contains("could not connect to prospective new cluster member using its advertised");
       assertThat(Upkeep.Standing.of(shut).state()).isEqualTo("inactive");
       Ran joined = join(open);
-      if (!joined.err().contains("will continue in the background")) {
+      if (!joined.err().contains(IN_BACKGROUND)) {
         joined.orThrow();
       }
       Awaitility.await("x2 to manage").atMost(SOON).until(() -> isWell("x2"));
