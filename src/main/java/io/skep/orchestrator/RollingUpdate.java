@@ -1,23 +1,14 @@
 package io.skep.orchestrator;
 
-import io.skep.entity.service.AutomatedSpecs;
-import io.skep.entity.service.ServiceCommand;
-import io.skep.entity.service.ServiceCommand.FallBackService;
-import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
-import io.skep.model.Rejection;
-import io.skep.model.spec.FailureAction;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateState;
-import io.skep.model.spec.UpdateStatus;
-import io.skep.state.RollbackLogin;
 import io.skep.state.SickNodes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Updates the slots of a service to its present spec, a few at a time.
@@ -33,7 +24,7 @@ final class RollingUpdate {
   private final RestartSupervisor restartSupervisor;
   private final SpecDrift specDrift;
   private final UpdateConfig config;
-  private final @Nullable UpdateStatus status;
+  private final UpdateTransitions transitions;
   private final UpdateTimeout limit;
   private final UpdateFailures failures;
   private final SickNodes sickNodes;
@@ -43,15 +34,12 @@ final class RollingUpdate {
     this.restartSupervisor = restartSupervisor;
     this.sickNodes = new SickNodes(service.view());
     this.specDrift = new SpecDrift(service);
-    this.status = service.service().updateStatus();
     UpdateConfig chosen = service.service().rolloutConfig();
     this.config = chosen == null ? DEFAULT : chosen;
     this.limit = new UpdateTimeout(service);
     this.failures = new UpdateFailures(limit, config);
-  }
-
-  private boolean isState(UpdateState state) {
-    return status != null && state.is(status.state());
+    this.transitions =
+        new UpdateTransitions(service, service.service().updateStatus(), config, limit);
   }
 
   private boolean isPaused() {
@@ -59,7 +47,8 @@ final class RollingUpdate {
   }
 
   boolean isUnderWay() {
-    return isState(UpdateState.UPDATING) || isState(UpdateState.ROLLBACK_STARTED);
+    return transitions.isState(UpdateState.UPDATING)
+        || transitions.isState(UpdateState.ROLLBACK_STARTED);
   }
 
   boolean isStartFirst() {
@@ -75,7 +64,7 @@ final class RollingUpdate {
       return true;
     }
     return slot.newest().task().desired() != TaskState.REMOVE
-        && !isState(UpdateState.ROLLBACK_STARTED)
+        && !transitions.isState(UpdateState.ROLLBACK_STARTED)
         && !restartSupervisor.mayRestart(slot, slot.newest());
   }
 
@@ -96,9 +85,9 @@ final class RollingUpdate {
     }
     List<SlotTasks> dirty = slots.stream().filter(this::hasDrifted).toList();
     List<SlotTasks> all = Stream.concat(slots.stream(), refilled.stream()).toList();
-    if (status == null && !madeIn(all).isEmpty()) {
+    if (transitions.status() == null && !madeIn(all).isEmpty()) {
       // Only the tasks of the first plan were stored. Their failures count before it goes on.
-      begin();
+      transitions.begin();
       tidy(slots);
       return;
     }
@@ -106,22 +95,16 @@ final class RollingUpdate {
       return;
     }
     if (isUnderWay() && dirty.stream().allMatch(this::isGivenUp)) {
-      complete(madeIn(slots));
+      transitions.complete(madeIn(slots));
     }
     if (dirty.isEmpty()) {
       return;
     }
-    if (status == null && dirty.stream().anyMatch(this::isOutdated)) {
-      begin();
+    if (transitions.status() == null && dirty.stream().anyMatch(this::isOutdated)) {
+      transitions.begin();
     }
     dirty.forEach(this::finish);
     start(slots, others);
-  }
-
-  private void begin() {
-    set(
-        new UpdateStatus(UpdateState.UPDATING, service.now(), null, "update in progress"),
-        service.desiredIndex());
   }
 
   /** Plans what concerns only this slot, and returns its load; empty if a failure in it counts. */
@@ -365,76 +348,8 @@ final class RollingUpdate {
     List<SlotTask> failed = slots.stream().flatMap(slot -> failedIn(slot).stream()).toList();
     SlotTask last = failures.tooMany(failed, affected).orElse(null);
     if (last != null) {
-      fail(last, FailureAction.ROLLBACK.is(config.failureAction()));
+      transitions.fail(last, isMade(last) && failures.endedEarly(last));
     }
     return last != null;
-  }
-
-  private void fail(SlotTask task, boolean rollBack) {
-    boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
-    boolean fallsBack =
-        rollBack && !rollingBack && AutomatedSpecs.fallback(service.service()) != null;
-    Optional<Rejection> obstacle = fallsBack ? service.againstPrevious() : Optional.empty();
-    boolean canFallBack = fallsBack && obstacle.isEmpty();
-    String what = canFallBack ? "update rolled back" : "update paused";
-    String words = rollBack && rollingBack ? "rollback paused" : what;
-    boolean endedEarly = isMade(task) && failures.endedEarly(task);
-    String message =
-        words
-            + " due to "
-            + (endedEarly
-                ? "failure or early termination of task " + task.id()
-                : limit.reason(task))
-            + obstacle.map(why -> "; it cannot be rolled back: " + why.message()).orElse("");
-    UpdateState state =
-        rollingBack
-            ? UpdateState.ROLLBACK_PAUSED
-            : canFallBack ? UpdateState.ROLLBACK_STARTED : UpdateState.PAUSED;
-    Instant start = status == null ? null : status.startedAt();
-    UpdateStatus next = new UpdateStatus(state, start, null, message);
-    if (canFallBack) {
-      order(
-          new FallBackService(
-              service.service().revision(),
-              next,
-              RollbackLogin.stays(service.view(), service.id())),
-          task.entry().index());
-    } else {
-      set(next, task.entry().index());
-    }
-  }
-
-  /**
-   * Completes the update after the monitoring time. All slots are up to date or given up by now.
-   */
-  private void complete(List<SlotTask> made) {
-    Instant until = Instant.MIN;
-    for (SlotTask task : made) {
-      Instant up = limit.isOver(task) ? limit.end(task).orElse(null) : UpdateParallelism.upAt(task);
-      if (up == null) {
-        return;
-      }
-      Instant settled = up.plusNanos(config.delay()).plus(config.monitorOrDefault());
-      until = settled.isAfter(until) ? settled : until;
-    }
-    if (!service.hasCome(until)) {
-      return;
-    }
-    boolean back = isState(UpdateState.ROLLBACK_STARTED);
-    set(
-        new UpdateStatus(
-            back ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
-            status == null ? null : status.startedAt(),
-            service.now(),
-            back ? "rollback completed" + CanaryOutcome.epilogue(status) : "update completed"),
-        service.desiredIndex());
-  }
-
-  private void set(UpdateStatus next, long cause) {
-    order(new SetUpdateStatus(service.service().revision(), next), cause);
-  }
-
-  private void order(ServiceCommand command, long cause) {
-    service.draft().add(new PlannedCommand.ToService(service.id(), command, cause));
   }
 }

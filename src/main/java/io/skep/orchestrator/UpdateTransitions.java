@@ -1,0 +1,105 @@
+package io.skep.orchestrator;
+
+import io.skep.entity.service.AutomatedSpecs;
+import io.skep.entity.service.ServiceCommand;
+import io.skep.entity.service.ServiceCommand.FallBackService;
+import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
+import io.skep.model.Rejection;
+import io.skep.model.spec.FailureAction;
+import io.skep.model.spec.UpdateConfig;
+import io.skep.model.spec.UpdateState;
+import io.skep.model.spec.UpdateStatus;
+import io.skep.state.RollbackLogin;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Plans the changes of a rolling update's status: its start, its failure and its completion. */
+record UpdateTransitions(
+    ServiceContext service,
+    @Nullable UpdateStatus status,
+    UpdateConfig config,
+    UpdateTimeout limit) {
+
+  boolean isState(UpdateState state) {
+    return status != null && state.is(status.state());
+  }
+
+  void begin() {
+    set(
+        new UpdateStatus(UpdateState.UPDATING, service.now(), null, "update in progress"),
+        service.desiredIndex());
+  }
+
+  /**
+   * Pauses the update or rolls it back, because this task has ended early or is past its deadline.
+   */
+  void fail(SlotTask task, boolean endedEarly) {
+    boolean rollBack = FailureAction.ROLLBACK.is(config.failureAction());
+    boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
+    boolean fallsBack =
+        rollBack && !rollingBack && AutomatedSpecs.fallback(service.service()) != null;
+    Optional<Rejection> obstacle = fallsBack ? service.againstPrevious() : Optional.empty();
+    boolean canFallBack = fallsBack && obstacle.isEmpty();
+    String what = canFallBack ? "update rolled back" : "update paused";
+    String words = rollBack && rollingBack ? "rollback paused" : what;
+    String message =
+        words
+            + " due to "
+            + (endedEarly
+                ? "failure or early termination of task " + task.id()
+                : limit.reason(task))
+            + obstacle.map(why -> "; it cannot be rolled back: " + why.message()).orElse("");
+    UpdateState state =
+        rollingBack
+            ? UpdateState.ROLLBACK_PAUSED
+            : canFallBack ? UpdateState.ROLLBACK_STARTED : UpdateState.PAUSED;
+    Instant start = status == null ? null : status.startedAt();
+    UpdateStatus next = new UpdateStatus(state, start, null, message);
+    if (canFallBack) {
+      order(
+          new FallBackService(
+              service.service().revision(),
+              next,
+              RollbackLogin.stays(service.view(), service.id())),
+          task.entry().index());
+    } else {
+      set(next, task.entry().index());
+    }
+  }
+
+  /**
+   * Completes the update after the monitoring time. All slots are up to date or given up by now.
+   */
+  void complete(List<SlotTask> made) {
+    Instant until = Instant.MIN;
+    for (SlotTask task : made) {
+      Instant up = limit.isOver(task) ? limit.end(task).orElse(null) : UpdateParallelism.upAt(task);
+      if (up == null) {
+        return;
+      }
+      Instant settled = up.plusNanos(config.delay()).plus(config.monitorOrDefault());
+      until = settled.isAfter(until) ? settled : until;
+    }
+    if (!service.hasCome(until)) {
+      return;
+    }
+    boolean back = isState(UpdateState.ROLLBACK_STARTED);
+    set(
+        new UpdateStatus(
+            back ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
+            status == null ? null : status.startedAt(),
+            service.now(),
+            back ? "rollback completed" + CanaryOutcome.epilogue(status) : "update completed"),
+        service.desiredIndex());
+  }
+
+  private void set(UpdateStatus next, long cause) {
+    order(new SetUpdateStatus(service.service().revision(), next), cause);
+  }
+
+  private void order(ServiceCommand command, long cause) {
+    service.draft().add(new PlannedCommand.ToService(service.id(), command, cause));
+  }
+}
