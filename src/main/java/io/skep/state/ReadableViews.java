@@ -27,7 +27,8 @@ public final class ReadableViews {
     }
     var services =
         only(all.services(), (id, each) -> sight.reads(Kind.SERVICE, each.value().spec().labels()));
-    var tasks = only(all.tasks(), (id, each) -> sight.reads(Kind.SERVICE, labels(all, each)));
+    var tasks =
+        only(all.tasks(), (id, each) -> sight.reads(Kind.SERVICE, labels(all, each.value())));
     Set<ServiceId> withTasks =
         tasks.values().stream().map(each -> each.value().serviceId()).collect(Collectors.toSet());
     var byNode = new HashMap<>(all.tasksByNode());
@@ -56,10 +57,11 @@ public final class ReadableViews {
         .withShared(index, shared(all.shared(), sight));
   }
 
-  private static Map<String, String> labels(SwarmView view, Versioned<Task> task) {
-    return view.service(OneOff.owner(task.value().serviceId()))
+  /** Returns the labels by which access to a task is judged: the present ones of its service. */
+  public static Map<String, String> labels(SwarmView view, Task task) {
+    return view.service(OneOff.owner(task.serviceId()))
         .map(each -> each.value().spec().labels())
-        .orElse(task.value().serviceLabels());
+        .orElse(task.serviceLabels());
   }
 
   private static SharedObjects shared(SharedObjects all, Sight sight) {

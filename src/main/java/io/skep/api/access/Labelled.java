@@ -11,6 +11,7 @@ import io.skep.api.volume.VolumeLookup;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.entity.task.Task;
 import io.skep.model.Immutable;
+import io.skep.state.ReadableViews;
 import io.skep.state.SharedObjects;
 import io.skep.state.SwarmView;
 import java.util.Map;
@@ -63,7 +64,7 @@ record Labelled(String id, String name, Map<String, String> labels) {
 
   /** A task has the present labels of its service. */
   static Labelled task(SwarmView view, String id, Task task) {
-    return of(id, task.serviceName(), ObjectLookup.labels(view, task));
+    return of(id, task.serviceName(), ReadableViews.labels(view, task));
   }
 
   private static <K> Labelled of(Found<K, SealedPayload> found) {

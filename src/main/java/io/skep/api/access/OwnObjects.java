@@ -14,6 +14,7 @@ import io.skep.api.http.Json;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.model.NodeId;
 import io.skep.model.UrlText;
+import io.skep.state.ReadableViews;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,7 @@ record OwnObjects(SwarmView view, Rights rights) {
                 Kind.CLUSTER_VOLUME)
             .anyMatch(kind -> mayRead(kind, () -> Labelled.find(view, kind, asked).labels()))
         || mayRead(
-            Kind.SERVICE, () -> ObjectLookup.labels(view, ObjectLookup.task(view, asked).value()));
+            Kind.SERVICE, () -> ReadableViews.labels(view, ObjectLookup.task(view, asked).value()));
   }
 
   private boolean mayRead(Kind kind, Supplier<Map<String, String>> labels) {
@@ -93,7 +94,7 @@ record OwnObjects(SwarmView view, Rights rights) {
             .filter(isLocal)
             .flatMap(node -> view.tasksOn(node).stream())
             .flatMap(task -> TaskContainer.of(view, task).stream())
-            .filter(each -> mayRead(Kind.SERVICE, () -> ObjectLookup.labels(view, each.task())))
+            .filter(each -> mayRead(Kind.SERVICE, () -> ReadableViews.labels(view, each.task())))
             .map(TaskContainer::id)
             .filter(id -> asked.stream().anyMatch(id::startsWith))
             .sorted()

@@ -6,7 +6,6 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.node.NodeDescription;
@@ -116,12 +115,5 @@ public final class ObjectLookup {
       }
     }
     throw new ApiException(404, kind + " " + asked + " not found");
-  }
-
-  /** Returns the labels by which access to a task is judged: the present ones of its service. */
-  public static Map<String, String> labels(SwarmView view, Task task) {
-    return view.service(OneOff.owner(task.serviceId()))
-        .map(each -> each.value().spec().labels())
-        .orElse(task.serviceLabels());
   }
 }

@@ -21,6 +21,7 @@ import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.JobRuns;
 import io.skep.orchestrator.SpecDrift;
+import io.skep.state.ReadableViews;
 import io.skep.state.SwarmView;
 import io.skep.state.TaskWaits;
 import io.skep.state.Versioned;
@@ -75,7 +76,7 @@ public final class TaskRoutes {
       if ((services.isEmpty() || services.contains(task.serviceId()))
           && (desired.isEmpty() || desired.contains(task.desired()))
           && passes(filters, each.getKey(), task)
-          && (!request.isLimited() || request.shows(Kind.SERVICE, ObjectLookup.labels(view, task)))
+          && (!request.isLimited() || request.shows(Kind.SERVICE, ReadableViews.labels(view, task)))
           && (!filters.has(UP_TO_DATE) || isUpToDate(view, task))) {
         tasks.add(each);
       }

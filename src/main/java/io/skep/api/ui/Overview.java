@@ -7,7 +7,6 @@ import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.health.Verdicts;
 import io.skep.api.http.Json;
-import io.skep.api.resource.ObjectLookup;
 import io.skep.diagnosis.verdict.HealthVerdict;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.service.Service;
@@ -18,6 +17,7 @@ import io.skep.model.TaskId;
 import io.skep.model.stack.StackSpec;
 import io.skep.scheduler.NodeReservations;
 import io.skep.state.CanaryProgress;
+import io.skep.state.ReadableViews;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -116,7 +116,7 @@ record Overview(
 
   private void putOneOff(Map<String, Row> next, SwarmView now, TaskId id) {
     Versioned<Task> task = now.task(id).orElseThrow();
-    Action read = read(Kind.SERVICE, ObjectLookup.labels(now, task.value()));
+    Action read = read(Kind.SERVICE, ReadableViews.labels(now, task.value()));
     put(
         next,
         id.value(),
