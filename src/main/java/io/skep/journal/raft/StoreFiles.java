@@ -1,11 +1,14 @@
 package io.skep.journal.raft;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -58,8 +61,22 @@ final class StoreFiles implements AutoCloseable {
     }
   }
 
+  /** RocksDB deletes its temporary copy only in a shutdown hook, which a daemon never runs. */
+  private static void deleteUnpackedLibrary() {
+    try (Stream<String> mapped =
+        Files.lines(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1)) {
+      for (String line :
+          mapped.filter(each -> each.matches(".*/librocksdbjni\\d+\\.so")).toList()) {
+        Files.deleteIfExists(Path.of(line.substring(line.indexOf('/'))));
+      }
+    } catch (IOException | InvalidPathException e) {
+      // The copy stays, which only costs space.
+    }
+  }
+
   private static StoreFiles open(Path directory, boolean readOnly) throws RocksDBException {
     RocksDB.loadLibrary();
+    deleteUnpackedLibrary();
     var cache = new LRUCache(CACHE_BYTES);
     var bloom = new BloomFilter(BLOOM_BITS, false);
     var plain = options(new BlockBasedTableConfig().setBlockCache(cache));

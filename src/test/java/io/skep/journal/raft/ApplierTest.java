@@ -6,6 +6,7 @@ import io.skep.journal.raft.OperationResult.Done;
 import io.skep.journal.raft.OperationResult.Fenced;
 import io.skep.journal.raft.OperationResult.OutOfSequence;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -34,6 +35,14 @@ final class ApplierTest {
   @AfterEach
   void close() {
     store.close();
+  }
+
+  @Test
+  void noCopyOfTheNativeLibraryStaysInTheTemporaryDirectory() throws IOException {
+    assertThat(Files.readAllLines(Path.of("/proc/self/maps")))
+        .filteredOn(line -> line.contains("librocksdbjni"))
+        .isNotEmpty()
+        .allMatch(line -> line.endsWith("(deleted)"));
   }
 
   @Test
