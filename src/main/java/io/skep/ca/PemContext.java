@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -34,7 +35,7 @@ public final class PemContext {
 
   private static SSLContext of(String roots, String chain, String key, boolean tolerant) {
     try {
-      KeyStore own = empty();
+      KeyStore own = HostTrust.store(List.of());
       if (!chain.isEmpty()) {
         own.setKeyEntry(
             "own",
@@ -60,7 +61,7 @@ public final class PemContext {
       throws GeneralSecurityException, IOException {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(trusting(roots));
+    trust.init(HostTrust.store(Pem.certificates(roots)));
     return Stream.of(trust.getTrustManagers())
         .map(
             each ->
@@ -68,19 +69,5 @@ public final class PemContext {
                     ? new ExpiryTolerance(strict)
                     : each)
         .toArray(TrustManager[]::new);
-  }
-
-  private static KeyStore trusting(String roots) throws GeneralSecurityException, IOException {
-    KeyStore store = empty();
-    for (X509Certificate root : Pem.certificates(roots)) {
-      store.setCertificateEntry("root" + store.size(), root);
-    }
-    return store;
-  }
-
-  private static KeyStore empty() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("JKS");
-    store.load(null, null);
-    return store;
   }
 }

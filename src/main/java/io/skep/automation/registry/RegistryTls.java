@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.skep.ca.Pem;
 import io.skep.ca.PkiException;
 import io.skep.protocol.web.HostAuthorities;
+import io.skep.protocol.web.HostTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ record RegistryTls(Path directory) {
   }
 
   private static KeyManagerFactory keys(Path own) throws IOException, GeneralSecurityException {
-    KeyStore store = emptyStore();
+    KeyStore store = HostTrust.store(List.of());
     for (Path chain : files(own, ".cert")) {
       Path key = Path.of(chain.toString().replaceFirst("cert$", "key"));
       store.setKeyEntry(
@@ -84,13 +85,9 @@ record RegistryTls(Path directory) {
 
   private static TrustManager[] trusting(List<Certificate> authorities)
       throws IOException, GeneralSecurityException {
-    KeyStore store = emptyStore();
-    for (Certificate authority : authorities) {
-      store.setCertificateEntry("root" + store.size(), authority);
-    }
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(store);
+    trust.init(HostTrust.store(authorities));
     return trust.getTrustManagers();
   }
 
@@ -101,11 +98,5 @@ record RegistryTls(Path directory) {
     try (Stream<Path> files = Files.list(folder)) {
       return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
     }
-  }
-
-  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("JKS");
-    store.load(null, null);
-    return store;
   }
 }

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
@@ -92,11 +93,12 @@ public final class HostTrust extends X509ExtendedTrustManager {
     }
   }
 
-  private static KeyStore store(List<X509Certificate> roots)
+  /** Returns a key store in memory that trusts these certificates, and has nothing else. */
+  public static KeyStore store(List<? extends Certificate> roots)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
-    for (X509Certificate root : roots) {
+    for (Certificate root : roots) {
       store.setCertificateEntry("root" + store.size(), root);
     }
     return store;
