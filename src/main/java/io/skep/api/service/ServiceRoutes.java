@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Lists, shows and removes services. */
 public final class ServiceRoutes {
@@ -78,23 +77,13 @@ public final class ServiceRoutes {
     return filters.prefix("id", id::value)
         && filters.prefix("name", service::name)
         && filters.labels("label", labels(service))
-        && filters.exact("mode", () -> mode(service.spec().mode()))
+        && filters.exact("mode", () -> ServiceMode.nameOf(service.spec().mode()))
         && filters.exact("runtime", () -> "container");
   }
 
   private static Map<String, String> labels(Service service) {
     Map<String, String> labels = service.spec().labels();
     return labels == null ? Map.of() : labels;
-  }
-
-  private static String mode(@Nullable ServiceMode mode) {
-    if (mode == null || mode.replicated() != null) {
-      return "replicated";
-    }
-    if (mode.global() != null) {
-      return "global";
-    }
-    return mode.replicatedJob() != null ? "replicated-job" : "global-job";
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {

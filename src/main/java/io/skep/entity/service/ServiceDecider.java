@@ -135,7 +135,8 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     if (!Objects.equals(state.spec().name(), command.spec().name())) {
       return Decision.refuse(new RenameUnsupported());
     }
-    if (kindOf(state.spec().mode()) != kindOf(command.spec().mode())) {
+    if (!ServiceMode.nameOf(state.spec().mode())
+        .equals(ServiceMode.nameOf(command.spec().mode()))) {
       return Decision.refuse(new ModeChangeUnsupported());
     }
     if (!state.follows(command.expectedRevision())) {
@@ -237,16 +238,6 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
             || command.status().equals(state.updateStatus())
         ? Decision.nothing()
         : Decision.accept(new UpdateStatusChanged(command.status()));
-  }
-
-  private static int kindOf(@Nullable ServiceMode mode) {
-    if (mode == null || mode.replicated() != null) {
-      return 0;
-    }
-    if (mode.global() != null) {
-      return 1;
-    }
-    return mode.replicatedJob() != null ? 2 : 3;
   }
 
   @Override

@@ -9,4 +9,15 @@ public record ServiceMode(
     @Nullable Replicated replicated,
     @Nullable Global global,
     @Nullable ReplicatedJob replicatedJob,
-    @Nullable GlobalJob globalJob) {}
+    @Nullable GlobalJob globalJob) {
+  /** Returns the name of the mode in filters and stack files. */
+  public static String nameOf(@Nullable ServiceMode mode) {
+    if (mode == null || mode.replicated() != null) {
+      return "replicated";
+    }
+    if (mode.global() != null) {
+      return "global";
+    }
+    return mode.replicatedJob() != null ? "replicated-job" : "global-job";
+  }
+}
