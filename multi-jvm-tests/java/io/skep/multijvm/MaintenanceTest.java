@@ -26,7 +26,10 @@ final class MaintenanceTest {
   private static final long SEED = Long.getLong("skep.seed", 11L);
   private static final int STEPS = 3;
 
-  /** On a busy machine, the first join of a new daemon may take longer than the client waits. */
+  private static final String NOT_REACHED =
+      "could not connect to prospective new cluster member using its advertised";
+
+  /** On a busy machine, a join may take longer than the client waits. */
   private static final String IN_BACKGROUND = "will continue in the background";
 
   private static Swarm swarm;
@@ -64,14 +67,16 @@ final class MaintenanceTest {
       Ran refused = join(shut);
       assertThat(refused.exit()).isNotZero();
       if (refused.err().contains(IN_BACKGROUND)) {
+        // The host leaves again only if the refusal comes soon. Otherwise it shows the reason.
         Awaitility.await("the refusal of x1")
             .atMost(SOON)
-            .until(() -> Upkeep.Standing.of(shut).state().equals("inactive"));
-        refused = join(shut);
+            .until(
+                () -> Upkeep.Standing.of(shut),
+                now -> now.state().equals("inactive") || now.error().contains(NOT_REACHED));
+      } else {
+        assertThat(refused.err()).contains(NOT_REACHED);
+        assertThat(Upkeep.Standing.of(shut).state()).isEqualTo("inactive");
       }
-      assertThat(refused.err())
-          .contains("could not connect to prospective new cluster member using its advertised");
-      assertThat(Upkeep.Standing.of(shut).state()).isEqualTo("inactive");
       Ran joined = join(open);
       if (!joined.err().contains(IN_BACKGROUND)) {
         joined.orThrow();
@@ -84,6 +89,7 @@ final class MaintenanceTest {
       }
       for (Node node : swarm.nodes(upkeep.manager())) {
         if (node.host().equals("x1")) {
+          var _ = Upkeep.run(upkeep.manager(), "node", "demote", node.id());
           upkeep.remove(node.id());
         }
       }
