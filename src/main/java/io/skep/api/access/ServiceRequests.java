@@ -1,5 +1,9 @@
 package io.skep.api.access;
 
+import static java.util.Comparator.comparing;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.resource.ObjectLookup;
@@ -13,9 +17,12 @@ import io.skep.model.spec.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Reads creates, updates and rollbacks of services through {@link ServiceWrite}. */
 final class ServiceRequests {
+  private static final String ENV = "/TaskTemplate/ContainerSpec/Env";
+
   private ServiceRequests() {}
 
   static RequestActions create(RequestContext it) throws IOException {
@@ -74,7 +81,20 @@ final class ServiceRequests {
     return verbs
         .needing(write.needs(references), references.names(it))
         .changing(changes.isEmpty() ? List.of(same) : changes)
-        .identifiedBy(DockerMapper.tree(write.asked()).toString());
+        .identifiedBy(identity(write.asked(), old));
+  }
+
+  /** Changed variables count in the order of their names, as {@code --env-add} shuffles them. */
+  private static String identity(ServiceSpec asked, @Nullable Service old) {
+    JsonNode spec = DockerMapper.tree(asked);
+    if (old != null
+        && spec.at(ENV) instanceof ArrayNode env
+        && !env.equals(DockerMapper.tree(old.spec()).at(ENV))) {
+      List<JsonNode> sorted =
+          env.valueStream().sorted(comparing(each -> each.asText().split("=", 2)[0])).toList();
+      env.removeAll().addAll(sorted);
+    }
+    return spec.toString();
   }
 
   private static RequestActions asRollback(RequestActions wanted) {

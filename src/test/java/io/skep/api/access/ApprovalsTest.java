@@ -82,6 +82,17 @@ final class ApprovalsTest {
   }
 
   @Test
+  void anApprovalCoversAnotherOrderOfVariablesIfTheirValuesStay() {
+    String cart = create("cart");
+    String id = approved(swarm.update("alice", cart, spec("cart", "C=1','B=1','B=2")));
+
+    assertThat(held(swarm.update("alice", cart, spec("cart", "B=2','B=1','C=1")))).isNotEqualTo(id);
+    swarm.update("alice", cart, spec("cart", "B=1','C=1','B=2")).ok();
+
+    assertThat(state(id)).isEqualTo("used");
+  }
+
+  @Test
   void ofConcurrentRepetitionsOneSucceeds() {
     String path = "/skep/v1/access/credentials";
     String body = "{'subject':'carol','ttlSeconds':600}";
