@@ -231,6 +231,10 @@ docker_skep() { docker -H "$host" "$@"; }
 
 swarm_state() { docker_skep info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null; }
 
+has_read_events() {
+  ! docker_skep node ls 2>&1 | grep -q 'has not read the events' || grep -q 'it has lost' "$log_file"
+}
+
 # Leaves Cassandra and the daemon running if events are lost, as the repair needs Cassandra.
 require_all_events() {
   ! docker_skep node ls >/dev/null 2>&1 || return 0
@@ -306,6 +310,7 @@ quickstart() {
   fi
   [ "$journal" != cassandra ] || start_cassandra
   start_daemon
+  wait_for 120 has_read_events || true
   [ "$journal" != cassandra ] || require_all_events
   ensure_swarm
   ensure_sample
