@@ -1,5 +1,7 @@
 package io.skep.agent.network;
 
+import static io.skep.model.CLibrary.function;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -14,8 +16,8 @@ import java.util.concurrent.Executors;
 /** Opens sockets in the network namespace of a container. Any thread can use them afterwards. */
 final class ContainerSockets {
   private static final ValueLayout INT = ValueLayout.JAVA_INT;
-  private static final MethodHandle OPEN = Netlink.function("open", INT, ValueLayout.ADDRESS, INT);
-  private static final MethodHandle ENTER = Netlink.function("setns", INT, INT, INT);
+  private static final MethodHandle OPEN = function("open", INT, ValueLayout.ADDRESS, INT);
+  private static final MethodHandle ENTER = function("setns", INT, INT, INT);
 
   // Constants of the kernel's interface.
   private static final int CLOSE_ON_EXEC = 0x80000;

@@ -1,11 +1,10 @@
 package io.skep.agent.network;
 
+import static io.skep.model.CLibrary.function;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
@@ -144,13 +143,5 @@ final class Netlink implements Closeable {
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call the kernel", e);
     }
-  }
-
-  /** Finds a function of the C library. */
-  @SuppressWarnings("restricted")
-  static MethodHandle function(String name, MemoryLayout result, MemoryLayout... arguments) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(
-        linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, arguments));
   }
 }

@@ -1,5 +1,7 @@
 package io.skep.agent.network;
 
+import static io.skep.model.CLibrary.function;
+
 import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.network.Links.Link;
 import java.io.IOException;
@@ -19,11 +21,11 @@ final class RouterSolicitations {
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
   private static final ValueLayout LONG = ValueLayout.JAVA_LONG;
   private static final ValueLayout POINTER = ValueLayout.ADDRESS;
-  private static final MethodHandle SOCKET = Netlink.function("socket", INT, INT, INT, INT);
+  private static final MethodHandle SOCKET = function("socket", INT, INT, INT, INT);
   private static final MethodHandle OPTION =
-      Netlink.function("setsockopt", INT, INT, INT, INT, POINTER, INT);
+      function("setsockopt", INT, INT, INT, INT, POINTER, INT);
   private static final MethodHandle SEND =
-      Netlink.function("sendto", LONG, INT, POINTER, LONG, INT, POINTER, INT);
+      function("sendto", LONG, INT, POINTER, LONG, INT, POINTER, INT);
 
   // Constants of the kernel's interface.
   private static final int FAMILY = 10;

@@ -1,10 +1,9 @@
 package io.skep.daemon.memory;
 
+import static io.skep.model.CLibrary.function;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,15 +46,13 @@ final class NativeMemory {
   static void release() {
     try (Stream<String> lines =
         Files.lines(Path.of("/proc/self/smaps"), StandardCharsets.ISO_8859_1)) {
-      MethodHandle advise =
-          function("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
+      MethodHandle advise = function("madvise", JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
       for (Range range : unchanged(lines.iterator())) {
         // Else the next use of any byte would map two megabytes again.
         var _ = (int) advise.invokeExact(range.start(), range.bytes(), MADV_NOHUGEPAGE);
         var _ = (int) advise.invokeExact(range.start(), range.bytes(), MADV_DONTNEED);
       }
-      var _ =
-          (int) function("malloc_trim", FunctionDescriptor.of(JAVA_INT, JAVA_LONG)).invokeExact(0L);
+      var _ = (int) function("malloc_trim", JAVA_INT, JAVA_LONG).invokeExact(0L);
     } catch (Throwable e) {
       LOG.debug("cannot release memory outside of the heap", e);
     }
@@ -90,11 +87,5 @@ final class NativeMemory {
     }
     long start = Long.parseUnsignedLong(mapping.group(1), 16);
     return new Range(start, Long.parseUnsignedLong(mapping.group(2), 16) - start);
-  }
-
-  @SuppressWarnings("restricted") // the launcher enables native access
-  private static MethodHandle function(String name, FunctionDescriptor signature) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
   }
 }

@@ -1,9 +1,8 @@
 package io.skep.protocol.probe;
 
+import static io.skep.model.CLibrary.function;
+
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
@@ -133,13 +132,5 @@ final class ClosedPorts implements AutoCloseable {
         throw new IllegalStateException("cannot call the kernel", e);
       }
     }
-  }
-
-  @SuppressWarnings("restricted")
-  private static MethodHandle function(
-      String name, MemoryLayout result, MemoryLayout... arguments) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(
-        linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, arguments));
   }
 }
