@@ -101,7 +101,12 @@ final class ExampleReleasesTest {
     return ran.out();
   }
 
+  /**
+   * The canary waits until the killed daemon is back. Before that, its node would not learn of new
+   * tasks, and the outcome would depend on how long a start takes.
+   */
   private void killLeader() {
+    notes.edit("release.yaml", text -> text.replace("promote-after: 15s", "promote-after: 1h"));
     notes.edit("nginx.conf", text -> text.replace("second", "third"));
     Member leader = swarm.leader();
     notes.use(swarm.followers().getFirst());
@@ -115,6 +120,14 @@ final class ExampleReleasesTest {
     leader.kill();
     swarm.leader();
     leader.start();
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreExceptions()
+        .until(
+            () ->
+                swarm.node(swarm.leader(), leader.name()).filter(Node::isWell).isPresent()
+                    && notes.skep("promote", "notes_web").exit() == 0);
     deployment.join().orThrow();
     assertThat(notes.front()).contains("X-Config: third", "release 1");
   }
