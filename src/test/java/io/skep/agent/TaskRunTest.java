@@ -34,11 +34,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The life of one task in an agent, from its assignment to its end. */
+@Tag("integration")
 final class TaskRunTest extends AgentBench {
   private static final ActorTestKit KIT = ActorTestKit.create();
 

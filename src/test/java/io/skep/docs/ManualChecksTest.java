@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The checks of {@link ManualTest} find faults, and accept what only looks like one. */
+@Tag("integration")
 final class ManualChecksTest {
   @TempDir Path directory;
 

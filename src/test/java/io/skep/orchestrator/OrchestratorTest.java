@@ -54,9 +54,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader's actors, with entities in memory and an agent that is controlled by the test. */
+@Tag("integration")
 final class OrchestratorTest {
   private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -13,10 +13,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random lives of a node, compared with a model that knows who has done what to each image. */
+@Tag("integration")
 final class CleanupLawsTest {
   @Test
   void exactlyTheOldestFreeImagesOfSkepLeaveAFullDisk(@TempDir Path folder) throws Exception {
