@@ -53,7 +53,14 @@ final class Reader {
     for (int i = 0; i < HOSTS.size(); i++) {
       script = script.replace("10.0.0." + (i + 1), lan.address(HOSTS.get(i)));
     }
-    String output = shell.apply(host, "exec 2>&1\n" + script).orThrow();
+    Ran ran = shell.apply(host, "exec 2>&1\n" + script);
+    if (ran.out().contains("will continue in the background")) {
+      // On a busy machine, a join may take longer than the client waits.
+      String state = "docker info -f '{{.Swarm.LocalNodeState}}'";
+      await().atMost(LIMIT).until(() -> shell.apply(host, state).out().strip().equals("active"));
+      return;
+    }
+    String output = ran.orThrow();
     for (int i = 0; i < HOSTS.size(); i++) {
       output = output.replace(lan.address(HOSTS.get(i)), "10.0.0." + (i + 1));
     }
