@@ -36,8 +36,14 @@ final class NetworkRounds {
    */
   private static final Duration GATHER = Duration.ofMillis(500);
 
-  /** The pause after a round that failed. */
+  /** The pause after a round that failed again. */
   private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /**
+   * So many rounds must fail in a row to be a problem of the node. One fails whenever the engine
+   * removes a bridge in the middle of it.
+   */
+  private static final int ATTEMPTS = 3;
 
   /** How long a container may wait for its connections. */
   static final Duration LIMIT = Duration.ofSeconds(15);
@@ -133,7 +139,7 @@ final class NetworkRounds {
     return state;
   }
 
-  /** Why the last round failed; empty if it did not. */
+  /** Why rounds keep failing; empty if they do not. */
   synchronized String problem() {
     return problem;
   }
@@ -217,6 +223,7 @@ final class NetworkRounds {
 
   /** Makes rounds on this thread until {@link #close}. */
   void run() {
+    long failures = 0;
     while (!isClosed()) {
       long number;
       NetworkState now;
@@ -239,24 +246,27 @@ final class NetworkRounds {
       try {
         long begun = System.nanoTime();
         List<String> repairs = work.compare(now, look);
+        failures = 0;
         finished(number, now, repairs, Duration.ofNanos(System.nanoTime() - begun));
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException | IOException e) {
-        failed(e);
-        pauseAfterFailure();
+        failed(e, ++failures);
+        pause(failures == 1 ? Duration.ZERO : RETRY, Long.MAX_VALUE);
       }
     }
   }
 
-  private void failed(Exception e) {
+  private void failed(Exception e, long failures) {
     String words = String.valueOf(e.getMessage());
     work.failed();
     synchronized (this) {
-      if (!problem.equals(words)) {
+      if (failures < ATTEMPTS) {
+        LOG.debug("networks: {}; will retry", words, e);
+      } else if (!problem.equals(words)) {
         LOG.warn("networks: {}; will retry", words, e instanceof EngineException ? null : e);
+        problem = words;
       }
-      problem = words;
     }
   }
 

@@ -3,9 +3,12 @@ package io.skep.agent.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The pauses between rounds. */
+/** The pauses between rounds, and when failed rounds are a problem of the node. */
 final class NetworkRoundsTest {
   @Test
   void slowRoundsRestLongerButNeverASecond() {
@@ -18,5 +21,56 @@ final class NetworkRoundsTest {
     assertThat(NetworkRounds.rareCheck(Duration.ZERO)).hasSeconds(15);
     assertThat(NetworkRounds.rareCheck(Duration.ofSeconds(40))).hasSeconds(40);
     assertThat(NetworkRounds.rareCheck(Duration.ofDays(1))).hasSeconds(60);
+  }
+
+  /** The node reported the first failure as a condition, and its new tasks were rejected. */
+  @Test
+  void onlyThreeFailuresInARowAreAProblem() {
+    String gone = "Device does not exist";
+    String broken = "Operation not supported";
+    ScriptedWork work = new ScriptedWork(List.of(gone, gone, "", gone, broken, broken, "", ""));
+
+    work.rounds.run();
+
+    assertThat(work.problemsBefore).containsExactly("", "", "", "", "", "", broken, "");
+  }
+
+  /** Fails each round with the next error, unless that is empty. */
+  private static final class ScriptedWork implements NetworkRounds.Work {
+    final NetworkRounds rounds = new NetworkRounds(this);
+    final List<String> problemsBefore = new ArrayList<>();
+    private final Iterator<String> errors;
+
+    ScriptedWork(List<String> errors) {
+      this.errors = errors.iterator();
+    }
+
+    @Override
+    public List<String> compare(NetworkState all, boolean look) {
+      problemsBefore.add(rounds.problem());
+      String error = errors.next();
+      if (!error.isEmpty()) {
+        throw new IllegalStateException(error);
+      }
+      if (errors.hasNext()) {
+        rounds.ask();
+      } else {
+        rounds.close();
+      }
+      return List.of();
+    }
+
+    @Override
+    public void failed() {}
+
+    @Override
+    public boolean isUnfinished() {
+      return false;
+    }
+
+    @Override
+    public boolean isTold() {
+      return true;
+    }
   }
 }
