@@ -58,10 +58,7 @@ public record SharedObjects(
   /** Returns the name of the object with this id; empty for kinds that are not kept here. */
   public Optional<String> nameOf(EntityKind kind, String id) {
     return switch (kind) {
-      case SECRET ->
-          Optional.ofNullable(secrets.get(new SecretId(id))).map(each -> each.value().name());
-      case CONFIG ->
-          Optional.ofNullable(configs.get(new ConfigId(id))).map(each -> each.value().name());
+      case SECRET, CONFIG -> payload(kind, id).map(SealedPayload::name);
       case NETWORK ->
           Optional.ofNullable(networks.get(new NetworkId(id))).map(each -> each.value().name());
       case SUBSCRIPTION ->
@@ -72,6 +69,15 @@ public record SharedObjects(
       case SWARM, NODE, SERVICE, TASK, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
     };
+  }
+
+  /** Returns the secret or config with this id; empty for other kinds. */
+  public Optional<SealedPayload> payload(EntityKind kind, String id) {
+    return Optional.ofNullable(
+            kind == EntityKind.SECRET
+                ? secrets.get(new SecretId(id))
+                : kind == EntityKind.CONFIG ? configs.get(new ConfigId(id)) : null)
+        .map(Versioned::value);
   }
 
   /** Returns the ingress network, if there is one. */

@@ -13,11 +13,9 @@ import io.skep.entity.subscription.SubscriptionSpec;
 import io.skep.entity.volume.Volume;
 import io.skep.entity.volume.VolumeCommand;
 import io.skep.entity.volume.VolumeEvent;
-import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
-import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SubscriptionId;
 import io.skep.model.VolumeId;
@@ -31,7 +29,6 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.state.SharedObjects;
 import io.skep.state.SwarmView;
-import io.skep.state.Versioned;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -175,7 +172,7 @@ public final class LimitRules {
       case SERVICE -> view.service(new ServiceId(id)).map(entry -> entry.value().spec());
       case NODE -> view.node(new NodeId(id)).map(entry -> entry.value().spec());
       case SWARM -> Optional.ofNullable(view.cluster()).map(entry -> entry.value().spec());
-      case SECRET, CONFIG -> payload(view, kind, id).map(SealedPayload::spec);
+      case SECRET, CONFIG -> view.shared().payload(kind, id).map(SealedPayload::spec);
       case NETWORK ->
           Optional.ofNullable(shared.networks().get(new NetworkId(id)))
               .map(entry -> entry.value().spec());
@@ -188,14 +185,9 @@ public final class LimitRules {
   }
 
   private static long data(SwarmView view, EntityKind kind, String id) {
-    return payload(view, kind, id).map(payload -> payload.sealed().bytes().length).orElse(0);
-  }
-
-  private static Optional<SealedPayload> payload(SwarmView view, EntityKind kind, String id) {
-    return Optional.ofNullable(
-            kind == EntityKind.SECRET
-                ? view.shared().secrets().get(new SecretId(id))
-                : kind == EntityKind.CONFIG ? view.shared().configs().get(new ConfigId(id)) : null)
-        .map(Versioned::value);
+    return view.shared()
+        .payload(kind, id)
+        .map(payload -> payload.sealed().bytes().length)
+        .orElse(0);
   }
 }

@@ -10,13 +10,10 @@ import io.skep.entity.payload.PayloadCommand.CreatePayload;
 import io.skep.entity.payload.PayloadCommand.RemovePayload;
 import io.skep.entity.payload.PayloadCommand.UpdatePayload;
 import io.skep.entity.payload.SealedPayload;
-import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.SealedBytes;
-import io.skep.model.SecretId;
 import io.skep.orchestrator.DeploymentOrder;
 import io.skep.state.SwarmView;
-import io.skep.state.Versioned;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -86,10 +83,6 @@ public final class SharedSteps {
 
   /** Returns the secret or config, if it is one and exists. */
   public static Optional<SealedPayload> payload(SwarmView view, SharedObject object) {
-    return Optional.ofNullable(
-            object.kind() == EntityKind.SECRET
-                ? view.shared().secrets().get(new SecretId(object.id()))
-                : view.shared().configs().get(new ConfigId(object.id())))
-        .map(Versioned::value);
+    return view.shared().payload(object.kind(), object.id());
   }
 }
