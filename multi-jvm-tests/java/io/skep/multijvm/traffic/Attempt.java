@@ -1,5 +1,7 @@
 package io.skep.multijvm.traffic;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
@@ -40,11 +42,12 @@ public record Attempt(
 
   @Override
   public String toString() {
-    return "%s from %s%s: %s after %d ms"
+    return "%s from %s%s at %s: %s after %d ms"
         .formatted(
             way,
             from,
             through.isEmpty() ? "" : " through " + through,
+            Instant.now().minusNanos(System.nanoTime() - began).truncatedTo(ChronoUnit.MILLIS),
             isGood() ? heard : error,
             (ended - began) / 1_000_000);
   }
