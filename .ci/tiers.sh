@@ -211,7 +211,7 @@ get_engine_and_compose() {
 
 run_fast() {
   began=$(date +%s) fast_status=0
-  [ "$tier" = fast ] && seeds=50 || seeds=100
+  [ "$tier" = fast ] && seeds=24 || seeds=100
   surefire "-Dgroups=$fast_tags" "-Dskep.simulation.seeds=$seeds" "$@" || fast_status=1
   echo "the fast tier took $(($(date +%s) - began)) s"
   return "$fast_status"

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node gets the endpoints of the networks and ports that it needs, and no others. */
@@ -142,6 +143,7 @@ final class NetworkScopesTest {
   }
 
   @Test
+  @Tag("integration")
   void afterAnyEventsAndReconnectsANodeHasWhatItNeeds() {
     for (int seed = 0; seed < 60; seed++) {
       Random random = new Random(seed);

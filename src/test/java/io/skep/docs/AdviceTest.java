@@ -17,9 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every command that a message names is listed, exists, and has a test if it can do harm. */
+@Tag("integration")
 final class AdviceTest {
   private static final Path LIST = Path.of("src/test/resources/advice.txt");
 
