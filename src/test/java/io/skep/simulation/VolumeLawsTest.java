@@ -2,6 +2,7 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.tiers.Divisible;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -64,6 +65,7 @@ final class VolumeLawsTest {
   @Test
   @Tag("exhaustive")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @Divisible(1)
   void allLawsHoldInRareSituations() {
     assertThat(events(MANY)).contains("VolumeReleased", "VolumeForgotten", "VolumeNodeGone");
   }

@@ -81,6 +81,17 @@ final class PlanTest {
             run("exhaustive", Share.WHOLE).map(Unit::name).toList());
   }
 
+  /**
+   * CI starts an exhaustive job only if it is expected to end in time, so a longer one never runs.
+   */
+  @Test
+  void everyExhaustiveJobFitsIntoARunOfCi() {
+    for (Share share : Share.all(5)) {
+      assertThat(plan.jobs(plan.select("exhaustive", share)))
+          .allSatisfy(job -> assertThat(plan.seconds(job)).as(plan.line(job)).isLessThan(1_400));
+    }
+  }
+
   @Test
   void theSharesOfCiDifferByLessThanATenth() {
     IntSummaryStatistics seconds =
