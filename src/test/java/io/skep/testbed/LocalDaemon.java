@@ -25,7 +25,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -34,6 +37,9 @@ import picocli.CommandLine;
 public final class LocalDaemon implements AutoCloseable {
   public static final Duration SOON = Duration.ofSeconds(90);
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Reused for {@code skep api}, which keeps no state. Building one costs more than a request. */
+  private static final Queue<CommandLine> IDLE_PARSERS = new ConcurrentLinkedQueue<>();
 
   private final InMemoryEngine containers =
       new InMemoryEngine(InstantSource.system())
@@ -129,9 +135,15 @@ public final class LocalDaemon implements AutoCloseable {
   }
 
   public Ran skep(String... arguments) {
-    return run(
-        Main.commandLine(),
-        Stream.concat(Stream.of(arguments), Stream.of("--host", host)).toArray(String[]::new));
+    String[] all =
+        Stream.concat(Stream.of(arguments), Stream.of("--host", host)).toArray(String[]::new);
+    if (!all[0].equals("api")) {
+      return run(Main.commandLine(), all);
+    }
+    CommandLine parser = Objects.requireNonNullElseGet(IDLE_PARSERS.poll(), Main::commandLine);
+    Ran ran = run(parser, all);
+    IDLE_PARSERS.add(parser);
+    return ran;
   }
 
   /** Runs a command of Skep in this JVM. */
