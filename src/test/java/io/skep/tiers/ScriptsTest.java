@@ -96,8 +96,17 @@ final class ScriptsTest {
 
   /** The other two lanes wait until the first one has come to the integration tier. */
   @ParameterizedTest
-  @CsvSource({"0, a", "1, b d", "2, c d", "3, d b", "6, c d"})
-  void theExhaustiveJobsWhoseTurnItIsComeFirst(int turn, String first) throws IOException {
+  @CsvSource({
+    "0, 1, a",
+    "1, 1, b d",
+    "2, 1, c d",
+    "3, 1, d b",
+    "6, 1, c d",
+    "0, 8000, b d",
+    "1, 8310, c"
+  })
+  void theExhaustiveJobsWhoseTurnItIsComeFirstIfThereIsRoom(int turn, int others, String first)
+      throws IOException {
     Files.writeString(
         home.resolve(".ci/step"),
         """
@@ -109,14 +118,14 @@ final class ScriptsTest {
         """);
 
     runJobs(
-        "SKEP_EXHAUSTIVE_TURN=" + turn,
+        "SKEP_EXHAUSTIVE_DUE=$(($(date +%s) + 3000)) SKEP_EXHAUSTIVE_TURN=" + turn,
         "1100 swarm exhaustive step:a a",
         "700 swarm exhaustive step:b b",
         "600 swarm exhaustive step:c c",
         "200 host exhaustive step:d d",
         "1 swarm integration step:wait wait",
         "1 host integration step:wait wait",
-        "1 swarm integration step:open open");
+        others + " swarm integration step:open open");
 
     assertThat(Files.readAllLines(home.resolve("order")))
         .startsWith((first + " open").split(" "))
