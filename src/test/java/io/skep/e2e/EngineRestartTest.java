@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * they are asked to stop.
  */
 @EngineTest
+@Tag("exhaustive")
 final class EngineRestartTest {
   private static final Duration SOON = Duration.ofSeconds(90);
   private static final String POLITE = "trap 'exit 0' TERM; while :; do sleep 1000 & wait $!; done";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard of a large swarm, which then loses its leader. */
-@Tag("integration")
+@Tag("exhaustive")
 final class DashboardStrainTest {
   @Test
   void aThousandServicesTakeFewRowsAndAreShownWithoutALeader(@TempDir Path folder)
