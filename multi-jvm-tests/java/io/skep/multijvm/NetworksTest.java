@@ -93,6 +93,13 @@ final class NetworksTest {
     await().atMost(SOON).until(() -> running(name) == replicas);
   }
 
+  /** Without the limit, a host that is still busy with the last test would get no task. */
+  private static void serveOnEachHost(String name, String... options) {
+    List<String> all = new ArrayList<>(List.of("--replicas-max-per-node", "1"));
+    all.addAll(List.of(options));
+    serve(name, HOST_COUNT, all.toArray(String[]::new));
+  }
+
   private static long running(String service) {
     return docker(0)
         .lines(
@@ -148,8 +155,8 @@ final class NetworksTest {
   void servicesFindAndReachEachOtherOnAllHosts() {
     docker(0).ok("network", "create", "-d", "overlay", "back");
     docker(0).ok("network", "create", "-d", "overlay", "other");
-    serve("db", 3, "--network", "name=back,alias=store", "--hostname", "db-{{.Task.Slot}}");
-    serve("rr", 3, "--network", "back", "--endpoint-mode", "dnsrr");
+    serveOnEachHost("db", "--network", "name=back,alias=store", "--hostname", "db-{{.Task.Slot}}");
+    serveOnEachHost("rr", "--network", "back", "--endpoint-mode", "dnsrr");
     serve("far", 1, "--network", "other");
     for (int i = 0; i < HOST_COUNT; i++) {
       int host = i;
@@ -174,7 +181,7 @@ final class NetworksTest {
   @Test
   void aHostNameThatIsSharedLeadsToAllItsHolders() {
     docker(0).ok("network", "create", "-d", "overlay", "back");
-    serve("db", HOST_COUNT, "--network", "back", "--hostname", "db", "--dns-option", "ndots:2");
+    serveOnEachHost("db", "--network", "back", "--hostname", "db", "--dns-option", "ndots:2");
     String id = swarm.host(2).docker().lines("ps", "-q", "--filter", "name=db.").getFirst();
     await()
         .atMost(LIMIT)
@@ -211,8 +218,8 @@ final class NetworksTest {
     docker(0).ok("network", "create", "-d", "overlay", "plain-text");
     docker(0).ok("network", "create", "-d", "overlay", "--opt", "encrypted", "sealed");
     // A task that is replaced must not move to another host.
-    serve("open", HOST_COUNT, "--network", "plain-text", "--replicas-max-per-node", "1");
-    serve("closed", HOST_COUNT, "--network", "sealed", "--replicas-max-per-node", "1");
+    serveOnEachHost("open", "--network", "plain-text");
+    serveOnEachHost("closed", "--network", "sealed");
     awaitAllServers(0, "open");
     swarm
         .run(
@@ -272,7 +279,7 @@ final class NetworksTest {
             "--subnet",
             "fd77::/64",
             "six");
-    serve("db", 3, "--network", "six");
+    serveOnEachHost("db", "--network", "six");
     await()
         .atMost(LIMIT)
         .untilAsserted(() -> assertThat(addresses(1, "db", "-type=aaaa tasks.db")).hasSize(3));
@@ -283,7 +290,7 @@ final class NetworksTest {
   @Test
   void plainContainersTakePart() {
     docker(0).ok("network", "create", "-d", "overlay", "--attachable", "back");
-    serve("db", 3, "--network", "back");
+    serveOnEachHost("db", "--network", "back");
     docker(2)
         .ok(
             "run",
@@ -334,7 +341,7 @@ final class NetworksTest {
   @Test
   void whatSomebodyRemovesFromTheKernelComesBack() {
     docker(0).ok("network", "create", "-d", "overlay", "back");
-    serve("web", 3, "--network", "back", "--publish", "8080:80");
+    serveOnEachHost("web", "--network", "back", "--publish", "8080:80");
     for (String sabotage :
         List.of(
             // Not the whole ruleset: a Docker Engine does not restore its own rules.
@@ -362,7 +369,7 @@ final class NetworksTest {
   @Test
   void containersReachEachOtherByNameWithoutADaemon() {
     docker(0).ok("network", "create", "-d", "overlay", "back");
-    serve("web", HOST_COUNT, "--network", "back", "--publish", "8080:80");
+    serveOnEachHost("web", "--network", "back", "--publish", "8080:80");
     awaitAllServers(2, "web");
     // Within a second after a change, a daemon may not have left the last names yet.
     List<String> names =
@@ -460,7 +467,7 @@ final class NetworksTest {
   @Test
   void nothingIsLeftOnAHostThatLeaves() {
     docker(0).ok("network", "create", "-d", "overlay", "back");
-    serve("web", 3, "--network", "back", "--publish", "8080:80");
+    serveOnEachHost("web", "--network", "back", "--publish", "8080:80");
     docker(2).ok("swarm", "leave");
     String left =
         """
