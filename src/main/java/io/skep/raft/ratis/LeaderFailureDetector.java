@@ -52,7 +52,9 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
    */
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private static final long LOOK_FOR_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  /** The attempts are counted, not timed, as a busy host can stall for longer than all of them. */
+  private static final int ATTEMPTS = 10;
+
   private static final long ANSWERS_MILLIS = 200;
   private static final int CONNECT_MILLIS = 100;
 
@@ -88,14 +90,13 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
 
   private void look() {
     try {
-      long began = System.nanoTime();
       var led = led();
       if (led == null) {
         return;
       }
-      long turn = began + TURN_NANOS * turn(ids(led), id(led.leader()), id(server.getId()));
-      while (led.equals(led()) && System.nanoTime() < turn + LOOK_FOR_NANOS) {
-        if (System.nanoTime() >= turn && isGone(led.leader()) && isAgreed(led)) {
+      TimeUnit.NANOSECONDS.sleep(TURN_NANOS * turn(ids(led), id(led.leader()), id(server.getId())));
+      for (int attempt = 0; attempt < ATTEMPTS && led.equals(led()); attempt++) {
+        if (isGone(led.leader()) && isAgreed(led)) {
           if (stand(led)) {
             LOG.info(
                 "the leader {} has failed: {} becomes a candidate",
@@ -106,7 +107,7 @@ public final class LeaderFailureDetector implements LeaderConnections.Follower {
         }
         LockSupport.parkNanos(LOOK_AGAIN_NANOS);
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | InterruptedException | RuntimeException e) {
       LOG.debug("could not check the leader; waiting for the election timeout", e);
     }
   }
