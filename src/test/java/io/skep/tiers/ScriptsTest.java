@@ -102,8 +102,8 @@ final class ScriptsTest {
     "2, 1, c d",
     "3, 1, d b",
     "6, 1, c d",
-    "0, 8000, b d",
-    "1, 8310, c"
+    "0, 8310, b d",
+    "1, 8610, c"
   })
   void theExhaustiveJobsWhoseTurnItIsComeFirstIfThereIsRoom(int turn, int others, String first)
       throws IOException {
@@ -119,10 +119,10 @@ final class ScriptsTest {
 
     runJobs(
         "SKEP_EXHAUSTIVE_DUE=$(($(date +%s) + 3000)) SKEP_EXHAUSTIVE_TURN=" + turn,
-        "1100 swarm exhaustive step:a a",
-        "700 swarm exhaustive step:b b",
-        "600 swarm exhaustive step:c c",
-        "200 host exhaustive step:d d",
+        "700 swarm exhaustive step:a a",
+        "400 swarm exhaustive step:b b",
+        "300 swarm exhaustive step:c c",
+        "150 host exhaustive step:d d",
         "1 swarm integration step:wait wait",
         "1 host integration step:wait wait",
         others + " swarm integration step:open open");
