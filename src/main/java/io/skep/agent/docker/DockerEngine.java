@@ -86,7 +86,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     usage = new UsageReader(api, local);
     endings = new Endings(api);
     EngineNetworks engines = new EngineNetworks(api);
-    made = new MadeNetworks(engines);
+    made =
+        new MadeNetworks(
+            engines, new BridgeSubnets(engines, local ? HostRoutes::reached : List::of));
     gateways = new GatewayEndpoints(api, engines, made);
     networks = new ContainerNetworking(engines, made, gateways);
     networked = new NetworkedContainers(api, engines);

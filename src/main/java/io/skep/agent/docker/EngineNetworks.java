@@ -35,6 +35,11 @@ final class EngineNetworks {
     return api.version().isAtLeast(EngineApiVersion.GATEWAY_PRIORITY);
   }
 
+  /** The engine's setting {@code default-address-pools}; missing if it has the usual ones. */
+  JsonNode pools() {
+    return api.get("/info", QueryString.NONE).path("DefaultAddressPools");
+  }
+
   List<JsonNode> all() {
     return api.get("/networks", QueryString.NONE).valueStream().toList();
   }

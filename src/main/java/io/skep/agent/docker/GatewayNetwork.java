@@ -38,19 +38,24 @@ final class GatewayNetwork {
           "Labels");
 
   private final EngineNetworks networks;
+  private final BridgeSubnets subnets;
 
-  GatewayNetwork(EngineNetworks networks) {
+  GatewayNetwork(EngineNetworks networks, BridgeSubnets subnets) {
     this.networks = networks;
+    this.subnets = subnets;
   }
 
   /** Creates or adopts the network. Throws (refused) if the existing one cannot serve. */
   void ensure() {
     Optional<JsonNode> found = networks.named(GATEWAY_BRIDGE);
     if (found.isEmpty()) {
-      networks.create(completed(OverlayJson.gateway()));
+      ObjectNode body = subnets.chosenFor(completed(OverlayJson.gateway()));
+      networks.create(body);
+      subnets.note(body);
       return;
     }
     JsonNode there = found.get();
+    subnets.note(there);
     if (!there.path("Driver").asText().equals("bridge")
         || there.path("Internal").asBoolean()
         || !there.path("EnableIPv4").asBoolean(true)) {

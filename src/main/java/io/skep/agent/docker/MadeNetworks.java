@@ -35,12 +35,14 @@ final class MadeNetworks {
   private final Map<String, Long> reserved = new HashMap<>();
 
   private final EngineNetworks networks;
+  private final BridgeSubnets subnets;
   private final GatewayNetwork gateway;
   private final Lock lock = new ReentrantLock();
 
-  MadeNetworks(EngineNetworks networks) {
+  MadeNetworks(EngineNetworks networks, BridgeSubnets subnets) {
     this.networks = networks;
-    this.gateway = new GatewayNetwork(networks);
+    this.subnets = subnets;
+    this.gateway = new GatewayNetwork(networks, subnets);
   }
 
   /** Runs work that creates, uses or removes such networks, under a lock. */
@@ -142,7 +144,12 @@ final class MadeNetworks {
   /** Removes all networks, as far as no container needs them; returns whether they are gone. */
   boolean removeAll() {
     reserved.clear();
-    return keep(Set.of());
+    boolean all = true;
+    for (JsonNode each : networks.labelled(TaskLabels.NETWORK_ID)) {
+      boolean isGateway = EngineNetworks.swarmId(each).equals(NetworkEngine.GATEWAY);
+      all &= isGateway ? gateway.removeUnused(each) : networks.removeUnused(each);
+    }
+    return all;
   }
 
   /** See {@link NetworkEngine#forwardsForSwarm}. */
@@ -163,9 +170,7 @@ final class MadeNetworks {
 
   /** Creates the bridge for the routing mesh if it does not exist. */
   void ensureMesh() {
-    if (find(NetworkEngine.MESH).isEmpty()) {
-      create(OverlayJson.mesh());
-    }
+    subnets.note(find(NetworkEngine.MESH).orElseGet(() -> create(OverlayJson.mesh())));
   }
 
   /** Creates or adopts the gateway network. */
@@ -177,9 +182,9 @@ final class MadeNetworks {
     return networks.labelled(TaskLabels.NETWORK_ID + "=" + id).stream().findFirst();
   }
 
-  private JsonNode create(JsonNode body) {
+  private JsonNode create(ObjectNode body) {
     try {
-      networks.create(body);
+      networks.create(subnets.chosenFor(body));
     } catch (EngineException e) {
       if (e.kind() != Kind.CONFLICT || !cleared(EngineNetworks.name(body))) {
         throw e;
@@ -201,25 +206,29 @@ final class MadeNetworks {
         .orElse(false);
   }
 
-  /**
-   * Removes the networks that are not wanted, and the gateway network after the last overlay.
-   * Returns whether all of them are gone.
-   */
+  /** Removes the networks that are not wanted and do not stay; returns whether they are gone. */
   boolean keep(Set<String> wanted) {
     reserved.values().removeIf(since -> System.nanoTime() - since > RESERVATION.toNanos());
     boolean all = true;
-    boolean overlays = false;
-    JsonNode ours = null;
     for (JsonNode each : networks.labelled(TaskLabels.NETWORK_ID)) {
       String id = EngineNetworks.swarmId(each);
-      if (id.equals(NetworkEngine.GATEWAY)) {
-        ours = each;
-      } else if (wanted.contains(id) || reserved.containsKey(id) || !networks.removeUnused(each)) {
-        all &= wanted.contains(id);
-        overlays |= OverlayJson.isOverlay(each);
+      if (stays(each)) {
+        subnets.note(each);
+      } else if (!wanted.contains(id)) {
+        all &= !reserved.containsKey(id) && networks.removeUnused(each);
       }
     }
-    return (ours == null || overlays || gateway.removeUnused(ours)) && all;
+    return all;
+  }
+
+  /**
+   * The bridges to the outside stay until the node leaves, since firewalls name their subnets. That
+   * of the mesh goes if an earlier release gave it IPv6, for which the engine turns on forwarding.
+   */
+  private static boolean stays(JsonNode network) {
+    String id = EngineNetworks.swarmId(network);
+    return id.equals(NetworkEngine.GATEWAY)
+        || (id.equals(NetworkEngine.MESH) && !network.path("EnableIPv6").asBoolean());
   }
 
   private ObjectNode body(NodeNetwork wanted) {

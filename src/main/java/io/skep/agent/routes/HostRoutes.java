@@ -45,6 +45,13 @@ public final class HostRoutes {
     return steady.report(present, Duration.ofNanos(System.nanoTime() - began));
   }
 
+  /** Returns all that the host is known to reach at this moment: its routes and its peers. */
+  public static List<HostRoute> reached() {
+    List<HostRoute> all = new ArrayList<>(RouteTable.ofHost(allTables()));
+    all.addAll(HostPeers.read());
+    return all;
+  }
+
   /** A VPN often has a table of its own. */
   private static List<String> allTables() {
     try {

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node makes of overlay networks on a real engine, without the kernel's part. */
 @EngineTest
@@ -130,7 +132,27 @@ final class EngineOverlaysTest {
     assertThat(engine.keepNetworks(Set.of())).isFalse();
     host.removeContainers();
     assertThat(engine.keepNetworks(Set.of())).isTrue();
+    assertThat(docker("network ls -f type=custom --format {{.Name}}")).isEqualTo("docker_gwbridge");
+    assertThat(engine.leaveNetworks()).isTrue();
     assertThat(docker("network ls -q -f type=custom")).isEmpty();
+  }
+
+  /** Each rejected task made the bridge anew, and the engine gave it its next subnet. */
+  @ParameterizedTest
+  @CsvSource({"web.1, docker_gwbridge", "gateway_web.1, 0-skep-mesh"})
+  void aBridgeToTheOutsideKeepsItsSubnet(String task, String bridge) throws IOException {
+    docker("network create earlier");
+    docker("rm " + task(task, web, 5, false));
+    JsonNode first = network(bridge);
+
+    try (DockerEngine restarted = new DockerEngine(host.engineUri())) {
+      assertThat(restarted.keepNetworks(Set.of())).isTrue();
+    }
+    assertThat(network(bridge).path("Id")).isEqualTo(first.path("Id"));
+
+    assertThat(docker("network prune -f")).contains(bridge, "earlier");
+    engine.start(task(task, web, 5, false));
+    assertThat(network(bridge).path("IPAM")).isEqualTo(first.path("IPAM"));
   }
 
   /** No node answers first here, as in a container's first moment. */

@@ -1,0 +1,101 @@
+package io.skep.agent.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.model.Prefix;
+import io.skep.model.spec.Ipv4Block;
+import io.skep.model.spec.node.HostRoute;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the subnet of a bridge from the engine's pools. The engine's own choice spares only what
+ * is on the host's links, and so cuts off what a gateway or a VPN leads to. Some engines also move
+ * on to their next subnet each time.
+ */
+public final class BridgeSubnet {
+  /** What an engine uses without the setting {@code default-address-pools}. */
+  private static final List<Pool> USUAL =
+      List.of(
+          new Pool("172.17.0.0/16", 16),
+          new Pool("172.18.0.0/15", 16),
+          new Pool("172.20.0.0/14", 16),
+          new Pool("172.24.0.0/13", 16),
+          new Pool("192.168.0.0/16", 20));
+
+  private static final int MOST_CANDIDATES = 1024;
+  private static final int NARROWEST = 30;
+
+  private record Pool(String base, int size) {
+    Stream<Prefix> subnets() {
+      return Prefix.parse(base).stream()
+          .filter(all -> all.ipv4() && all.bits() <= size && size <= NARROWEST)
+          .flatMap(
+              all ->
+                  LongStream.range(0, Math.min(1L << (size - all.bits()), MOST_CANDIDATES))
+                      .mapToObj(n -> Ipv4Block.text(first(all) + (n << (32 - size))) + "/" + size)
+                      .flatMap(text -> Prefix.parse(text).stream()));
+    }
+  }
+
+  /**
+   * A subnet for a bridge.
+   *
+   * @param gateway the host's address in it
+   * @param hides whether the host can no longer reach a part of some route
+   */
+  public record Choice(String subnet, String gateway, boolean hides) {}
+
+  private BridgeSubnet() {}
+
+  /**
+   * Returns the first subnet that is not in use. If routes cover all, it is the first of those that
+   * only the widest route covers. Empty if all are on the host's links or in the engine.
+   *
+   * @param pools {@code DefaultAddressPools} of the engine's information
+   * @param used the subnets of the engine's networks, and what the host reaches
+   * @param earlier the subnet that this bridge had before, which comes first; or empty
+   */
+  public static Optional<Choice> choose(JsonNode pools, List<HostRoute> used, String earlier) {
+    List<Pool> configured =
+        pools
+            .valueStream()
+            .map(each -> new Pool(each.path("Base").asText(), each.path("Size").asInt()))
+            .toList();
+    List<Prefix> held = new ArrayList<>();
+    List<Prefix> routed = new ArrayList<>();
+    for (HostRoute route : used) {
+      Prefix.parse(route.subnet()).ifPresent((route.onLink() ? held : routed)::add);
+    }
+    Optional<Prefix> before = Prefix.parse(earlier);
+    record Ranked(Prefix subnet, int harm) {}
+    return (configured.isEmpty() ? USUAL : configured)
+        .stream()
+            .flatMap(Pool::subnets)
+            .limit(MOST_CANDIDATES)
+            .filter(subnet -> held.stream().noneMatch(subnet::overlaps))
+            .map(subnet -> new Ranked(subnet, narrowestHidden(subnet, routed)))
+            .min(
+                Comparator.comparingInt(Ranked::harm)
+                    .thenComparing(each -> !before.equals(Optional.of(each.subnet()))))
+            .map(best -> choice(best.subnet(), best.harm() > 0));
+  }
+
+  /** The length of the longest prefix that a subnet overlaps; 0 if there is none. */
+  private static int narrowestHidden(Prefix subnet, List<Prefix> routed) {
+    return routed.stream().filter(subnet::overlaps).mapToInt(Prefix::bits).max().orElse(0);
+  }
+
+  private static Choice choice(Prefix subnet, boolean hides) {
+    long first = first(subnet);
+    return new Choice(
+        Ipv4Block.text(first) + "/" + subnet.bits(), Ipv4Block.text(first + 1), hides);
+  }
+
+  private static long first(Prefix subnet) {
+    return subnet.value().longValue() << (32 - subnet.bits());
+  }
+}

@@ -1,0 +1,70 @@
+package io.skep.agent.routes;
+
+import io.skep.model.spec.Ipv4Block;
+import io.skep.model.spec.node.HostRoute;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The IPv4 machines that this host is known to talk to, perhaps by its default route: its name
+ * servers, and the other ends of its connections, such as the managers and an operator's SSH.
+ */
+final class HostPeers {
+  private static final List<String> FILES =
+      List.of(
+          "/etc/resolv.conf",
+          "/run/systemd/resolve/resolv.conf",
+          "/proc/net/tcp",
+          "/proc/net/tcp6");
+
+  private static final int MOST_LINES = 20_000;
+  private static final Pattern NAME_SERVER = Pattern.compile("\\s*nameserver\\s+([0-9.]+)(\\s|$)");
+
+  /** The remote end of an established connection. A Java socket has it mapped into IPv6. */
+  private static final Pattern CONNECTED =
+      Pattern.compile(
+          "\\s*\\d+: \\S+ (?:0{16}(?:FFFF0000|0000FFFF))?(\\p{XDigit}{8}):\\p{XDigit}{4} 01 ");
+
+  private HostPeers() {}
+
+  static List<HostRoute> read() {
+    return of(FILES.stream().flatMap(file -> lines(file).stream()).toList());
+  }
+
+  static List<HostRoute> of(List<String> lines) {
+    return lines.stream()
+        .flatMap(line -> address(line).stream())
+        .distinct()
+        .map(address -> new HostRoute(address + "/32", "peer", false))
+        .toList();
+  }
+
+  private static Optional<String> address(String line) {
+    Matcher connected = CONNECTED.matcher(line);
+    if (connected.lookingAt()) {
+      int word = Integer.parseUnsignedInt(connected.group(1), 16);
+      boolean swapped = ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN);
+      return Optional.of(
+          Ipv4Block.text(Integer.toUnsignedLong(swapped ? Integer.reverseBytes(word) : word)));
+    }
+    Matcher server = NAME_SERVER.matcher(line);
+    return server.lookingAt() ? Optional.of(server.group(1)) : Optional.empty();
+  }
+
+  private static List<String> lines(String file) {
+    try (Stream<String> lines = Files.lines(Path.of(file), StandardCharsets.ISO_8859_1)) {
+      return lines.limit(MOST_LINES).toList();
+    } catch (IOException | UncheckedIOException e) {
+      return List.of(); // Not every host has resolved, or IPv6.
+    }
+  }
+}
