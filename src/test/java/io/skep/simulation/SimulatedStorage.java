@@ -72,6 +72,7 @@ final class SimulatedStorage {
   private final Set<String> started = new HashSet<>();
   private final Set<String> broken = new HashSet<>();
   private final Set<NodeId> brokenHosts = new HashSet<>();
+  private boolean pretends;
   private double failures;
   private int calls;
 
@@ -107,6 +108,11 @@ final class SimulatedStorage {
   void connect(SimulatedNode node) {
     hosts.put(node.id(), node);
     node.install(drivers(node.id()), this::check);
+  }
+
+  /** Lets a driver that only mounts answer as one that attaches and detaches. */
+  void pretend() {
+    pretends = true;
   }
 
   /** Sets the probability that a call fails, before or after it has had its effect. */
@@ -264,7 +270,7 @@ final class SimulatedStorage {
     @Override
     public Created create(VolumeSpec spec, Map<String, String> secrets) {
       call(spec.name(), () -> disks.computeIfAbsent(spec.name(), _ -> new Disk(spec.mode())));
-      return new Created(new VolumeInfo(0, Map.of(), spec.name(), List.of()), attaches);
+      return new Created(new VolumeInfo(0, Map.of(), spec.name(), List.of()), attaches || pretends);
     }
 
     @Override
@@ -283,7 +289,7 @@ final class SimulatedStorage {
     @Override
     public Map<String, String> attach(VolumeHandle volume, String node) {
       call(volume, disk -> attaches && onOne(disk, disk.attached, new NodeId(node)));
-      return Map.of();
+      return pretends ? Map.of("device", "/dev/none") : Map.of();
     }
 
     private boolean onOne(Disk disk, Set<NodeId> nodes, NodeId node) {
@@ -314,7 +320,7 @@ final class SimulatedStorage {
             }
             return true;
           });
-      return attaches;
+      return attaches || pretends;
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.skep.model.VolumeId;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.node.NodeDescription;
+import io.skep.model.spec.node.NodeSpec;
 import io.skep.model.volume.DetachPolicy;
 import io.skep.model.volume.TaskVolume;
 import io.skep.model.volume.VolumeSpec;
@@ -85,14 +86,19 @@ final class VolumeCasesTest {
   }
 
   private void drain(SimulatedNode node) {
+    update(node, Specs.node("drain", Map.of()));
+  }
+
+  private void trust(SimulatedNode node, String drivers) {
+    update(node, Specs.node("active", Map.of(DetachPolicy.TRUSTED, drivers)));
+  }
+
+  private void update(SimulatedNode node, NodeSpec spec) {
     long revision = bench.swarm.view().node(node.id()).orElseThrow().value().revision();
     bench
         .swarm
         .users()
-        .node(
-            node.id(),
-            new NodeCommand.UpdateNode(Specs.node("drain", Map.of()), revision),
-            bench.swarm.user());
+        .node(node.id(), new NodeCommand.UpdateNode(spec, revision), bench.swarm.user());
   }
 
   @Test
@@ -243,9 +249,45 @@ final class VolumeCasesTest {
     assertThat(bench.running("backup")).hasSize(1);
   }
 
+  /** Some drivers offer to detach and do nothing, which once gave a volume a second writer. */
+  @ParameterizedTest
+  @CsvSource({"single/none", "single/all", "single/onewriter", "multi/none", "multi/onewriter"})
+  void aDriverIsNotBelievedThatItCutsANodeOff(String mode) {
+    start(false, "single/none", Map.of());
+    bench.storage.pretend();
+    bench.create(VolumeBench.spec("rows", mode, null, Map.of()));
+    bench.deploy(DB.mounting(mount("rows", false)));
+    run(20);
+    SimulatedNode first = host("db");
+    trust(first, "another, " + SimulatedStorage.DRIVER + "2");
+    first.reachable(false);
+    run(900);
+    assertThat(bench.storage.holders("rows")).containsExactly(first.id());
+    assertThat(error("db"))
+        .contains("its label io.skep.volume.trusted-drivers does not name store")
+        .containsPattern("if n. is off, run: skep volume release rows n.$");
+
+    first.powerOff();
+    bench.release(bench.id("rows"), first.id());
+    run(20);
+    assertThat(host("db")).isNotSameAs(first);
+  }
+
   @Test
-  void itIsDetachedFromADeadNodeAfterTwoMinutesAndCleanedUpOnItsReturn() {
+  void aVolumeThatNobodyWritesNeedsNoTrust() {
+    start(true, "single/readonly", Map.of());
+    bench.deploy(DB.mounting(mount("data", true)));
+    run(20);
+    SimulatedNode first = host("db");
+    first.reachable(false);
+    run(150);
+    assertThat(host("db")).isNotSameAs(first);
+  }
+
+  @Test
+  void aTrustedDriverDetachesItFromADeadNodeAfterTwoMinutesAndItIsCleanedUpOnItsReturn() {
     SimulatedNode first = startDb(true, "single/none", Map.of());
+    trust(first, "another, " + SimulatedStorage.DRIVER + ":latest");
     first.reachable(false);
     run(120);
     assertThat(error("db"))
@@ -268,6 +310,7 @@ final class VolumeCasesTest {
   void otherwiseOnlyACommandFreesIt(boolean attaches, String label, String why) {
     SimulatedNode first = startDb(attaches, "single/none", Map.of(DetachPolicy.LABEL, label));
     assertThat(bench.release(bench.id("data"), first.id()).toString()).contains("NodeUsesIt");
+    trust(first, SimulatedStorage.DRIVER);
     first.powerOff();
     run(600);
     assertThat(error("db")).contains(why, "run: skep volume release data n");
@@ -400,7 +443,7 @@ final class VolumeCasesTest {
 
   @Test
   void afterARestoreNoDriverIsCalledUntilTheVolumeIsResumed() {
-    SimulatedNode first = startDb(true, "single/none", Map.of());
+    SimulatedNode first = startDb(true, "single/none", Map.of(DetachPolicy.LABEL, "2m"));
     VolumeId id = bench.id("data");
     bench.give(id, new VolumeCommand.SuspendVolume());
     bench.give(

@@ -50,6 +50,13 @@ final class VolumeLawsTest {
                   "volume().detaches() ||",
                   "true ||")),
           new Defect(
+              SimulatedStorage.ONE_NODE,
+              Mutation.of(
+                  "a driver is believed that says it detaches",
+                  "model/volume/DetachPolicy",
+                  "harmless || trusted",
+                  "true")),
+          new Defect(
               VolumeStory.KEPT,
               Mutation.of(
                   "a slot takes any volume of its group",

@@ -113,7 +113,11 @@ public final class VolumeStory {
     for (int more = 1 + chance.below(3); more > 0; more--) {
       hosts.join();
     }
-    Map<String, String> labels = Map.of(DetachPolicy.LABEL, chance.any("0", "5s", "2m"));
+    Map<String, String> trusting = Map.of(DetachPolicy.LABEL, chance.any("0", "5s", "2m"));
+    if (seed % 8 == 4) {
+      bench.storage.pretend();
+    }
+    Map<String, String> labels = seed % 8 == 4 ? Map.of() : trusting;
     Map.of(
             "data",
             "single/none",

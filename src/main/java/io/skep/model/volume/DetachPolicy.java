@@ -2,24 +2,49 @@ package io.skep.model.volume;
 
 import io.skep.model.spec.GoDuration;
 import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.node.CsiInfo;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 
-/** When a volume is detached from a node that is down, by a label of the volume. */
+/**
+ * When a volume is detached from a node that is down. Nothing in CSI tells a driver that cuts the
+ * node off from one that only answers so, and a node that is down may still write. So a volume for
+ * one writer is detached only if a label vouches for its driver.
+ */
 public final class DetachPolicy {
-  /** The label: {@code never}, or a duration in Go's format. */
+  /** The label of a volume: {@code never}, or a duration in Go's format. */
   public static final String LABEL = "io.skep.volume.detach-after";
+
+  /** The label of a node: the drivers that can cut it off from their volumes, with commas. */
+  public static final String TRUSTED = "io.skep.volume.trusted-drivers";
 
   /** Longer than most hosts need for a reboot. */
   private static final Duration DEFAULT = Duration.ofMinutes(2);
 
   private DetachPolicy() {}
 
-  /** Returns how long to wait for the node; empty if only a command ends the wait. */
-  public static Optional<Duration> of(VolumeSpec spec) {
+  /**
+   * Returns how long to wait for the node; empty if only a command ends the wait.
+   *
+   * @param node its labels; none if it was removed
+   */
+  public static Optional<Duration> of(VolumeSpec spec, Map<String, String> node) {
     String text = spec.labels().get(LABEL);
-    return text == null ? Optional.of(DEFAULT) : parse(text);
+    if (text != null) {
+      return parse(text);
+    }
+    boolean harmless = !spec.mode().needsFencing() || spec.mode().onlyReads();
+    boolean trusted =
+        Arrays.stream(node.getOrDefault(TRUSTED, "").split(","))
+            .anyMatch(name -> CsiInfo.sameDriver(name.strip(), spec.driver()));
+    return harmless || trusted ? Optional.of(DEFAULT) : Optional.empty();
+  }
+
+  /** Whether the volume's own label rules out that it is detached without a command. */
+  public static boolean isNever(VolumeSpec spec) {
+    return "never".equals(spec.labels().get(LABEL));
   }
 
   static Optional<SpecFault> check(Map<String, String> labels) {

@@ -17,6 +17,7 @@ import io.skep.state.Volumes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +110,9 @@ record VolumeScene(SwarmView view, VolumeId id, Versioned<Volume> entry, List<Us
             .map(Node::updatedAt)
             .filter(attachment.since()::isBefore)
             .orElse(attachment.since());
-    return DetachPolicy.of(volume().spec())
+    Map<String, String> labels =
+        node(attachment.node()).map(node -> node.spec().labels()).orElse(Map.of());
+    return DetachPolicy.of(volume().spec(), labels)
         .filter(_ -> volume().detaches() || !volume().mode().needsFencing())
         .map(since::plus);
   }

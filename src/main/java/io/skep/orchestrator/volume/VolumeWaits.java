@@ -136,13 +136,7 @@ public final class VolumeWaits {
     String state = scene.node(attachment.node()).isPresent() ? "down" : "removed";
     String manual =
         "%s; if %s is off, run: skep volume release %s %s"
-            .formatted(
-                DetachPolicy.of(volume.spec()).isEmpty()
-                    ? "has " + DetachPolicy.LABEL + "=never"
-                    : "its driver cannot detach it",
-                host,
-                volume.listed() ? volume.name() : scene.id(),
-                host);
+            .formatted(whyKept(volume), host, volume.listed() ? volume.name() : scene.id(), host);
     return "it %s attached to %s (%s), and %s"
         .formatted(
             attachment.presumed() ? "may be" : "is",
@@ -152,6 +146,16 @@ public final class VolumeWaits {
                 .releaseAt(attachment)
                 .map(at -> "will be detached at " + at.truncatedTo(ChronoUnit.SECONDS))
                 .orElse(manual));
+  }
+
+  private static String whyKept(Volume volume) {
+    if (DetachPolicy.isNever(volume.spec())) {
+      return "has " + DetachPolicy.LABEL + "=never";
+    }
+    return volume.detaches()
+        ? "that node may still write, as its label %s does not name %s"
+            .formatted(DetachPolicy.TRUSTED, volume.spec().driver())
+        : "its driver cannot detach it";
   }
 
   private static Optional<String> step(Attachment attachment) {
