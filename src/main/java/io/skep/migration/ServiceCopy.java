@@ -5,6 +5,7 @@ import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.validation.StrictFields;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ final class ServiceCopy {
 
   /** Names networks and nodes instead of their ids, and keeps the ports that were chosen. */
   static ServiceSpec of(Inventory.Service service, Inventory source) {
-    ServiceSpec spec = service.spec();
+    ServiceSpec spec = StrictFields.shown(service.spec());
     TaskSpec task = spec.taskTemplate();
     EndpointSpec endpoint = spec.endpointSpec();
     return new ServiceSpec(

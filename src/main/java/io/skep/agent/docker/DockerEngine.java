@@ -273,6 +273,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
             file ->
                 HostConfigJson.addFile(body.withObjectProperty("HostConfig"), file, confinement()));
     List<ContainerNetworking.Joined> joined = networks.prepare(request, body);
+    HostConfigJson.dropUnreadableNameServers(body.withObjectProperty("HostConfig"));
     String id = create(request, body);
     networks.connectRest(joined, id);
     return id;

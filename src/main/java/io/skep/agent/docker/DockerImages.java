@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.agent.engine.EngineException;
+import io.skep.agent.engine.ImageDirectory;
 import io.skep.agent.engine.ImageStore;
 import io.skep.model.image.LocalImage;
 import io.skep.model.spec.container.ImageName;
@@ -86,10 +87,7 @@ record DockerImages(EngineApi api, boolean local) implements ImageStore {
 
   @Override
   public Optional<Path> directory() {
-    return local
-        ? Optional.of(Path.of(api.get("/info", QueryString.NONE).path("DockerRootDir").asText()))
-            .filter(Path::isAbsolute)
-        : Optional.empty();
+    return local ? ImageDirectory.HERE.of(api.get("/info", QueryString.NONE)) : Optional.empty();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.ResourceLimits;
 import io.skep.model.spec.ResourceRequirements;
+import io.skep.model.spec.StrictAddresses;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.LogDriver;
@@ -59,6 +60,16 @@ final class HostConfigJson {
       host.withArrayProperty("Binds").add(file.source() + ":" + file.target() + ":ro,Z");
     } else {
       host.withArrayProperty("Mounts").add(EngineApi.JSON.<ObjectNode>valueToTree(file));
+    }
+  }
+
+  /**
+   * Leaves out name servers that are no addresses, which an earlier release may have stored. No
+   * engine asks them, and newer ones refuse the container.
+   */
+  static void dropUnreadableNameServers(ObjectNode host) {
+    if (host.get("Dns") instanceof ArrayNode servers) {
+      servers.removeIf(server -> !StrictAddresses.isScopedAddress(server.asText()));
     }
   }
 

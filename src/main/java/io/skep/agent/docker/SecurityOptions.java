@@ -7,7 +7,6 @@ import io.skep.model.spec.container.SeccompOptions;
 import io.skep.model.spec.container.SelinuxContext;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,11 +66,10 @@ final class SecurityOptions {
     if (seccomp == null) {
       return;
     }
-    String profile = seccomp.profile();
     if ("unconfined".equals(seccomp.mode())) {
       words.add("seccomp=unconfined");
-    } else if ("custom".equals(seccomp.mode()) && profile != null) {
-      byte[] json = Base64.getDecoder().decode(profile);
+    } else if ("custom".equals(seccomp.mode()) && seccomp.profile() != null) {
+      byte[] json = seccomp.decodedProfile();
       words.add("seccomp=" + new String(json, StandardCharsets.UTF_8));
     }
   }

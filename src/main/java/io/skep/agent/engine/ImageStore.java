@@ -24,7 +24,7 @@ public interface ImageStore {
   /** Removes an image without force, so the engine refuses one that a container has. */
   void remove(LocalImage image);
 
-  /** The engine's data directory; empty if the engine is on another host. */
+  /** The directory with the images; empty if it is not found, or on another host. */
   Optional<Path> directory();
 
   /**

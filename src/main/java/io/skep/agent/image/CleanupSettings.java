@@ -10,7 +10,7 @@ import java.util.Optional;
  * The settings of {@code skep.image-cleanup}.
  *
  * @param keep how many distinct images of each service stay
- * @param path a directory on the disk with the images; empty for the engine's data directory
+ * @param path a directory on the disk with the images; empty to find it
  */
 public record CleanupSettings(
     boolean enabled, CleanupRule rule, int keep, Duration interval, Optional<Path> path) {

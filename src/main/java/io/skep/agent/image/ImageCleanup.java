@@ -86,7 +86,7 @@ public final class ImageCleanup implements AutoCloseable {
       return Optional.of(
           ("Old images are not removed, as the daemon cannot see %s: set"
                   + " skep.image-cleanup.path to a directory on the disk with the images.")
-              .formatted(folder == null ? "the engine's disk" : folder));
+              .formatted(folder == null ? "where the engine keeps its images" : folder));
     }
     Supplier<DiskUse> disk =
         () -> new DiskUse(folder.getTotalSpace() - folder.getFreeSpace(), folder.getUsableSpace());

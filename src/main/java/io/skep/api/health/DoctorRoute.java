@@ -1,6 +1,7 @@
 package io.skep.api.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.ImageDirectory;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * {@code GET /skep/v1/doctor}.
@@ -97,6 +99,9 @@ public record DoctorRoute(
     return new Doctor.EngineState(
         info.path("ServerVersion").asText(),
         !info.at("/Swarm/LocalNodeState").asText("inactive").equals("inactive"),
-        Path.of(info.path("DockerRootDir").asText()));
+        Stream.concat(
+                Stream.of(Path.of(info.path("DockerRootDir").asText())),
+                ImageDirectory.HERE.of(info).stream())
+            .toList());
   }
 }

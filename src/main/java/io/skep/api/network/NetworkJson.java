@@ -111,7 +111,8 @@ public final class NetworkJson {
     json.writeStringField(
         "Driver", any ? Objects.requireNonNullElse(spec.ipamDriver(), "default") : "");
     json.writeObjectField("Options", cut == null ? spec.ipamOptions() : ipamOptions(spec));
-    json.writeObjectField("Config", pools);
+    json.writeObjectField(
+        "Config", pools == null ? null : pools.stream().map(IpamPool::shown).toList());
     json.writeEndObject();
   }
 

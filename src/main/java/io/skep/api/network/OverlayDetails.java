@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.http.Json;
 import io.skep.dispatcher.NetworkFeed;
 import io.skep.model.NetworkId;
+import io.skep.model.spec.StrictAddresses;
 import io.skep.protocol.NetworkUpdate;
 import io.skep.protocol.NetworkUpdate.Peer;
 import io.skep.protocol.NetworkUpdate.ServiceEndpoint;
@@ -50,7 +51,7 @@ final class OverlayDetails {
                 peers
                     .addObject()
                     .put("Name", node.id().substring(0, Math.min(12, node.id().length())))
-                    .put("IP", node.address()));
+                    .put("IP", StrictAddresses.shownAddress(node.address())));
     return peers;
   }
 

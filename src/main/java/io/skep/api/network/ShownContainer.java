@@ -7,6 +7,7 @@ import io.skep.agent.engine.NodeResolver;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.api.proxy.LocalNetworks.Made;
+import io.skep.model.spec.validation.StrictFields;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +110,7 @@ final class ShownContainer {
     if (!NodeResolver.of(labels, dns, old).isEmpty()) {
       ObjectNode host = container.withObjectProperty("HostConfig");
       List<String> users = NodeResolver.usersServers(labels);
-      users.forEach(host.putArray("Dns")::add);
+      users.stream().map(StrictFields::shownServer).forEach(host.putArray("Dns")::add);
       if (users.isEmpty() && labels.has(TaskLabels.TASK_ID)) {
         host.putNull("Dns");
       }

@@ -181,7 +181,10 @@ public final class ServiceChanges {
    */
   public static ServiceSpec checked(
       SwarmView view, ServiceSpec sent, @Nullable Found<ServiceId, Service> before) {
-    ServiceSpec spec = ServiceWrite.stored(view, sent, before == null ? freeName(view) : "");
+    ServiceSpec spec =
+        before == null
+            ? ServiceWrite.stored(view, sent, freeName(view))
+            : ServiceWrite.stored(view, sent, before.value());
     if (before != null && ServiceNetworks.changedAtOldPlace(before.value().spec(), spec)) {
       throw moved();
     }

@@ -11,6 +11,7 @@ import io.skep.model.address.ServiceAddresses;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.ServiceSpecs;
+import io.skep.model.spec.validation.StrictFields;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.io.IOException;
@@ -44,9 +45,9 @@ public final class ServiceJson {
     Service service = entry.value();
     json.writeStartObject();
     MetaJson.write(json, id.value(), entry.index(), service.createdAt(), service.updatedAt());
-    json.writeObjectField("Spec", spec);
+    json.writeObjectField("Spec", StrictFields.shown(spec));
     if (service.previousSpec() != null) {
-      json.writeObjectField("PreviousSpec", service.previousSpec());
+      json.writeObjectField("PreviousSpec", StrictFields.shown(service.previousSpec()));
     }
     endpoint(json, service.spec().endpointSpec(), addresses);
     if (service.updateStatus() != null) {

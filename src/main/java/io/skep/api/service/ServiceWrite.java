@@ -31,6 +31,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.validation.ServiceSpecs;
+import io.skep.model.spec.validation.StrictFields;
 import io.skep.state.RollbackLogin;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -85,7 +86,7 @@ public record ServiceWrite(
           new RollBackService(seen, manualRollback(request), keepsLogin),
           Objects.requireNonNullElse(old.previousSpec(), old.spec()));
     }
-    ServiceSpec stored = stored(view, sent, "");
+    ServiceSpec stored = stored(view, sent, old);
     var update =
         new UpdateService(
             ServiceSpecs.asked(sent, stored), seen, auth(request, swarm, old), source(sent));
@@ -159,6 +160,11 @@ public record ServiceWrite(
   static ServiceSpec stored(SwarmView view, ServiceSpec sent, String name) {
     ErrorResponses.require(ServiceSpecs.unreadable(sent));
     return ServiceSpecs.stored(ServiceNetworks.resolved(view, sent), name);
+  }
+
+  /** The same for an update of a service. */
+  static ServiceSpec stored(SwarmView view, ServiceSpec sent, Service old) {
+    return StrictFields.restored(stored(view, sent, ""), old.spec());
   }
 
   private static ServiceWrite rollback(

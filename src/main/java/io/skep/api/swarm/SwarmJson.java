@@ -4,6 +4,7 @@ import io.skep.api.json.DockerMapper;
 import io.skep.api.json.MetaJson;
 import io.skep.entity.cluster.Cluster;
 import io.skep.model.Sealed;
+import io.skep.model.spec.StrictAddresses;
 import io.skep.state.Versioned;
 import java.util.List;
 import java.util.function.Function;
@@ -40,7 +41,11 @@ public final class SwarmJson {
           json.writeObjectField("TLSInfo", cluster.signing());
           json.writeBooleanField("RootRotationInProgress", cluster.rotation() != null);
           List<String> pools = cluster.addressPools();
-          json.writeObjectField("DefaultAddrPool", pools == null || pools.isEmpty() ? null : pools);
+          json.writeObjectField(
+              "DefaultAddrPool",
+              pools == null || pools.isEmpty()
+                  ? null
+                  : pools.stream().map(StrictAddresses::shownBlock).toList());
           json.writeNumberField("SubnetSize", cluster.subnetSize());
           json.writeNumberField("DataPathPort", cluster.dataPathPort());
           tokens.to(json);

@@ -13,6 +13,7 @@ import io.skep.model.spec.PortStatus;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.GenericResource;
+import io.skep.model.spec.validation.StrictFields;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class TaskJson {
         entry.shownUpdatedAt(task.updatedAt()));
     json.writeObjectFieldStart("Labels");
     json.writeEndObject();
-    json.writeObjectField("Spec", task.spec().withRuntime(null));
+    json.writeObjectField("Spec", StrictFields.shown(task.spec()).withRuntime(null));
     json.writeStringField("ServiceID", OneOff.owner(task.serviceId()).value());
     if (task.slot() != 0) {
       json.writeNumberField("Slot", task.slot());

@@ -125,7 +125,7 @@ final class TaskNetworksJson {
     List<IpamPool> pools = spec.pools();
     if (pools != null && !pools.isEmpty()) {
       json.writeArrayFieldStart("Configs");
-      for (IpamPool pool : pools) {
+      for (IpamPool pool : pools.stream().map(IpamPool::shown).toList()) {
         json.writeStartObject();
         text(json, "Subnet", pool.subnet());
         text(json, "Range", pool.range());
@@ -158,7 +158,7 @@ final class TaskNetworksJson {
     json.writeEndObject();
     json.writeArrayFieldStart("Configs");
     for (IpamPool pool : cut.pools()) {
-      json.writeObject(pool);
+      json.writeObject(pool.shown());
     }
     json.writeEndArray();
     json.writeEndObject();

@@ -8,6 +8,7 @@ import io.skep.agent.engine.ContainerView;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EnginePlugin;
 import io.skep.agent.engine.EngineWatcher;
+import io.skep.agent.engine.ImageStore;
 import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.agent.image.NodeImages;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +41,7 @@ final class CertifiedEngine implements Engine {
   private final ContainerNetworks networks;
   private final NodeImages images;
   private volatile @Nullable EngineWatcher watcher;
-  private volatile Optional<String> root = Optional.empty();
+  private volatile @Nullable List<Path> directories;
 
   /**
    * Wraps an engine.
@@ -72,8 +74,8 @@ final class CertifiedEngine implements Engine {
   @Override
   public NodeDescription describe() {
     NodeDescription said = engine.describe();
-    if (root.isEmpty()) {
-      root = Optional.of(engine.dataRoot());
+    if (directories == null) {
+      directories = findDirectories();
     }
     return new NodeDescription(
         said.hostname(),
@@ -88,11 +90,19 @@ final class CertifiedEngine implements Engine {
         said.csiInfo());
   }
 
+  private List<Path> findDirectories() {
+    return Stream.concat(
+            Stream.of(Path.of(engine.dataRoot())).filter(Path::isAbsolute),
+            engine.images().flatMap(ImageStore::directory).stream())
+        .distinct()
+        .toList();
+  }
+
   /**
-   * The engine's directory, without a call that could hang; empty until it has described itself.
+   * The engine's directories, without a call that could hang; none until it has described itself.
    */
-  Optional<Path> knownRoot() {
-    return root.filter(path -> path.startsWith("/")).map(Path::of);
+  List<Path> knownDirectories() {
+    return Objects.requireNonNullElse(directories, List.of());
   }
 
   /** Tells users and the other nodes why this node is not connected to them. */
@@ -191,7 +201,7 @@ final class CertifiedEngine implements Engine {
   @Override
   public void watch(EngineWatcher watcher) {
     this.watcher = watcher;
-    root = Optional.empty(); // The engine may have been restarted with another one.
+    directories = null; // The engine may have been restarted with other ones.
     engine.watch(watcher);
   }
 }

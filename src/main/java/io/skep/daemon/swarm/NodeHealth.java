@@ -64,8 +64,8 @@ record NodeHealth(
   }
 
   @Override
-  public Optional<Path> engineRoot() {
-    return engine.knownRoot().filter(_ -> daemon.options().engineIsLocal());
+  public List<Path> engineDirectories() {
+    return daemon.options().engineIsLocal() ? engine.knownDirectories() : List.of();
   }
 
   @Override

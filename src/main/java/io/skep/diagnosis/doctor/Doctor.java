@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,9 +33,9 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
    * What the engine says of itself.
    *
    * @param inSwarm whether it is a node of a Docker swarm
-   * @param root its data directory
+   * @param directories its data directory, and that with its images
    */
-  public record EngineState(String version, boolean inSwarm, Path root) {}
+  public record EngineState(String version, boolean inSwarm, List<Path> directories) {}
 
   /**
    * Runs all checks; blocks.
@@ -122,9 +123,11 @@ public record Doctor(List<String> warnings, Path dataDir, String engineAddress, 
                 + " swarm leave\".");
       }
       Check space =
-          Files.exists(engine.root())
-              ? HostChecks.disk("engine", engine.root())
-              : Check.ok("engine", "");
+          engine.directories().stream()
+              .filter(Files::exists)
+              .min(Comparator.comparingLong(folder -> folder.toFile().getUsableSpace()))
+              .map(fullest -> HostChecks.disk("engine", fullest))
+              .orElseGet(() -> Check.ok("engine", ""));
       return new Check(
           "engine", space.status(), "Docker " + engine.version() + ". " + space.detail());
     } catch (IOException | CompletionException e) {

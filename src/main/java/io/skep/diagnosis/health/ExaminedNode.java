@@ -36,8 +36,8 @@ public interface ExaminedNode {
   /** The directory with this node's files. */
   Path dataDirectory();
 
-  /** The directory with the engine's files; empty if it is not known, or on another host. */
-  Optional<Path> engineRoot();
+  /** The directories with the engine's files and images, if they are known and on this host. */
+  List<Path> engineDirectories();
 
   /** What is wrong with the CSI drivers of this host that did not answer the last time. */
   List<String> driverTroubles();

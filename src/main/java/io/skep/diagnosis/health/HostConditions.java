@@ -19,7 +19,7 @@ public final class HostConditions {
   /** Checks the host; blocks. */
   public static List<NodeCondition> of(ExaminedNode node, Instant now) {
     return Stream.of(
-            disks(node.dataDirectory(), node.engineRoot()),
+            disks(node.dataDirectory(), node.engineDirectories()),
             node.addressTrouble().map(NodeCondition.Type.ADDRESS_CHANGED::because),
             node.networkFailure().map(HostConditions::networksFail),
             node.asManager().flatMap(HostConditions::diverged),
@@ -32,9 +32,14 @@ public final class HostConditions {
         .toList();
   }
 
-  private static Optional<NodeCondition> disks(Path own, Optional<Path> engineRoot) {
+  private static Optional<NodeCondition> disks(Path own, List<Path> engines) {
     return DiskConditions.ofDataDirectory(own)
-        .or(() -> engineRoot.flatMap(DiskConditions::ofEngineRoot));
+        .or(
+            () ->
+                engines.stream()
+                    .map(DiskConditions::ofEngineRoot)
+                    .flatMap(Optional::stream)
+                    .findFirst());
   }
 
   private static Optional<NodeCondition> diverged(ExaminedManager manager) {

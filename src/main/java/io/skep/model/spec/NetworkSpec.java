@@ -8,6 +8,7 @@ import io.skep.model.json.OmitZero;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,20 @@ public record NetworkSpec(
     /** Copies the map. */
     public IpamPool {
       auxiliaryAddresses = Immutable.sorted(auxiliaryAddresses);
+    }
+
+    /** Returns the pool with {@link StrictAddresses}, as the Docker API shows it. */
+    public IpamPool shown() {
+      Map<String, String> others = null;
+      if (auxiliaryAddresses != null) {
+        others = new TreeMap<>(auxiliaryAddresses);
+        others.replaceAll((_, address) -> StrictAddresses.shownAddress(address));
+      }
+      return new IpamPool(
+          subnet == null ? null : StrictAddresses.shownBlock(subnet),
+          range == null ? null : StrictAddresses.shownBlock(range),
+          gateway == null ? null : StrictAddresses.shownAddress(gateway),
+          others);
     }
 
     /** Whether the subnet is one of IPv4. */

@@ -115,7 +115,8 @@ public record ServiceSpec(
     return withContainer(container -> container.withPayloads(ofSecret, ofConfig));
   }
 
-  private ServiceSpec withContainer(UnaryOperator<ContainerSpec> change) {
+  /** See {@link TaskSpec#withContainer}. */
+  public ServiceSpec withContainer(UnaryOperator<ContainerSpec> change) {
     return taskTemplate == null ? this : withTaskTemplate(taskTemplate.withContainer(change));
   }
 

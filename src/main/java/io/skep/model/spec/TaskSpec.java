@@ -93,7 +93,7 @@ public record TaskSpec(
   }
 
   /** Returns this spec with its container changed; one without a container stays as it is. */
-  TaskSpec withContainer(UnaryOperator<ContainerSpec> change) {
+  public TaskSpec withContainer(UnaryOperator<ContainerSpec> change) {
     return new TaskSpec(
         containerSpec == null ? null : change.apply(containerSpec),
         pluginSpec,

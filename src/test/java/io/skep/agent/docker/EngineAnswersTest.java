@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.agent.Tasks;
 import io.skep.agent.engine.ContainerRequest;
+import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.Mount;
 import io.skep.protocol.AssignedTask;
 import io.skep.testbed.JsonServer;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +42,19 @@ final class EngineAnswersTest {
       assertThat(server.requests("/containers/create").getFirst())
           .contains(sent)
           .containsOnlyOnce("/run/0");
+    }
+  }
+
+  /** Engine 29 refuses the whole container for such a text, which earlier releases stored. */
+  @Test
+  void aNameServerThatIsNoAddressIsNotSent() throws IOException {
+    try (JsonServer server = new JsonServer();
+        DockerEngine engine = engine(server)) {
+      AssignedTask task = Tasks.of("t1");
+      DnsConfig dns = new DnsConfig(List.of("10.206.0.53:53", "", "192.0.2.1"), null, null);
+      engine.create(ContainerRequest.of(task, Tasks.container(task).withDnsConfig(dns), List.of()));
+      assertThat(server.requests("/containers/create").getFirst())
+          .contains("\"Dns\":[\"192.0.2.1\"]");
     }
   }
 

@@ -157,7 +157,8 @@ final class StockCliTest {
         docker rm gone; docker network rm net1 net2
         """;
     Ran ran = run("x", facade.unix().toString(), script);
-    assertThat(ran.out())
+    // Newer engines name the step that has failed.
+    assertThat(ran.out().replace("failed to set up container networking: ", ""))
         .isEqualTo(
             """
             02:42:ac:11:00:99

@@ -129,6 +129,21 @@ public record ContainerSpec(
 
   /** Returns the same spec with these defaults, for fields that are not set. */
   public ContainerSpec withDefaults(long stopGrace, DnsConfig dns) {
+    return with(privileges, stopGrace, dns);
+  }
+
+  /** Returns this spec with other privileges. */
+  public ContainerSpec withPrivileges(@Nullable Privileges next) {
+    return with(next, stopGracePeriod, dnsConfig);
+  }
+
+  /** Returns this spec with other resolver settings. */
+  public ContainerSpec withDnsConfig(@Nullable DnsConfig next) {
+    return with(privileges, stopGracePeriod, next);
+  }
+
+  private ContainerSpec with(
+      @Nullable Privileges granted, @Nullable Long stopGrace, @Nullable DnsConfig dns) {
     return new ContainerSpec(
         image,
         labels,
@@ -139,7 +154,7 @@ public record ContainerSpec(
         dir,
         user,
         groups,
-        privileges,
+        granted,
         init,
         stopSignal,
         tty,

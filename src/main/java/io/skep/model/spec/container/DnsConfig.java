@@ -17,4 +17,9 @@ public record DnsConfig(
     search = Immutable.list(search);
     options = Immutable.list(options);
   }
+
+  /** Returns the same settings with other name servers. */
+  public DnsConfig withNameservers(@Nullable List<String> next) {
+    return new DnsConfig(next, search, options);
+  }
 }

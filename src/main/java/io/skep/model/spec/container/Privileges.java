@@ -14,6 +14,11 @@ public record Privileges(
     @Nullable SeccompOptions seccomp,
     @Nullable AppArmorOptions appArmor,
     @OmitZero boolean noNewPrivileges) {
+  /** Returns the same options with others for seccomp. */
+  public Privileges withSeccomp(@Nullable SeccompOptions next) {
+    return new Privileges(credentialSpec, selinuxContext, next, appArmor, noNewPrivileges);
+  }
+
   /** Returns the form that Swarm stores. */
   Privileges stored() {
     return new Privileges(

@@ -1,8 +1,18 @@
 package io.skep.model.spec.container;
 
 import io.skep.model.json.DockerJson;
+import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /** Seccomp mode and, for `custom`, the base64 profile. */
 @DockerJson
-public record SeccompOptions(@Nullable String mode, @Nullable String profile) {}
+public record SeccompOptions(@Nullable String mode, @Nullable String profile) {
+  /**
+   * Decodes the profile, skipping line breaks as Go does.
+   *
+   * @throws IllegalArgumentException if it is not base64
+   */
+  public byte[] decodedProfile() {
+    return Base64.getDecoder().decode(profile == null ? "" : profile.replaceAll("[\r\n]", ""));
+  }
+}

@@ -14,7 +14,7 @@ public final class InsertedDefaults {
 
   /** Returns a spec in which each part that is still as it was shown is as it is stored. */
   public static ServiceSpec removed(ServiceSpec sent, ServiceSpec stored) {
-    ServiceSpec shown = ServiceSpecs.withDefaults(stored);
+    ServiceSpec shown = ServiceSpecs.withDefaults(StrictFields.shown(stored));
     return new ServiceSpec(
         sent.name(),
         sent.labels(),

@@ -1,5 +1,8 @@
 package io.skep.model.spec.validation;
 
+import static io.skep.model.spec.StrictAddresses.isAddress;
+import static io.skep.model.spec.StrictAddresses.isBlock;
+
 import io.skep.model.Rejection.Code;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.fault.SpecFault;
@@ -15,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the specs of networks like Swarm. */
 public final class NetworkSpecs {
-  private static final Pattern PREFIX = Pattern.compile("[0-9]{1,3}");
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[-_]*[A-Za-z0-9]+)*");
   private static final int LONGEST_NAME = 63;
   private static final String CONFIGURED_TWICE =
@@ -65,6 +67,7 @@ public final class NetworkSpecs {
                 !SpecFaults.isEmpty(spec.ipamDriver()) && !"default".equals(spec.ipamDriver()),
                 "error during lookup of plugin " + spec.ipamDriver()),
         () -> pools(spec).flatMap(NetworkSpecs::badAddress).findFirst(),
+        () -> pools(spec).flatMap(NetworkSpecs::badAuxiliaryAddress).findFirst(),
         () ->
             spec.spans()
                 ? pools(spec).flatMap(NetworkSpecs::unusable).findFirst()
@@ -118,6 +121,17 @@ public final class NetworkSpecs {
         .flatMap(Optional::stream);
   }
 
+  private static Stream<SpecFault> badAuxiliaryAddress(NetworkSpec.IpamPool pool) {
+    return Stream.ofNullable(pool.auxiliaryAddresses())
+        .flatMap(byName -> byName.values().stream())
+        .filter(address -> !address.isEmpty() && !isAddress(address))
+        .map(
+            address ->
+                SpecFault.invalid(
+                    "ipam configuration: invalid auxiliary address %s (expected: an IP address)"
+                        .formatted(SpecFaults.quoted(address))));
+  }
+
   /** The kernel would send no packet of such a subnet to another container. */
   private static Stream<SpecFault> unusable(NetworkSpec.IpamPool pool) {
     String subnet = SpecFaults.orEmpty(pool.subnet());
@@ -130,17 +144,6 @@ public final class NetworkSpecs {
         .stream();
   }
 
-  private static boolean isBlock(String text) {
-    int slash = text.indexOf('/');
-    if (slash <= 0
-        || !isAddress(text.substring(0, slash))
-        || !PREFIX.matcher(text.substring(slash + 1)).matches()) {
-      return false;
-    }
-    int bits = text.indexOf(':') < 0 ? 32 : 128;
-    return Integer.parseInt(text.substring(slash + 1)) <= bits;
-  }
-
   /** Whether a valid block contains a valid address, of either IP version. */
   private static boolean contains(String block, String address) {
     int slash = block.indexOf('/');
@@ -151,13 +154,5 @@ public final class NetworkSpecs {
         && new BigInteger(1, first)
             .shiftRight(hostBits)
             .equals(new BigInteger(1, other).shiftRight(hostBits));
-  }
-
-  private static boolean isAddress(String text) {
-    try {
-      return !InetAddress.ofLiteral(text).getHostAddress().isEmpty();
-    } catch (IllegalArgumentException noAddress) {
-      return false;
-    }
   }
 }

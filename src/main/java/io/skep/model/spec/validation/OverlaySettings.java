@@ -1,8 +1,8 @@
 package io.skep.model.spec.validation;
 
 import io.skep.model.Rejection.Code;
+import io.skep.model.spec.StrictAddresses;
 import io.skep.model.spec.fault.SpecFault;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -44,28 +44,14 @@ public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, i
   }
 
   private static Optional<SpecFault> poolFault(String pool, int subnetSize) {
-    int prefix = prefix(pool);
-    if (prefix < 0) {
+    if (!StrictAddresses.isBlock(pool)) {
       return fault("invalid base pool " + pool + ": invalid CIDR address: " + pool);
     }
-    return subnetSize < prefix
+    return subnetSize < Integer.parseInt(pool.substring(pool.indexOf('/') + 1))
         ? fault(
             "invalid CIDR: \"%s\". Subnet size is too small for pool: %d"
                 .formatted(pool, subnetSize))
         : Optional.empty();
-  }
-
-  private static int prefix(String cidr) {
-    int slash = cidr.indexOf('/');
-    try {
-      int bits =
-          Byte.SIZE
-              * InetAddress.ofLiteral(cidr.substring(0, Math.max(0, slash))).getAddress().length;
-      int prefix = Integer.parseInt(cidr.substring(slash + 1));
-      return prefix <= bits ? prefix : -1;
-    } catch (IllegalArgumentException malformed) {
-      return -1;
-    }
   }
 
   private static Optional<SpecFault> fault(String words) {

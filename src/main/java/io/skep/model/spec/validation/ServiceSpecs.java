@@ -53,7 +53,8 @@ public final class ServiceSpecs {
    */
   public static Optional<SpecFault> invalid(@Nullable ServiceSpec before, ServiceSpec spec) {
     boolean stays = before != null && Schedule.isSame(before, spec);
-    return OwnLabels.fault(before, spec)
+    return StrictFields.fault(before, spec)
+        .or(() -> OwnLabels.fault(before, spec))
         .or(() -> ServiceChecks.check(spec))
         .or(() -> stays ? Optional.empty() : Schedule.fault(spec));
   }

@@ -21,6 +21,8 @@ final class OverlaySettingsTest {
     "1023, 10.0.0.0/8, 0, (1024-49151) : 1023",
     "0, 10.0.0.0/8, 30, out of range: 30",
     "0, 10.0.0.0, 24, invalid CIDR address: 10.0.0.0",
+    "0, 010.0.0.0/8, 24, invalid CIDR address: 010.0.0.0/8",
+    "0, 10.0.0.0/+8, 24, invalid CIDR address: 10.0.0.0/+8",
     "0, 10.0.0.0/25, 0, too small for pool: 24"
   })
   void aFaultNamesItsValue(long port, String pool, long size, String end) {

@@ -1,0 +1,90 @@
+package io.skep.agent.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds where an engine on this host keeps images and the files of containers. With the containerd
+ * store, the default since Docker Engine 29, that is containerd's directory, which the engine's API
+ * does not tell.
+ *
+ * @param host the root of the host's file system
+ */
+public record ImageDirectory(Path host) {
+  /** For the host of this process. */
+  public static final ImageDirectory HERE = new ImageDirectory(Path.of("/"));
+
+  private static final String SOCKET = "/run/containerd/containerd.sock";
+  private static final String CONFIG = "/etc/containerd/config.toml";
+  private static final String DEFAULT_ROOT = "/var/lib/containerd";
+
+  /** Containerd makes this in its directory when it starts. */
+  private static final String CONTENT = "io.containerd.content.v1.content";
+
+  private static final Pattern TABLE = Pattern.compile("\\s*\\[+\\s*(\\w[^\\]]*?)\\s*].*");
+  private static final Pattern TEXT = Pattern.compile("\\s*(\\w+)\\s*=\\s*([\"'])(.+?)\\2.*");
+
+  /** Returns the directory, given the engine's {@code /info}; empty if it is not found. Blocks. */
+  public Optional<Path> of(JsonNode info) {
+    String dataRoot = info.path("DockerRootDir").asText();
+    if (!usesContainerd(info)) {
+      return onHost(dataRoot);
+    }
+    List<String> config = config();
+    String root =
+        isSystems(info.at("/Containerd/Address").asText(), config)
+            ? setting(config, "", "root").orElse(DEFAULT_ROOT)
+            : dataRoot + "/containerd/daemon";
+    return onHost(root).filter(folder -> Files.isDirectory(folder.resolve(CONTENT)));
+  }
+
+  private static boolean usesContainerd(JsonNode info) {
+    return info.path("DriverStatus")
+        .valueStream()
+        .anyMatch(pair -> pair.path(1).asText().startsWith("io.containerd.snapshotter."));
+  }
+
+  /**
+   * Whether the engine uses the containerd of the system, or else one that it has started itself.
+   * Before API 1.46 it does not name the socket, and takes the system's if that exists.
+   */
+  private boolean isSystems(String address, List<String> config) {
+    String socket = address.replaceFirst("^unix://", "").replaceFirst("^/var/run/", "/run/");
+    return socket.isEmpty()
+        ? onHost(SOCKET).filter(Files::exists).isPresent()
+        : socket.equals(SOCKET) || setting(config, "grpc", "address").equals(Optional.of(socket));
+  }
+
+  private List<String> config() {
+    try {
+      return Files.readAllLines(onHost(CONFIG).orElseThrow());
+    } catch (IOException missing) {
+      return List.of();
+    }
+  }
+
+  /** Reads a text from TOML; the table at the top has an empty name. */
+  private static Optional<String> setting(List<String> lines, String table, String key) {
+    String current = "";
+    for (String line : lines) {
+      Matcher header = TABLE.matcher(line);
+      Matcher text = TEXT.matcher(line);
+      if (header.matches()) {
+        current = header.group(1);
+      } else if (current.equals(table) && text.matches() && text.group(1).equals(key)) {
+        return Optional.of(text.group(3));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Path> onHost(String path) {
+    return path.startsWith("/") ? Optional.of(Path.of(host.toString(), path)) : Optional.empty();
+  }
+}

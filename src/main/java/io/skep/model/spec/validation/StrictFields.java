@@ -1,0 +1,143 @@
+package io.skep.model.spec.validation;
+
+import io.skep.model.spec.ServiceSpec;
+import io.skep.model.spec.StrictAddresses;
+import io.skep.model.spec.TaskSpec;
+import io.skep.model.spec.container.ContainerSpec;
+import io.skep.model.spec.container.DnsConfig;
+import io.skep.model.spec.container.Privileges;
+import io.skep.model.spec.container.SeccompOptions;
+import io.skep.model.spec.fault.SpecFault;
+import io.skep.model.spec.fault.SpecFaults;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The texts in a service that Docker's clients parse while they read a list: name servers, and the
+ * seccomp profile. One that they cannot parse would break the lists of all services and tasks.
+ *
+ * <p>New ones are refused. Those that earlier releases have stored stay in force, but are shown in
+ * a form that clients can read.
+ */
+public final class StrictFields {
+  private static final int LONGEST_QUOTE = 60;
+
+  private StrictFields() {}
+
+  /** Returns the first fault of a spec, apart from those that it takes over from the one before. */
+  static Optional<SpecFault> fault(@Nullable ServiceSpec before, ServiceSpec spec) {
+    ContainerSpec old = container(before);
+    ContainerSpec next = container(spec);
+    return nameservers(next).stream()
+        .filter(server -> !shownServer(server).equals(server) && !nameservers(old).contains(server))
+        .findFirst()
+        .map(server -> fault("name server", server, "an IP address without a port"))
+        .or(
+            () ->
+                Optional.ofNullable(seccomp(next))
+                    .filter(it -> !it.equals(seccomp(old)) && !isBase64(it))
+                    .map(it -> fault("seccomp profile", it.profile(), "base64 with padding")));
+  }
+
+  private static SpecFault fault(String field, @Nullable String value, String expected) {
+    String text = SpecFaults.orEmpty(value);
+    String quote = text.length() > LONGEST_QUOTE ? text.substring(0, LONGEST_QUOTE) + "..." : text;
+    return SpecFault.unreadable(
+        "invalid %s %s (expected: %s)".formatted(field, SpecFaults.quoted(quote), expected));
+  }
+
+  /** Returns a stored spec as the Docker API shows it. */
+  public static ServiceSpec shown(ServiceSpec stored) {
+    return stored.withContainer(StrictFields::shown);
+  }
+
+  /** The same for a task. */
+  public static TaskSpec shown(TaskSpec stored) {
+    return stored.withContainer(StrictFields::shown);
+  }
+
+  private static ContainerSpec shown(ContainerSpec stored) {
+    return withSeccomp(withNameservers(stored, shownServers(stored)), shownSeccomp(stored));
+  }
+
+  /**
+   * Puts the stored values back into a spec that has them as they were shown, so that a client that
+   * changes something else, such as the replicas, does not change these too.
+   */
+  public static ServiceSpec restored(ServiceSpec sent, ServiceSpec stored) {
+    ContainerSpec old = container(stored);
+    return sent.withContainer(
+        next -> {
+          boolean sameServers = nameservers(next).equals(shownServers(old));
+          boolean sameSeccomp = Objects.equals(seccomp(next), shownSeccomp(old));
+          return withSeccomp(
+              withNameservers(next, nameservers(sameServers ? old : next)),
+              seccomp(sameSeccomp ? old : next));
+        });
+  }
+
+  /**
+   * Returns a name server as Docker Engine 29 shows it: one that is no address as an empty text.
+   */
+  public static String shownServer(String server) {
+    return StrictAddresses.isScopedAddress(server) ? server : "";
+  }
+
+  private static List<String> shownServers(@Nullable ContainerSpec stored) {
+    return nameservers(stored).stream().map(StrictFields::shownServer).toList();
+  }
+
+  /** The profile is encoded anew, as a client in Go sends it back. */
+  private static @Nullable SeccompOptions shownSeccomp(@Nullable ContainerSpec stored) {
+    SeccompOptions seccomp = seccomp(stored);
+    if (seccomp == null || SpecFaults.isEmpty(seccomp.profile())) {
+      return seccomp;
+    }
+    try {
+      return new SeccompOptions(
+          seccomp.mode(), Base64.getEncoder().encodeToString(seccomp.decodedProfile()));
+    } catch (IllegalArgumentException noBase64) {
+      return new SeccompOptions(seccomp.mode(), null);
+    }
+  }
+
+  /** Go needs the padding, which Java's decoder does not. */
+  private static boolean isBase64(SeccompOptions seccomp) {
+    try {
+      var _ = seccomp.decodedProfile();
+      return SpecFaults.orEmpty(seccomp.profile()).replaceAll("[\\r\\n]", "").length() % 4 == 0;
+    } catch (IllegalArgumentException noBase64) {
+      return false;
+    }
+  }
+
+  private static @Nullable ContainerSpec container(@Nullable ServiceSpec spec) {
+    TaskSpec task = spec == null ? null : spec.taskTemplate();
+    return task == null ? null : task.containerSpec();
+  }
+
+  private static List<String> nameservers(@Nullable ContainerSpec container) {
+    DnsConfig dns = container == null ? null : container.dnsConfig();
+    return dns == null ? List.of() : Objects.requireNonNullElse(dns.nameservers(), List.of());
+  }
+
+  private static ContainerSpec withNameservers(ContainerSpec container, List<String> servers) {
+    DnsConfig dns = container.dnsConfig();
+    return dns == null || servers.equals(nameservers(container))
+        ? container
+        : container.withDnsConfig(dns.withNameservers(servers));
+  }
+
+  private static @Nullable SeccompOptions seccomp(@Nullable ContainerSpec container) {
+    Privileges privileges = container == null ? null : container.privileges();
+    return privileges == null ? null : privileges.seccomp();
+  }
+
+  private static ContainerSpec withSeccomp(ContainerSpec container, @Nullable SeccompOptions next) {
+    Privileges privileges = container.privileges();
+    return privileges == null ? container : container.withPrivileges(privileges.withSeccomp(next));
+  }
+}
