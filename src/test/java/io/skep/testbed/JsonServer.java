@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class JsonServer implements AutoCloseable {
   private final HttpServer server;
   private final Map<String, String> answers = new ConcurrentHashMap<>();
+  private final Map<String, Integer> statuses = new ConcurrentHashMap<>();
   private final Queue<String> requests = new ConcurrentLinkedQueue<>();
 
   public JsonServer() throws IOException {
@@ -32,7 +33,7 @@ public final class JsonServer implements AutoCloseable {
                         exchange.getRequestBody().readAllBytes(), StandardCharsets.ISO_8859_1));
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.getResponseHeaders().add("Api-Version", "1.47");
-            exchange.sendResponseHeaders(200, answer.length);
+            exchange.sendResponseHeaders(statuses.getOrDefault(path, 200), answer.length);
             exchange.getResponseBody().write(answer);
           }
         });
@@ -46,6 +47,12 @@ public final class JsonServer implements AutoCloseable {
   /** Sets the answer for a path; single quotes stand for double ones. */
   public void answer(String path, String json) {
     answers.put(path, json.replace('\'', '"'));
+  }
+
+  /** The same with another status than 200. */
+  public void answer(String path, int status, String json) {
+    statuses.put(path, status);
+    answer(path, json);
   }
 
   /** The requests for a path so far, with their bodies. */

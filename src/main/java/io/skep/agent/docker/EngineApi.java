@@ -121,7 +121,7 @@ final class EngineApi implements Closeable {
     int status = response.getStatusCode();
     if (status >= 400) {
       try (response) {
-        throw refusal(status, message(response));
+        throw refusal(status, withCode(status, message(response)));
       }
     }
     return response;
@@ -192,6 +192,15 @@ final class EngineApi implements Closeable {
               ? EngineException.refused(message)
               : EngineException.unavailable("the engine is stopping: " + message);
     };
+  }
+
+  /**
+   * With the containerd store, the engine passes on a registry's own words without their code, by
+   * which {@link io.skep.model.image.PullFailure} knows a refused login.
+   */
+  private static String withCode(int status, String message) {
+    String code = status == 401 ? "unauthorized: " : status == 403 ? "denied: " : "";
+    return message.replaceFirst("^error from registry: ", "$0" + code);
   }
 
   /**

@@ -234,7 +234,8 @@ final class MadeNetworks {
   private ObjectNode body(NodeNetwork wanted) {
     NetworkSpec spec = wanted.spec();
     String from = spec.configFrom();
-    ObjectNode body = from == null ? own(spec) : configured(from);
+    ObjectNode body =
+        from == null ? own(spec) : new ConfigNetwork(networks, from).settingsFor(wanted);
     body.put("Name", wanted.name())
         .put("Driver", spec.driver())
         .put("CheckDuplicate", true)
@@ -261,27 +262,5 @@ final class MadeNetworks {
 
   private static void put(ObjectNode object, @Nullable Map<String, String> values) {
     Optional.ofNullable(values).ifPresent(all -> all.forEach(object::put));
-  }
-
-  /**
-   * The settings of a configuration network on this node. They are copied, because the engine does
-   * not accept labels together with {@code ConfigFrom}.
-   */
-  private ObjectNode configured(String from) {
-    JsonNode config = networks.named(from).orElseThrow(() -> missing(from));
-    if (!config.path("ConfigOnly").asBoolean()) {
-      throw missing(from);
-    }
-    ObjectNode body = EngineApi.JSON.createObjectNode();
-    for (String field : List.of("EnableIPv4", "EnableIPv6", "IPAM", "Options", "Labels")) {
-      if (config.hasNonNull(field)) {
-        body.set(field, config.path(field));
-      }
-    }
-    return body;
-  }
-
-  private static EngineException missing(String config) {
-    return EngineException.refused("configuration network \"" + config + "\" does not exist");
   }
 }

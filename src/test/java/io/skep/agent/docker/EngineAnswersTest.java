@@ -2,9 +2,14 @@ package io.skep.agent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.Tasks;
 import io.skep.agent.engine.ContainerRequest;
+import io.skep.model.image.PullFailure;
+import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.NodeNetwork;
 import io.skep.model.spec.container.DnsConfig;
 import io.skep.model.spec.container.Mount;
 import io.skep.protocol.AssignedTask;
@@ -55,6 +60,47 @@ final class EngineAnswersTest {
       engine.create(ContainerRequest.of(task, Tasks.container(task).withDnsConfig(dns), List.of()));
       assertThat(server.requests("/containers/create").getFirst())
           .contains("\"Dns\":[\"192.0.2.1\"]");
+    }
+  }
+
+  /** The answers are those of Engine 29.7.2 with the containerd store. */
+  @ParameterizedTest
+  @CsvSource({
+    "403, error from registry: Your token has expired. Log in again., LOGIN_REFUSED",
+    "401, error from registry: No permission for this manifest, LOGIN_REFUSED",
+    "500, unknown: unexpected status from HEAD request: 401 Unauthorized, LOGIN_REFUSED",
+    "404, failed to resolve reference: app:1: not found, MISSING",
+    "500, unknown: unexpected status from HEAD request: 429 Too Many Requests, OTHER"
+  })
+  void aRefusedLoginIsKnownWhateverTheRegistrysWords(int status, String words, PullFailure kind)
+      throws IOException {
+    try (JsonServer server = new JsonServer();
+        DockerEngine engine = engine(server)) {
+      server.answer("/images/create", status, "{'message':'" + words + "'}");
+      Throwable failure = catchThrowable(() -> engine.pull("app", null, () -> {}));
+      assertThat(PullFailure.of(PullFailure.SEPARATOR + failure.getMessage())).hasValue(kind);
+    }
+  }
+
+  /** Engine 29 shows no subnets of a configuration network, so tasks got an arbitrary one. */
+  @Test
+  void theSubnetOfAConfigurationNetworkIsReadFromASample() throws IOException {
+    try (JsonServer server = new JsonServer();
+        EngineApi api = new EngineApi(URI.create(server.url().replace("http", "tcp")))) {
+      server.answer("/version", "{'ApiVersion':'1.55'}");
+      server.answer(
+          "/networks/here", "{'ConfigOnly':true,'IPAM':{'Config':null},'Options':{'parent':'e0'}}");
+      server.answer(
+          "/networks/skep-sample-n1", "{'Id':'s1','IPAM':{'Config':[{'Subnet':'10.77.0.0/24'}]}}");
+      NetworkSpec spec = EngineApi.JSON.readValue("{\"Driver\":\"macvlan\"}", NetworkSpec.class);
+
+      JsonNode settings =
+          new ConfigNetwork(new EngineNetworks(api), "here")
+              .settingsFor(new NodeNetwork("n1", spec, null, null));
+
+      assertThat(settings.at("/IPAM/Config/0/Subnet").asText()).isEqualTo("10.77.0.0/24");
+      assertThat(settings.at("/Options/parent").asText()).isEqualTo("e0");
+      assertThat(server.requests("/networks/s1")).as("its removal").hasSize(1);
     }
   }
 

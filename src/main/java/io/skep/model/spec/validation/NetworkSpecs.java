@@ -122,14 +122,15 @@ public final class NetworkSpecs {
   }
 
   private static Stream<SpecFault> badAuxiliaryAddress(NetworkSpec.IpamPool pool) {
-    return Stream.ofNullable(pool.auxiliaryAddresses())
-        .flatMap(byName -> byName.values().stream())
-        .filter(address -> !address.isEmpty() && !isAddress(address))
-        .map(
-            address ->
-                SpecFault.invalid(
-                    "ipam configuration: invalid auxiliary address %s (expected: an IP address)"
-                        .formatted(SpecFaults.quoted(address))));
+    Map<String, String> byName = pool.auxiliaryAddresses();
+    return (byName == null ? Map.<String, String>of() : byName)
+        .values().stream()
+            .filter(address -> !address.isEmpty() && !isAddress(address))
+            .map(
+                address ->
+                    SpecFault.invalid(
+                        "ipam configuration: invalid auxiliary address %s (expected: an IP address)"
+                            .formatted(SpecFaults.quoted(address))));
   }
 
   /** The kernel would send no packet of such a subnet to another container. */

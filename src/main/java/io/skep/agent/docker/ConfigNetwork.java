@@ -1,0 +1,56 @@
+package io.skep.agent.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.agent.engine.EngineException;
+import io.skep.model.spec.NodeNetwork;
+import java.util.List;
+
+/**
+ * Reads the settings of a configuration network on this node. They are copied, because the engine
+ * does not accept labels together with {@code ConfigFrom}.
+ */
+record ConfigNetwork(EngineNetworks networks, String name) {
+  /** Returns the settings as the fields of a request that creates the wanted network. */
+  ObjectNode settingsFor(NodeNetwork wanted) {
+    JsonNode config =
+        networks
+            .named(name)
+            .filter(found -> found.path("ConfigOnly").asBoolean())
+            .orElseThrow(
+                () ->
+                    EngineException.refused(
+                        "configuration network \"" + name + "\" does not exist"));
+    ObjectNode body = EngineApi.JSON.createObjectNode();
+    for (String field : List.of("EnableIPv4", "EnableIPv6", "IPAM", "Options", "Labels")) {
+      if (config.hasNonNull(field)) {
+        body.set(field, config.path(field));
+      }
+    }
+    if (config.at("/IPAM/Config").isEmpty() && networks.isRecent()) {
+      body.set("IPAM", addressesOfSample(wanted));
+    }
+    return body;
+  }
+
+  /** Docker Engine 29 shows the subnets only in a network that was made from the configuration. */
+  private JsonNode addressesOfSample(NodeNetwork wanted) {
+    String sample = "skep-sample-" + wanted.id();
+    ObjectNode request =
+        EngineApi.JSON
+            .createObjectNode()
+            .put("Name", sample)
+            .put("Driver", wanted.spec().driver())
+            .put("Internal", wanted.spec().internal());
+    request.putObject("ConfigFrom").put("Network", name);
+    if (networks.named(sample).isEmpty()) { // It is left over if the daemon has ended here.
+      networks.create(request);
+    }
+    JsonNode made =
+        networks
+            .named(sample)
+            .orElseThrow(() -> EngineException.unavailable("network " + sample + " was removed"));
+    networks.remove(made);
+    return made.path("IPAM");
+  }
+}
