@@ -7,6 +7,8 @@ import io.skep.agent.engine.EngineException.Kind;
 import io.skep.agent.engine.HostIpv6;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.UrlText;
+import io.skep.model.spec.IpBlock;
+import io.skep.model.spec.StrictAddresses;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -62,7 +64,18 @@ final class EngineNetworks {
         labels.put(TaskLabels.NETWORK_NO_ROUTER, "true");
       }
     }
+    body.at("/IPAM/Config").forEach(EngineNetworks::mask);
     api.post("/networks/create", QueryString.NONE, body);
+  }
+
+  /** A swarm takes {@code 10.1.0.5/24} for {@code 10.1.0.0/24}, but newer engines refuse it. */
+  private static void mask(JsonNode pool) {
+    for (String field : List.of("Subnet", "IPRange")) {
+      String block = StrictAddresses.shownBlock(pool.path(field).asText());
+      if (!block.isEmpty() && pool instanceof ObjectNode fields) {
+        fields.put(field, IpBlock.text(IpBlock.first(block)) + block.substring(block.indexOf('/')));
+      }
+    }
   }
 
   /** Removes a network unless a container needs it; returns whether it is gone. */

@@ -104,6 +104,20 @@ final class EngineAnswersTest {
     }
   }
 
+  /** Engine 29 rejected every task in a network made with {@code --subnet 10.1.0.5/24}. */
+  @ParameterizedTest
+  @CsvSource({"10.1.0.5/24, 10.1.0.0/24", "fd00::5/64, fd00::/64", "010.1.0.0/24, 10.1.0.0/24"})
+  void aBlockIsSentWithoutTheBitsOfAHost(String stored, String sent) throws IOException {
+    try (JsonServer server = new JsonServer();
+        EngineApi api = new EngineApi(URI.create(server.url().replace("http", "tcp")))) {
+      server.answer("/version", "{'ApiVersion':'1.55'}");
+      String body = "{\"IPAM\":{\"Config\":[{\"Subnet\":\"%1$s\",\"IPRange\":\"%1$s\"}]}}";
+      new EngineNetworks(api).create(EngineApi.JSON.readTree(body.formatted(stored)));
+      assertThat(server.requests("/networks/create"))
+          .containsExactly("/networks/create " + body.formatted(sent));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
