@@ -259,6 +259,33 @@ final class OffTheHostTest {
     }
   }
 
+  /** The engine kept the old settings of such a container, and said nothing. */
+  @Test
+  void aStoppedContainerTakesNewSettingsInANetworkThatItHas() {
+    String idle = " --stop-signal KILL busybox sleep 999";
+    String seen = "inspect -f {{.NetworkSettings.Networks.back.Aliases}} late";
+    try {
+      docker(0, "run -d --name asker --network back --ip 10.202.0.160" + idle);
+      docker(1, "create --name late --network back --network-alias first --ip 10.202.0.161" + idle);
+      docker(1, "network connect --alias second --ip 10.202.0.162 back late");
+      Ran taken = swarm.docker(1).run("network", "connect", "--ip", "10.202.0.160", "back", "late");
+      assertThat(taken.err()).contains("10.202.0.160");
+      docker(1, "start late");
+
+      assertThat(docker(1, seen)).contains("second").doesNotContain("first");
+      eventually(
+          () ->
+              assertThat(swarm.docker(0).run("exec", "asker", "ping", "-c1", "-W1", "second").out())
+                  .contains("bytes from 10.202.0.162"));
+      docker(0, "run --rm --network back --ip 10.202.0.161 busybox true");
+      assertThat(swarm.docker(1).run("network", "connect", "back", "late").err())
+          .contains("late is already attached to network back");
+    } finally {
+      swarm.docker(0).run("rm", "-f", "asker");
+      swarm.docker(1).run("rm", "-f", "late");
+    }
+  }
+
   @Test
   void tasksThatStartTogetherKnowEachOthersHostNamesInTheirFirstMoment() {
     docker(

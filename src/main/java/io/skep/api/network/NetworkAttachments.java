@@ -17,13 +17,12 @@ import io.skep.api.proxy.LocalNetworks;
 import io.skep.api.proxy.LocalNetworks.Made;
 import io.skep.api.proxy.MadeNetwork;
 import io.skep.entity.network.Network;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,9 +62,10 @@ final class NetworkAttachments {
    * The container of a request.
    *
    * @param key by which the managers know it; its id if it was created outside of their networks
-   * @param networks the names of its networks on the engine
+   * @param networks its endpoints, by the names of their networks on the engine
+   * @param settled whether it runs or belongs to a task, so that its endpoints cannot change
    */
-  private record Target(String id, String name, String key, Set<String> networks) {}
+  private record Target(String id, String name, String key, JsonNode networks, boolean settled) {}
 
   CompletionStage<ApiResponse> connect(ApiRequest request) {
     String asked = request.variable("id");
@@ -98,17 +98,13 @@ final class NetworkAttachments {
                 throw new ApiException(found.status(), "No such container: " + named);
               }
               String id = container.path("Id").asText();
-              Set<String> networks = new HashSet<>();
-              container
-                  .path("NetworkSettings")
-                  .path("Networks")
-                  .fieldNames()
-                  .forEachRemaining(networks::add);
+              JsonNode labels = container.at("/Config/Labels");
               return new Target(
                   id,
                   container.path("Name").asText().replaceFirst("^/", ""),
-                  container.path("Config").path("Labels").path(TaskLabels.CONTAINER).asText(id),
-                  networks);
+                  labels.path(TaskLabels.CONTAINER).asText(id),
+                  container.at("/NetworkSettings/Networks"),
+                  container.at("/State/Running").asBoolean() || labels.has(TaskLabels.TASK_ID));
             });
   }
 
@@ -122,9 +118,44 @@ final class NetworkAttachments {
         .madeFor(request, asked)
         .thenCompose(
             made ->
-                made.filter(there -> target.networks().contains(there.name())).isPresent()
-                    ? local.connect(request, made.get().name(), target.id(), endpoint) // refused
+                made.filter(there -> target.networks().has(there.name())).isPresent()
+                    ? reconnect(request, made.get(), target, endpoint)
                     : attach(request, asked, target, endpoint));
+  }
+
+  /**
+   * Replaces the settings of a stopped container in a network. Both the engine and the managers
+   * would keep the old ones, so it leaves first. If the new ones are refused, it gets the old back.
+   */
+  private CompletionStage<ApiResponse> reconnect(
+      ApiRequest request, Made made, Target target, ObjectNode endpoint) {
+    if (target.settled()) {
+      throw new ApiException(
+          409, target.name() + " is already attached to network " + made.swarmName());
+    }
+    ContainerAttachments ours =
+        lifecycle.attachments().orElseThrow(() -> notFound(made.swarmName()));
+    ObjectNode old = ShownContainer.settings(target.networks().path(made.name()));
+    Supplier<CompletionStage<?>> restore =
+        () -> attach(request, made.swarmId(), target, old).handle((answer, failure) -> true);
+    // The managers are asked first, so that nothing changes while they are away.
+    return ours.detach(target.id(), made.swarmId())
+        .thenCompose(done -> ours.detach(target.key(), made.swarmId()))
+        .thenCompose(
+            done ->
+                local.disconnect(request, made.name(), Json.object().put("Container", target.id())))
+        .thenCompose(
+            left ->
+                left.status() != 200
+                    ? CompletableFuture.completedFuture(left)
+                    : attach(request, made.swarmId(), target, endpoint))
+        .exceptionallyCompose(
+            failure -> restore.get().thenCompose(done -> CompletableFuture.failedFuture(failure)))
+        .thenCompose(
+            answer ->
+                answer.status() == 200
+                    ? CompletableFuture.completedFuture(answer)
+                    : restore.get().thenApply(done -> answer));
   }
 
   private CompletionStage<ApiResponse> attach(
@@ -200,8 +231,7 @@ final class NetworkAttachments {
     return container(request)
         .handle(
             (target, unknown) ->
-                Optional.of(made)
-                    .filter(it -> target != null && target.networks().contains(it.name())));
+                Optional.of(made).filter(it -> target != null && target.networks().has(it.name())));
   }
 
   /** Any network that a container joins or leaves may change its need of the gateway network. */
@@ -227,7 +257,11 @@ final class NetworkAttachments {
   }
 
   private static ApiResponse notConnected(String network) {
-    throw new ApiException(404, "network " + network + " not found");
+    throw notFound(network);
+  }
+
+  private static ApiException notFound(String network) {
+    return new ApiException(404, "network " + network + " not found");
   }
 
   private CompletionStage<ApiResponse> disconnect(ApiRequest request, Made made, Target target) {

@@ -38,6 +38,14 @@ final class ShownContainer {
     }
   }
 
+  /** Returns the settings that a client would send to get an endpoint of the engine again. */
+  static ObjectNode settings(JsonNode endpoint) {
+    ObjectNode settings = endpoint.deepCopy();
+    settings.retain("IPAMConfig", "Links", "DriverOpts", "GwPriority");
+    showAliases(settings);
+    return settings;
+  }
+
   /**
    * Converts a container, as inspected or as listed.
    *
@@ -65,6 +73,10 @@ final class ShownContainer {
     if (network.overlay()) {
       endpoint.put("Gateway", "").put("IPv6Gateway", "");
     }
+    showAliases(endpoint);
+  }
+
+  private static void showAliases(ObjectNode endpoint) {
     if (endpoint.get("DriverOpts") instanceof ObjectNode options
         && options.has(TaskLabels.ENDPOINT_ALIASES)) {
       List<String> aliases =
