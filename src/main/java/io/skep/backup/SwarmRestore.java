@@ -258,7 +258,9 @@ public final class SwarmRestore {
           AdvertiseAddress.advertise(request.advertise(), null, listen),
           null);
     } catch (AdvertiseAddress.Unusable e) {
-      throw new StartupException(String.valueOf(e.getMessage()), e);
+      String why = String.valueOf(e.getMessage());
+      String hint = why.startsWith("could not") ? " - specify one with --advertise-addr" : "";
+      throw new StartupException(why + hint, e);
     }
   }
 

@@ -1,15 +1,15 @@
 package io.skep.node;
 
 import io.skep.model.input.AddressText;
+import io.skep.node.InterfaceAddresses.Entry;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,7 +111,14 @@ public final class AdvertiseAddress {
       return AddressSource.DETECTED;
     }
     String host = split(given, DEFAULT_PORT).host();
-    return AddressSource.given(host.isEmpty() || AddressText.parse(host).isPresent() ? null : host);
+    return AddressSource.given(host.isEmpty() || literal(host).isPresent() ? null : host);
+  }
+
+  /** The address that a host is itself; empty for one that needs a zone, and for a name. */
+  public static Optional<InetAddress> literal(String host) {
+    return Optional.of(AddressText.withoutZone(host))
+        .filter(plain -> !plain.contains("%"))
+        .flatMap(AddressText::parse);
   }
 
   /** Whether this is the wildcard address. */
@@ -122,7 +129,7 @@ public final class AdvertiseAddress {
   /** The IP address that a host stands for, which is one itself or the name of an interface. */
   public static Optional<String> ipOf(String host) {
     try {
-      Optional<InetAddress> literal = AddressText.parse(host);
+      Optional<InetAddress> literal = literal(host);
       return (literal.isPresent() ? literal : InterfaceAddresses.read().ofInterface(host))
           .map(InetAddress::getHostAddress);
     } catch (IOException unreadable) {
@@ -135,33 +142,43 @@ public final class AdvertiseAddress {
   }
 
   private static String onlyAddress() throws Unusable {
-    List<String> found = new ArrayList<>();
-    List<String> where = new ArrayList<>();
     try {
-      for (NetworkInterface network : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-        if (!network.isUp() || network.isLoopback() || network.getName().startsWith("docker")) {
-          continue;
-        }
-        for (InetAddress address : Collections.list(network.getInetAddresses())) {
-          if (address instanceof Inet4Address && !address.isLinkLocalAddress()) {
-            found.add(address.getHostAddress());
-            where.add(address.getHostAddress() + " on " + network.getName());
-          }
+      List<Entry> usable = new ArrayList<>();
+      for (Entry each : InterfaceAddresses.read().all()) {
+        NetworkInterface device = NetworkInterface.getByName(each.device());
+        if (device != null && device.isUp() && !device.isLoopback()) {
+          usable.add(each);
         }
       }
-    } catch (SocketException e) {
+      return onlyOne(usable);
+    } catch (IOException e) {
       throw new Unusable("could not list the network interfaces: " + e.getMessage());
     }
+  }
+
+  /**
+   * The only IPv4 address, or without any the only lasting IPv6 address. Docker's client knows the
+   * errors by their first words, and adds the option to use.
+   */
+  static String onlyOne(List<Entry> usable) throws Unusable {
+    List<Entry> own =
+        usable.stream().filter(it -> !it.expires() && !it.device().startsWith("docker")).toList();
+    List<Entry> ipv4 = own.stream().filter(it -> it.address() instanceof Inet4Address).toList();
+    List<Entry> found = ipv4.isEmpty() ? own : ipv4;
     if (found.isEmpty()) {
-      throw new Unusable(
-          "could not find the system's IP address - specify one with --advertise-addr");
+      throw new Unusable("could not find the system's IP address");
     }
     if (found.size() > 1) {
       throw new Unusable(
-          "could not choose an IP address to advertise since this system has multiple addresses ("
-              + String.join(" and ", where)
-              + ") - specify one with --advertise-addr");
+          found.stream()
+              .map(each -> each.address().getHostAddress() + " on " + each.device())
+              .collect(
+                  Collectors.joining(
+                      " and ",
+                      "could not choose an IP address to advertise since this system has multiple"
+                          + " addresses (",
+                      ")")));
     }
-    return found.getFirst();
+    return found.getFirst().address().getHostAddress();
   }
 }

@@ -3,6 +3,7 @@ package io.skep.transport;
 import io.skep.ca.Credentials;
 import io.skep.ca.Identity;
 import io.skep.model.Failures;
+import io.skep.model.input.AddressText;
 import io.skep.protocol.FrameStream;
 import io.skep.protocol.SessionActor;
 import java.net.InetSocketAddress;
@@ -38,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class ControlClient {
   private static final int DEFAULT_PORT = 2377;
   private static final Pattern ADDRESS =
-      Pattern.compile("(\\[(?<ipv6>[0-9a-fA-F:.%]+)]|(?<host>[^:/\\[\\]]+))(:(?<port>\\d{1,5}))?");
+      Pattern.compile(
+          "(\\[(?<ipv6>[0-9a-fA-F:.]+(%[\\w.-]+)?)]|(?<host>[^:/\\[\\]]+))(:(?<port>\\d{1,5}))?");
 
   private final ClassicActorSystemProvider system;
   private final ControlSettings settings;
@@ -117,7 +119,8 @@ public final class ControlClient {
   }
 
   /**
-   * Parses {@code host:port}, {@code [ipv6]:port} or a host alone, without resolving it.
+   * Parses {@code host:port}, {@code [ipv6]:port} or a host alone, without resolving it. Managers
+   * of earlier releases may advertise a zone, which is dropped.
    *
    * @throws IllegalArgumentException if the text has another format
    */
@@ -129,7 +132,7 @@ public final class ControlClient {
     String host = form.group("host") == null ? form.group("ipv6") : form.group("host");
     String port = form.group("port");
     return InetSocketAddress.createUnresolved(
-        host, port == null ? DEFAULT_PORT : Integer.parseInt(port));
+        AddressText.withoutZone(host), port == null ? DEFAULT_PORT : Integer.parseInt(port));
   }
 
   /**

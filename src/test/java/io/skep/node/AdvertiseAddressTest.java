@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.node.AdvertiseAddress.HostPort;
 import io.skep.node.AdvertiseAddress.Unusable;
+import io.skep.node.InterfaceAddresses.Entry;
+import java.net.InetAddress;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class AdvertiseAddressTest {
@@ -42,7 +45,7 @@ final class AdvertiseAddressTest {
 
   @Test
   void neitherNonsenseNorAllAddressesAreAdvertised() {
-    for (String bad : new String[] {"nosuchif0", "0.0.0.0", "1.2.3.4.5"}) {
+    for (String bad : new String[] {"nosuchif0", "0.0.0.0", "1.2.3.4.5", "fe80::1%1"}) {
       assertThatThrownBy(() -> AdvertiseAddress.advertise(bad, null, ANY))
           .as(bad)
           .isInstanceOf(Unusable.class)
@@ -50,6 +53,38 @@ final class AdvertiseAddressTest {
               "advertise address must be a non-zero IP address or network interface (with optional"
                   + " port number)");
     }
+  }
+
+  /** No other node could parse an address with a zone, so none became ready. */
+  @Test
+  void aZoneIsNotAdvertised() throws Unusable {
+    assertThat(AdvertiseAddress.advertise("[fd06::1%eth9]:99", null, ANY))
+        .hasToString("[fd06:0:0:0:0:0:0:1]:99");
+    assertThat(AdvertiseAddress.source("fd06::1%eth9")).isEqualTo(AddressSource.FIXED);
+  }
+
+  @Test
+  void aHostWithoutIpv4AdvertisesItsLastingIpv6Address() throws Unusable {
+    Entry six = entry("eth0", "fd06::1", false);
+    List<Entry> only =
+        List.of(entry("docker0", "172.17.0.1", false), entry("eth0", "fd06::99", true), six);
+    assertThat(AdvertiseAddress.onlyOne(only)).isEqualTo("fd06:0:0:0:0:0:0:1");
+    assertThat(AdvertiseAddress.onlyOne(List.of(six, entry("eth1", "10.0.0.1", false))))
+        .isEqualTo("10.0.0.1");
+  }
+
+  @Test
+  void theHintAtTheOptionIsLeftToDockersClient() {
+    assertThatThrownBy(() -> AdvertiseAddress.onlyOne(List.of()))
+        .hasMessage("could not find the system's IP address");
+    List<Entry> two = List.of(entry("eth0", "10.0.0.1", false), entry("eth1", "10.1.0.1", false));
+    assertThatThrownBy(() -> AdvertiseAddress.onlyOne(two))
+        .hasMessageStartingWith("could not choose an IP address to advertise")
+        .hasMessageEndingWith("(10.0.0.1 on eth0 and 10.1.0.1 on eth1)");
+  }
+
+  private static Entry entry(String device, String address, boolean expires) {
+    return new Entry(device, InetAddress.ofLiteral(address), expires);
   }
 
   @Test

@@ -236,6 +236,8 @@ final class JoinClientTest {
     "10.0.0.1:2478, 10.0.0.1, 2478",
     "10.0.0.1, 10.0.0.1, 2377",
     "[fd00::1]:99, fd00::1, 99",
+    "[fd06:0:0:0:0:0:0:1%eth0]:2377, fd06:0:0:0:0:0:0:1, 2377",
+    "[fe80::1%eth0]:2377, fe80::1%eth0, 2377",
     "manager.example, manager.example, 2377",
   })
   void anAddressMayLeaveOutThePort(String text, String host, int port) {

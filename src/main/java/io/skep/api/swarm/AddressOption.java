@@ -46,7 +46,7 @@ record AddressOption(String host, int port, @Nullable String device) {
 
   /** Replaces the host, which may also be a network interface, with its IP address. */
   AddressOption resolved(String refusal) {
-    String named = AddressText.parse(host).isPresent() ? null : host;
+    String named = AdvertiseAddress.literal(host).isPresent() ? null : host;
     return AdvertiseAddress.ipOf(host)
         .map(address -> new AddressOption(address, port, named))
         .orElseThrow(() -> new ApiException(400, refusal));

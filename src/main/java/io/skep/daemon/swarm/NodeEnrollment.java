@@ -5,6 +5,8 @@ import io.skep.api.gate.SwarmJoin;
 import io.skep.ca.Credentials;
 import io.skep.model.ClusterId;
 import io.skep.model.NodeId;
+import io.skep.model.Release;
+import io.skep.model.input.AddressText;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.node.AddressSource;
@@ -14,9 +16,11 @@ import io.skep.node.ListenPorts;
 import io.skep.node.NodeKeys;
 import io.skep.node.OwnAddress;
 import io.skep.node.SwarmState;
+import io.skep.transport.ControlClient;
 import io.skep.transport.JoinClient.Applicant;
 import io.skep.transport.JoinedNode;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,11 +70,10 @@ final class NodeEnrollment {
 
   /** The local address used for connections to a manager. Sends no packet. */
   private static String towards(String manager) throws AdvertiseAddress.Unusable {
-    int colon = manager.lastIndexOf(':');
-    String host = manager.substring(0, colon).replaceAll("[\\[\\]]", "");
     try {
-      return SourceAddress.towards(host, Integer.parseInt(manager.substring(colon + 1)))
-          .getHostAddress();
+      InetSocketAddress to = ControlClient.address(manager);
+      return AddressText.withoutZone(
+          SourceAddress.towards(to.getHostString(), to.getPort()).getHostAddress());
     } catch (SocketException | IllegalArgumentException e) {
       throw new AdvertiseAddress.Unusable(
           "could not find this machine's address towards "
@@ -97,7 +100,7 @@ final class NodeEnrollment {
   Applicant applicant(io.skep.agent.engine.Engine engine) {
     NodeDescription description;
     try {
-      description = engine.describe();
+      description = engine.describe().withRelease(Release.CURRENT);
     } catch (EngineException notNow) {
       description = null;
     }

@@ -15,4 +15,13 @@ public final class AddressText {
       return Optional.empty();
     }
   }
+
+  /**
+   * Returns a host without the zone of an IPv6 address, which means nothing on another machine. A
+   * link-local address keeps it, as it cannot be used without.
+   */
+  public static String withoutZone(String host) {
+    String plain = host.replaceFirst("%.*", "");
+    return parse(plain).filter(it -> !it.isLinkLocalAddress()).isPresent() ? plain : host;
+  }
 }
