@@ -132,7 +132,8 @@ public final class ControlClient {
     String host = form.group("host") == null ? form.group("ipv6") : form.group("host");
     String port = form.group("port");
     return InetSocketAddress.createUnresolved(
-        AddressText.withoutZone(host), port == null ? DEFAULT_PORT : Integer.parseInt(port));
+        AddressText.toCall(AddressText.withoutZone(host)),
+        port == null ? DEFAULT_PORT : Integer.parseInt(port));
   }
 
   /**

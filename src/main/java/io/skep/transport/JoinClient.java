@@ -154,7 +154,8 @@ public final class JoinClient {
               } else if (!attempt.cancelled.get()) {
                 attempt.obstacle =
                     "%s port %d failed: %s"
-                        .formatted(manager.getHostString(), manager.getPort(), cause.getMessage());
+                        .formatted(
+                            manager.getHostString(), manager.getPort(), JoinFailures.words(cause));
                 LOG.info("join: {}; will retry", attempt.obstacle);
                 later(tries, () -> again(attempt, request, token, managers, tries + 1));
               }

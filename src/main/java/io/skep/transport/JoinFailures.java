@@ -19,6 +19,12 @@ final class JoinFailures {
     };
   }
 
+  /** Says why a try has failed. A timeout has no message of its own. */
+  static String words(Throwable cause) {
+    String message = cause.getMessage();
+    return message != null ? message : "no answer in time";
+  }
+
   static ControlException told(Throwable cause) {
     if (cause instanceof ControlException refused) {
       return refused;

@@ -238,6 +238,8 @@ final class JoinClientTest {
     "[fd00::1]:99, fd00::1, 99",
     "[fd06:0:0:0:0:0:0:1%eth0]:2377, fd06:0:0:0:0:0:0:1, 2377",
     "[fe80::1%eth0]:2377, fe80::1%eth0, 2377",
+    "0.0.0.0:2477, 127.0.0.1, 2477",
+    "[::]:2477, ::1, 2477",
     "manager.example, manager.example, 2377",
   })
   void anAddressMayLeaveOutThePort(String text, String host, int port) {

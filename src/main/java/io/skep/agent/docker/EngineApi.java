@@ -11,6 +11,7 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.agent.engine.EngineException;
+import io.skep.model.input.AddressText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -41,14 +43,23 @@ final class EngineApi implements Closeable {
   private final DockerHttpClient http;
   private volatile @Nullable EngineApiVersion version;
 
-  EngineApi(URI engine) {
-    this.engine = engine;
+  EngineApi(URI given) {
+    engine = toCall(given);
     http =
         new ApacheDockerHttpClient.Builder()
             .dockerHost(engine)
             .maxConnections(CONNECTIONS)
             .connectionTimeout(CONNECT)
             .build();
+  }
+
+  private static URI toCall(URI given) {
+    String host = Objects.requireNonNullElse(given.getHost(), "");
+    String called = AddressText.toCall(host);
+    String form = called.contains(":") ? "%s://[%s]:%d" : "%s://%s:%d";
+    return called.equals(host)
+        ? given
+        : URI.create(form.formatted(given.getScheme(), called, given.getPort()));
   }
 
   /** The negotiated API version; negotiated again after the engine was unreachable. */

@@ -1,5 +1,6 @@
 package io.skep.model.input;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -14,6 +15,17 @@ public final class AddressText {
     } catch (IllegalArgumentException notAnAddress) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns the host to connect to: for the wildcard address, that is the loopback one. Java would
+   * look up this machine's name instead, which may fail or lead elsewhere.
+   */
+  public static String toCall(String host) {
+    return parse(host)
+        .filter(InetAddress::isAnyLocalAddress)
+        .map(any -> any instanceof Inet4Address ? "127.0.0.1" : "::1")
+        .orElse(host);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.skep.api.http.message;
 
+import io.skep.model.input.AddressText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -38,7 +39,13 @@ public final class SocketDuplex implements Duplex {
             ? SocketChannel.open(StandardProtocolFamily.UNIX)
             : SocketChannel.open();
     try {
-      channel.connect(address);
+      channel.connect(
+          address instanceof InetSocketAddress tcp
+                  && !tcp.isUnresolved()
+                  && tcp.getAddress().isAnyLocalAddress()
+              ? new InetSocketAddress(
+                  AddressText.toCall(tcp.getAddress().getHostAddress()), tcp.getPort())
+              : address);
       return of(channel);
     } catch (IOException failed) {
       channel.close();
