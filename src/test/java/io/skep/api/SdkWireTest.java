@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +77,8 @@ final class SdkWireTest {
       asked.answer(404, "{\"message\":\"No such container: missing\"}");
     } else if (target.matches(".*/networks/(home|h1)")) {
       asked.answer(200, "{\"Name\":\"home\",\"Id\":\"h1\",\"Scope\":\"local\"}");
+    } else if (target.contains("/plugins/")) {
+      asked.answer(404, "{\"message\":\"plugin not found\"}");
     } else if (target.endsWith("/networks/create")) {
       asked.answer(500, "{\"message\":\"This node is not a swarm manager. Use ...\"}");
     } else {
@@ -249,6 +252,37 @@ final class SdkWireTest {
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.body())
         .contains("legacy plugin global of type NetworkDriver is not supported in swarm mode");
+  }
+
+  /** Outside a swarm of its own, Engine 28 creates such a network, unknown to the swarm. */
+  @ParameterizedTest
+  @CsvSource({
+    "global, 404, 400, legacy plugin wires of type NetworkDriver is not supported, 1",
+    "global, 200, 501, network plugin wires has global scope, 1",
+    "local, 404, 201, w1, 0"
+  })
+  void aNetworkOfAPluginStaysOnlyWithLocalScope(
+      String scope, int managed, int status, String words, int removals) throws IOException {
+    GoldenWireTest.found(world);
+    AtomicInteger removed = new AtomicInteger();
+    engine.does(
+        asked -> {
+          String target = asked.request().target();
+          if (target.endsWith("/networks/create")) {
+            asked.answer(201, "{\"Id\":\"w1\"}");
+          } else if (target.endsWith("/networks/w1")) {
+            removed.addAndGet(asked.request().method().equals("DELETE") ? 1 : 0);
+            asked.answer(200, "{\"Id\":\"w1\",\"Scope\":\"%s\"}".formatted(scope));
+          } else if (target.endsWith("/plugins/wires/json")) {
+            asked.answer(managed, "{}");
+          } else {
+            engine(asked);
+          }
+        });
+    RawClient.Answer answer = post("/networks/create", "{\"Name\":\"a\",\"Driver\":\"wires\"}");
+    assertThat(answer.status()).isEqualTo(status);
+    assertThat(answer.body()).contains(words);
+    assertThat(removed).hasValue(removals);
   }
 
   /** As in Moby's TestSwarmIngressNetwork: the ingress network can be removed. */

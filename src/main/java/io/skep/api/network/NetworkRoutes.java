@@ -235,8 +235,10 @@ public final class NetworkRoutes {
     return sent.spans()
         ? led(gate.leading(leader -> create(leader, sent)), request)
         : requireFree(sent.spec())
-            .thenCompose(free -> local.create(request))
-            .thenApply(made -> SpanningDrivers.answer(made, String.valueOf(sent.driver())));
+            .thenCompose(
+                free ->
+                    new SpanningDrivers(local)
+                        .create(request, sent.driver() == null ? "" : sent.driver()));
   }
 
   private static CompletionStage<ApiResponse> led(Handler handler, ApiRequest request) {

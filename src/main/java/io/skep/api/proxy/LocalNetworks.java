@@ -170,6 +170,18 @@ public final class LocalNetworks {
         .thenApply(RelayedRequests::answer);
   }
 
+  /** Removes a network of the engine. */
+  public CompletionStage<ApiResponse> remove(ApiRequest request, String id) {
+    return engineProxy
+        .delete(request.version(), "/networks/" + UrlText.encode(id))
+        .thenApply(RelayedRequests::answer);
+  }
+
+  /** Inspects a managed plugin; the engine does not find a legacy one. */
+  public CompletionStage<ApiResponse> plugin(ApiRequest request, String name) {
+    return about(request, "/plugins/" + UrlText.encode(name) + "/json");
+  }
+
   /** Inspects a container by name or id. */
   public CompletionStage<ApiResponse> container(ApiRequest request, String name) {
     return about(request, "/containers/" + UrlText.encode(name) + "/json");

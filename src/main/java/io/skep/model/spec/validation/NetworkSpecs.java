@@ -29,6 +29,11 @@ public final class NetworkSpecs {
 
   private NetworkSpecs() {}
 
+  /** Whether a driver is part of every engine, and no plugin. */
+  public static boolean isBuiltIn(String driver) {
+    return DRIVERS.contains(driver);
+  }
+
   /** Returns the first fault in the spec of a new network. */
   public static Optional<SpecFault> invalid(NetworkSpec spec) {
     String name = spec.name() == null ? "" : spec.name();
