@@ -9,6 +9,7 @@ import io.skep.testbed.csi.TestDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,7 @@ final class VolumeRecoveryTest {
   void aForcedNewClusterTakesTheVolumeFromEveryOtherNodeFirst() {
     TestDriver driver = TestDriver.start();
     try (VolumeSwarm swarm = VolumeSwarm.start(driver, 2, 0)) {
-      swarm.volume("data", "--label=io.skep.volume.detach-after=never");
+      swarm.volume("data", "");
       swarm.awaitOutput("volume ls --cluster", "created");
       swarm.swarm().member("m2").powerOff();
       swarm.ok("swarm init --force-new-cluster");
@@ -75,6 +76,10 @@ final class VolumeRecoveryTest {
       swarm.service("db", MOUNT, NOTE_HOST);
       swarm.awaitOutput("service ps --no-trunc db", "it may be attached to m2 (down)");
       assertThat(swarm.ok("skep volume ls")).contains("m2 (presumed)");
+      for (String object : List.of("db", "data")) {
+        assertThat(swarm.ok("skep why " + object))
+            .contains("io.skep.volume.trusted-drivers", "skep volume release data m2");
+      }
       assertThat(driver.attachedTo("data")).isEmpty();
       swarm.ok(Advice.command(swarm.ok("service ps --no-trunc db"), "skep volume release"));
       assertThat(swarm.awaitHost("db")).isEqualTo("m1");

@@ -114,10 +114,11 @@ public final class VolumeStory {
       hosts.join();
     }
     Map<String, String> trusting = Map.of(DetachPolicy.LABEL, chance.any("0", "5s", "2m"));
-    if (seed % 8 == 4) {
+    boolean pretends = seed % 8 == 4;
+    if (pretends) {
       bench.storage.pretend();
     }
-    Map<String, String> labels = seed % 8 == 4 ? Map.of() : trusting;
+    Map<String, String> labels = pretends ? Map.of() : trusting;
     Map.of(
             "data",
             "single/none",
@@ -148,6 +149,11 @@ public final class VolumeStory {
       act(chance.below(dark ? ACTS + Hosts.FAULTS : ACTS));
       bench.storage.forgetMounts();
       swarm.run(chance.millis(chance.any(10, 500, 3000, 20_000)));
+    }
+    if (pretends) {
+      // For longer than a trusted driver would wait.
+      swarm.nodes().getLast().reachable(false);
+      swarm.run(Duration.ofMinutes(3));
     }
   }
 
