@@ -146,9 +146,10 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
         JsonNode step = progress.nextValue();
         answered.run(); // the engine's first output comes after the image's manifest
         if (step.hasNonNull("errorDetail") || step.hasNonNull("error")) {
-          throw EngineException.refused(
+          String words =
               step.at("/errorDetail/message")
-                  .asText(step.path("error").asText("the pull failed: " + step)));
+                  .asText(step.path("error").asText("the pull failed: " + step));
+          throw EngineException.refused(EngineApi.withCode(response.getStatusCode(), words));
         }
       }
     } catch (IOException e) {

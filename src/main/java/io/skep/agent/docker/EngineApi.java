@@ -25,6 +25,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,8 @@ final class EngineApi implements Closeable {
 
   private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final int CONNECTIONS = 4096;
+  private static final Pattern REGISTRY_STATUS =
+      Pattern.compile("unexpected status(?: from \\w+ request to \\S+)?: (\\d{3})\\b");
 
   private final URI engine;
   private final DockerHttpClient http;
@@ -206,12 +210,23 @@ final class EngineApi implements Closeable {
   }
 
   /**
-   * With the containerd store, the engine passes on a registry's own words without their code, by
-   * which {@link io.skep.model.image.PullFailure} knows a refused login.
+   * Puts {@code unauthorized} or {@code denied} before a registry's refusal, as the classic image
+   * store does. That of containerd passes on only the registry's own words or its status line, by
+   * which {@link io.skep.model.image.PullFailure} could not know a refused login.
+   *
+   * @param status that of the engine's response
    */
-  private static String withCode(int status, String message) {
-    String code = status == 401 ? "unauthorized: " : status == 403 ? "denied: " : "";
-    return message.replaceFirst("^error from registry: ", "$0" + code);
+  static String withCode(int status, String message) {
+    Matcher line = REGISTRY_STATUS.matcher(message);
+    int registrys =
+        line.find()
+            ? Integer.parseInt(line.group(1))
+            : message.startsWith("error from registry: ") ? status : 0;
+    return switch (registrys) {
+      case 401 -> "unauthorized: " + message.replaceFirst("^unknown: ", "");
+      case 403 -> "denied: " + message.replaceFirst("^unknown: ", "");
+      default -> message;
+    };
   }
 
   /**

@@ -63,14 +63,14 @@ final class EngineAnswersTest {
     }
   }
 
-  /** The answers are those of Engine 29.7.2 with the containerd store. */
+  /** The answers have the forms of Engine 29.7.2 with the containerd store. */
   @ParameterizedTest
   @CsvSource({
     "403, error from registry: Your token has expired. Log in again., LOGIN_REFUSED",
     "401, error from registry: No permission for this manifest, LOGIN_REFUSED",
-    "500, unknown: unexpected status from HEAD request: 401 Unauthorized, LOGIN_REFUSED",
+    "500, unknown: unexpected status from HEAD request to http://r:1/v2: 401 , LOGIN_REFUSED",
     "404, failed to resolve reference: app:1: not found, MISSING",
-    "500, unknown: unexpected status from HEAD request: 429 Too Many Requests, OTHER"
+    "500, unknown: unexpected status from HEAD request to http://r:401/v2: 429 Too Many Requests, OTHER"
   })
   void aRefusedLoginIsKnownWhateverTheRegistrysWords(int status, String words, PullFailure kind)
       throws IOException {
