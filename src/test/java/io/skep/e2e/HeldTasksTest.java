@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,8 +107,8 @@ final class HeldTasksTest {
       docker(daemon, "service scale -d app=1");
 
       awaitText(() -> ps(daemon, "app"), "the pull failed: unauthorized");
-      awaitText(() -> skep(daemon, "why app"), "unauthorized", "docker login");
-      String why = skep(daemon, "why app");
+      // While the next task has not failed yet, the answer has no advice.
+      String why = awaitText(() -> skep(daemon, "why app"), "unauthorized", "docker login");
       assertThat(why).doesNotContain("rollback");
       docker(daemon, client + "login -u ci -p new " + registry);
       docker(daemon, client + Advice.command(why, "service update --with-registry-auth"));
@@ -155,11 +156,13 @@ final class HeldTasksTest {
         .orThrow();
   }
 
-  private static void awaitText(Supplier<String> text, String... parts) {
+  private static String awaitText(Supplier<String> text, String... parts) {
+    AtomicReference<String> last = new AtomicReference<>();
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(() -> assertThat(text.get()).contains(parts));
+        .untilAsserted(() -> assertThat(last.updateAndGet(_ -> text.get())).contains(parts));
+    return last.get();
   }
 
   private static List<String> awaitContainers(EngineHost host, int count) {
